@@ -33,9 +33,6 @@ public final class AcceptedSocket {
     private volatile @Nullable Channel channel;
     private volatile SocketLimits.@Nullable Entry entry;
     private volatile long deadlineNs;
-    /** Whether the client has sent a whole request. */
-    private volatile boolean hasRequested;
-
     private volatile boolean awaitsSetup;
     private volatile String host;
 
@@ -131,7 +128,6 @@ public final class AcceptedSocket {
      * @param tenantId of the key that it showed; 0 for none
      */
     public void awaitsSetup(long tenantId) {
-        hasRequested = true;
         awaitsSetup = true;
         SocketLimits.Entry own = entry;
         if (own != null) {
@@ -198,10 +194,7 @@ public final class AcceptedSocket {
         if (open != null && open.isRegistered()) {
             EventExecutor loop = open.eventLoop();
             loop.execute(() -> {
-                if (!hasRequested) {
-                    // A login that has arrived is read first, however late the loop is, and the socket stays.
-                    open.config().setAutoRead(true);
-                }
+                // A login that has arrived is read first, however late the loop is, and the socket stays.
                 var unused = loop.schedule(this::closeIfDisplaced, LAST_CHANCE_MS, TimeUnit.MILLISECONDS);
             });
         } else if (open != null) {

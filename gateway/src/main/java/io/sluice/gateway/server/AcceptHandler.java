@@ -36,7 +36,7 @@ final class AcceptHandler extends ChannelInboundHandlerAdapter {
 
     /**
      * @param newClients serves a client at first
-     * @param handler makes what it is served by, which has to have it read
+     * @param handler makes what it is served by
      * @param gone whether a client has reset its connection already
      */
     AcceptHandler(
@@ -71,7 +71,6 @@ final class AcceptHandler extends ChannelInboundHandlerAdapter {
             client.pipeline().addLast(new ProxyHeaderReader());
         }
         client.pipeline().addLast(handler.get());
-        client.config().setAutoRead(false);
         newClients.register(client).addListener(registered -> {
             if (!registered.isSuccess()) {
                 client.unsafe().closeForcibly();

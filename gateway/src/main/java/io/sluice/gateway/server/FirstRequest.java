@@ -41,7 +41,6 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
     private static final int LENGTH_BYTES = 4;
 
     private final Directory directory;
-    private final NewestFirst reading;
     private final SetupQueue members;
     private final SetupQueue strangers;
     private final Consumer<Channel> eventLoops;
@@ -66,23 +65,11 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
      * @param strangers for all others, by network
      * @param eventLoops registers a channel that is registered nowhere with one of them, to be set up
      */
-    FirstRequest(
-            Directory directory,
-            NewestFirst reading,
-            SetupQueue members,
-            SetupQueue strangers,
-            Consumer<Channel> eventLoops) {
+    FirstRequest(Directory directory, SetupQueue members, SetupQueue strangers, Consumer<Channel> eventLoops) {
         this.directory = directory;
-        this.reading = reading;
         this.members = members;
         this.strangers = strangers;
         this.eventLoops = eventLoops;
-    }
-
-    @Override
-    public void channelActive(ChannelHandlerContext context) {
-        reading.add(context.channel());
-        context.fireChannelActive();
     }
 
     @Override
@@ -98,7 +85,6 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
         }
         if (state == State.GATHERING && isComplete(gathered, known)) {
             state = State.WAITING;
-            reading.remove(context.channel());
             context.channel().config().setAutoRead(false);
             awaitSetup(context.channel());
         }
@@ -184,9 +170,7 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        if (state == State.GATHERING) {
-            reading.remove(context.channel());
-        } else if (state == State.WAITING) {
+        if (state == State.WAITING) {
             giveUp.run();
         }
         context.fireChannelInactive();

@@ -40,15 +40,13 @@ public final class NewClients implements AutoCloseable {
     }
 
     /** The event loop, and what its clients share. */
-    private record Place(
-            EventLoopGroup group, EventLoop loop, NewestFirst reading, SetupQueue members, SetupQueue strangers) {}
+    private record Place(EventLoopGroup group, EventLoop loop, SetupQueue members, SetupQueue strangers) {}
 
     private Place open(EventLoopGroup group) {
         EventLoop loop = group.next();
         return new Place(
                 group,
                 loop,
-                new NewestFirst(loop),
                 new SetupQueue(MEMBERS_PER_LOOP * loopCount),
                 new SetupQueue(STRANGERS_PER_LOOP * loopCount));
     }
@@ -68,7 +66,7 @@ public final class NewClients implements AutoCloseable {
                 limits,
                 settings,
                 at.loop,
-                () -> new FirstRequest(directory, at.reading, at.members, at.strangers, handover),
+                () -> new FirstRequest(directory, at.members, at.strangers, handover),
                 gone));
     }
 

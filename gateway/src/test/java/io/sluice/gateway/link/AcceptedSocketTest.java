@@ -59,13 +59,11 @@ final class AcceptedSocketTest {
     void socketIsReadOnceMoreBeforeItMakesRoomForOthers() {
         EmbeddedChannel honest = new EmbeddedChannel();
         honest.freezeTime();
-        honest.config().setAutoRead(false);
         AcceptedSocket.open(honest, limits, honest.eventLoop(), 1_000);
         for (int i = 0; i < 20; i++) {
             AcceptedSocket.open(new EmbeddedChannel(), limits, honest.eventLoop(), 1_000);
         }
         honest.runPendingTasks();
-        assertThat(honest.config().isAutoRead()).isTrue();
         assertThat(honest.isOpen()).isTrue();
         AcceptedSocket.of(honest).awaitsSetup(7);
         honest.advanceTimeBy(10, TimeUnit.MILLISECONDS);

@@ -40,7 +40,6 @@ final class FirstRequestTest {
     };
     private final FakeTenants tenants = new FakeTenants().add(1, "acme");
     private final SetupQueue members = new SetupQueue(1);
-    private final NewestFirst reading = new NewestFirst(new EmbeddedChannel().eventLoop());
 
     private EmbeddedChannel accepted() {
         return accepted(new SetupQueue(1), 600_000);
@@ -48,8 +47,7 @@ final class FirstRequestTest {
 
     /** @param strangers for clients without a key */
     private EmbeddedChannel accepted(SetupQueue strangers, long firstMs) {
-        EmbeddedChannel client =
-                new EmbeddedChannel(new FirstRequest(tenants, reading, members, strangers, this::register));
+        EmbeddedChannel client = new EmbeddedChannel(new FirstRequest(tenants, members, strangers, this::register));
         client.freezeTime();
         AcceptedSocket.open(client, new SocketLimits(32, 20, amount -> {}), client.eventLoop(), firstMs);
         return client;
