@@ -1,23 +1,39 @@
 package io.sluice.gateway.flow;
 
+import java.util.function.IntSupplier;
+
 /**
- * The bytes of credit that the producers of one tenant share.
+ * The bytes of credit that the producers of one tenant share: its part of a {@link CreditPool}.
  *
- * <p><em>Invariants:</em> {@code 0 <= used}; {@code used} exceeds the bound only by what was forced.
+ * <p><em>Invariants:</em> {@code 0 <= used}; {@code used} exceeds that part only by what was forced, or when the
+ * part has shrunk.
  * <em>Confined to:</em> one event loop.
  */
 public final class CreditBudget {
-    private final long maxBytes;
+    private final CreditPool pool;
+    private final IntSupplier weight;
+    private long busyInPeriod = Long.MIN_VALUE;
     private long usedBytes;
     private boolean wanted;
 
-    public CreditBudget(long maxBytes) {
-        this.maxBytes = maxBytes;
+    public CreditBudget(CreditPool pool, IntSupplier weight) {
+        this.pool = pool;
+        this.weight = weight;
+    }
+
+    /** A producer uses most of its credit. */
+    void markBusy() {
+        busyInPeriod = pool.countBusy(weight.getAsInt(), busyInPeriod);
+    }
+
+    /** Less than 0 if the tenant has more than its part. */
+    long freeBytes() {
+        return pool.shareBytes(weight.getAsInt()) - usedBytes;
     }
 
     /** Takes what is left of {@code bytes} and answers how many that are. */
     public long take(long bytes) {
-        long taken = Math.max(0, Math.min(bytes, maxBytes - usedBytes));
+        long taken = Math.max(0, Math.min(bytes, freeBytes()));
         usedBytes += taken;
         wanted |= taken < bytes;
         return taken;

@@ -25,9 +25,6 @@ public final class PublishWindow {
     private static final long TARGET_NS = 10_000_000;
     private static final long TARGET_BELOW_SHARE_NS = 5_000_000;
 
-    /** The shard of a tenant's queues takes about twice as much before it refuses publishes. */
-    static final int MAX_OF_TENANT = 8 << 20;
-
     /** What a client may send beyond its credit before its connection ends. */
     public static final int MAX_OVERDRAFT = 4 << 20;
 
@@ -46,7 +43,7 @@ public final class PublishWindow {
     private long given;
 
     /**
-     * @param tenant what all windows of the tenant on this loop share, {@link #MAX_OF_TENANT}
+     * @param tenant what all windows of the tenant on this loop share
      * @param memoryShort whether there is no memory for so many bytes more, should the client send them at once
      * @param nowNs the loop's clock
      * @param belowShare whether the shard serves a tenant that uses less than its share
@@ -65,6 +62,12 @@ public final class PublishWindow {
         this.small = small;
         tenant.force(MIN);
         window = MIN + (memoryShort.test(START) ? 0 : tenant.take(START - MIN));
+    }
+
+    /** For a producer that is not open yet: it takes nothing from its tenant. */
+    public static PublishWindow none() {
+        CreditBudget nobody = new CreditBudget(new CreditPool(0, () -> 0), () -> 1);
+        return new PublishWindow(nobody, bytes -> true, () -> 0, () -> false, () -> false);
     }
 
     public long limit() {
@@ -104,6 +107,9 @@ public final class PublishWindow {
         // A producer with little under way does not cause the delay. A smaller window would punish it for what others
         // do.
         boolean used = unresolved() > window / 2;
+        if (used) {
+            tenant.markBusy();
+        }
         resolved += cost;
         if (outcomeTime.resolved(resolved) && used && isSlow() && window > least()) {
             narrowTo(Math.max(least(), window / 2));
@@ -144,7 +150,10 @@ public final class PublishWindow {
     }
 
     private void adapt(long left, long most) {
-        if (window > MIN && memoryShort.test(window) || window > START && tenant.scarce()) {
+        long freeBytes = tenant.freeBytes();
+        if (freeBytes < 0) {
+            narrowTo(Math.max(window / 2, window + freeBytes));
+        } else if (window > MIN && memoryShort.test(window) || window > START && tenant.scarce()) {
             narrowTo(window / 2);
         } else if (left < window / 4 && resolved >= window && most > window && (window < least() || !isSlow())) {
             widen();

@@ -15,12 +15,13 @@ public final class TenantFlow {
     public final Pace publishPace;
     public final Pace deliverPace;
     public final OperationPace operations;
-    public final CreditBudget windows = new CreditBudget(PublishWindow.MAX_OF_TENANT);
+    public final CreditBudget windows;
     public final OwnShare share;
 
-    public TenantFlow(TenantGate gate, TenantFigures figures, Timers timers) {
+    public TenantFlow(TenantGate gate, TenantFigures figures, CreditBudget windows, Timers timers) {
         this.gate = gate;
         this.figures = figures;
+        this.windows = windows;
         this.publishPace = new Pace(timers);
         this.deliverPace = new Pace(timers);
         this.operations = new OperationPace(gate, timers);

@@ -73,7 +73,7 @@ public final class Loop implements LoopServices {
         this.shards = new ShardLink(node.router(), index, node.directory(), timers, node.tokens()::randomNumber);
         this.pulls = new PullReceives(shards, turn);
         this.receipts = new ReceiptSettles(shards, turn);
-        this.tenants = new TenantSessions(node.admission(), node.meters(), timers);
+        this.tenants = new TenantSessions(node.admission(), node.meters(), timers, this::weight);
         this.validator = new MessageValidator(settings.maxFrameBytes());
         this.memoryWaiters = new MemoryWaiters(timers::after);
         int shortestMs = Math.min(

@@ -1,6 +1,5 @@
 package io.sluice.gateway.session;
 
-import io.sluice.gateway.flow.CreditBudget;
 import io.sluice.gateway.flow.PublishAdmission;
 import io.sluice.gateway.flow.PublishWindow;
 import io.sluice.gateway.flow.Refusal;
@@ -69,8 +68,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
     private boolean forget;
     private boolean dirty;
     private int handle;
-    private PublishWindow window =
-            new PublishWindow(new CreditBudget(0), bytes -> true, () -> 0, () -> false, () -> false);
+    private PublishWindow window = PublishWindow.none();
     private ProducerLog log;
 
     ProducerSession(SessionScope scope, Handles<ProducerSession> handles, OpenProducer request, GroupView group) {

@@ -1,5 +1,7 @@
 package io.sluice.gateway.session;
 
+import io.sluice.gateway.flow.CreditBudget;
+import io.sluice.gateway.flow.CreditPool;
 import io.sluice.gateway.flow.TenantFlow;
 import io.sluice.gateway.spi.Timers;
 import io.sluice.protocol.ErrorCode;
@@ -11,18 +13,23 @@ import it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongToIntFunction;
 
 /** The sessions on this event loop by tenant. <em>Confined to:</em> one event loop. */
 final class TenantSessions {
     private final Admission admission;
     private final GatewayMeters meters;
     private final Timers timers;
+    private final LongToIntFunction weights;
+    private final CreditPool credit;
     private final Long2ObjectOpenHashMap<Tenant> tenants = new Long2ObjectOpenHashMap<>();
 
-    TenantSessions(Admission admission, GatewayMeters meters, Timers timers) {
+    TenantSessions(Admission admission, GatewayMeters meters, Timers timers, LongToIntFunction weights) {
         this.admission = admission;
         this.meters = meters;
         this.timers = timers;
+        this.weights = weights;
+        this.credit = new CreditPool(CreditPool.BYTES, timers::nowNs);
     }
 
     /** A tenant with at least one session here. */
@@ -36,7 +43,8 @@ final class TenantSessions {
     }
 
     private Tenant open(long tenantId, String name) {
-        TenantFlow flow = new TenantFlow(admission.gate(tenantId), meters.tenant(tenantId, name), timers);
+        CreditBudget windows = new CreditBudget(credit, () -> weights.applyAsInt(tenantId));
+        TenantFlow flow = new TenantFlow(admission.gate(tenantId), meters.tenant(tenantId, name), windows, timers);
         return new Tenant(flow, new LinkedHashSet<>());
     }
 

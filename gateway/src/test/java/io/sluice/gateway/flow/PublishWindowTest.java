@@ -2,6 +2,7 @@ package io.sluice.gateway.flow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -13,6 +14,7 @@ final class PublishWindowTest {
     private boolean belowShare;
     private boolean small;
     private long freeBytes = UNLIMITED;
+    private final CreditPool pool = new CreditPool(CreditPool.BYTES, () -> nowNs);
 
     private PublishWindow window(CreditBudget budget) {
         PublishWindow window =
@@ -22,7 +24,15 @@ final class PublishWindowTest {
     }
 
     private PublishWindow window() {
-        return window(new CreditBudget(64 << 20));
+        return window(budget(1));
+    }
+
+    private CreditBudget budget(int weight) {
+        return new CreditBudget(pool, () -> weight);
+    }
+
+    private CreditBudget budgetOf(long bytes) {
+        return new CreditBudget(new CreditPool(2 * bytes, () -> nowNs), () -> 1);
     }
 
     /** Sends all that the credit allows, and has the outcomes after that time. */
@@ -43,7 +53,7 @@ final class PublishWindowTest {
 
     @Test
     void neverTakesMoreThanTheBudgetBeyondItsFloor() {
-        CreditBudget budget = new CreditBudget(100_000);
+        CreditBudget budget = budgetOf(100_000);
         List<PublishWindow> windows = List.of(window(budget), window(budget), window(budget));
         assertThat(windows.get(0).window()).isEqualTo(PublishWindow.START);
         assertThat(windows.get(2).window()).isEqualTo(PublishWindow.MIN);
@@ -53,8 +63,42 @@ final class PublishWindowTest {
     }
 
     @Test
+    void busyTenantsGetCreditByWeightWhoeverCameFirst() {
+        PublishWindow first = window();
+        exhaust(first, 0, 10);
+        assertThat(first.window()).isEqualTo(4 << 20);
+        PublishWindow heavy = window(budget(4));
+        List<PublishWindow> light = new ArrayList<>(List.of(first));
+        while (light.size() < 508) {
+            light.add(window());
+        }
+        for (int round = 0; round < 10; round++) {
+            exhaust(heavy, 0);
+            light.forEach(each -> exhaust(each, 0));
+        }
+        assertThat(light).extracting(PublishWindow::window).containsOnly(CreditPool.BYTES / 512L);
+        assertThat(heavy.window()).isEqualTo(4 * first.window());
+
+        nowNs += 2 * CreditPool.PERIOD_NS;
+        exhaust(first, 0, 10);
+        assertThat(first.window()).as("the others rest").isEqualTo(4 << 20);
+    }
+
+    @Test
+    void tenantsThatSendLittleTakeNoCreditFromOthers() {
+        for (int i = 0; i < 1_000; i++) {
+            PublishWindow quiet = window();
+            quiet.sent(1024);
+            quiet.resolved(1024);
+        }
+        PublishWindow busy = window();
+        exhaust(busy, 0, 10);
+        assertThat(busy.window()).isEqualTo(4 << 20);
+    }
+
+    @Test
     void shrinksWhenAnotherWantsBytes() {
-        CreditBudget budget = new CreditBudget(1 << 20);
+        CreditBudget budget = budgetOf(1 << 20);
         PublishWindow large = window(budget);
         exhaust(large, 0, 10);
         long before = large.window();
@@ -184,7 +228,7 @@ final class PublishWindowTest {
     @Test
     void givesNoMoreThanTheRateAllowsAndThenOneMessageAtATime() {
         PublishWindow window =
-                new PublishWindow(new CreditBudget(1 << 20), bytes -> false, () -> nowNs, () -> false, () -> false);
+                new PublishWindow(budgetOf(1 << 20), bytes -> false, () -> nowNs, () -> false, () -> false);
         assertThat(window.admits(100, true)).isFalse();
         assertThat(window.raise(1)).isTrue();
         assertThat(window.admits(100, false)).isFalse();
