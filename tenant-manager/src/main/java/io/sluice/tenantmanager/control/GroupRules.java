@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -108,12 +109,15 @@ final class GroupRules {
     private static Group mergeQueues(
             ChangeSet pending, Group base, List<QueueSpec> specs, Map<String, Integer> changed) {
         TreeMap<String, Queue> queues = new TreeMap<>(base.queues());
+        Set<Object> deadLetterQueues = QueueRules.deadLetterQueues(specs);
         for (int i = 0; i < specs.size(); i++) {
             QueueSpec spec = specs.get(i);
             String address = base.name() + "/" + spec.name();
             Queue before = queues.get(spec.name());
-            QueueOptions options =
-                    (before == null ? QueueRules.defaults(base, spec, specs) : before.options()).with(spec.options());
+            QueueOptions options = (before == null
+                            ? QueueRules.defaults(base, spec, deadLetterQueues)
+                            : before.options())
+                    .with(spec.options());
             SortedMap<String, String> labels = labels(before, spec);
             if (before == null) {
                 long id = pending.nextId();

@@ -9,7 +9,9 @@ import io.sluice.tenantmanager.control.ControlCommand.QueueSpec;
 import io.sluice.tenantmanager.control.ControlResult.Refused;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,13 +22,16 @@ final class QueueRules {
 
     private QueueRules() {}
 
-    /** Of a new queue. It has its group's form, unless others send their dead letters there. */
-    static QueueOptions defaults(Group group, QueueSpec spec, List<QueueSpec> together) {
+    /** The names that these queues give as their dead-letter queues. */
+    static Set<Object> deadLetterQueues(List<QueueSpec> specs) {
         String label = QueueOption.DEAD_LETTER_QUEUE.label();
-        boolean takesDeadLetters = together.stream()
-                .anyMatch(other -> spec.name().equals(other.options().get(label)));
+        return specs.stream().map(spec -> spec.options().get(label)).collect(Collectors.toSet());
+    }
+
+    /** Of a new queue. It has its group's form, unless others send their dead letters there. */
+    static QueueOptions defaults(Group group, QueueSpec spec, Set<Object> deadLetterQueues) {
         Object form = spec.options().get(QueueOption.FORM.label());
-        GroupForm inherited = takesDeadLetters ? GroupForm.WORK : group.form();
+        GroupForm inherited = deadLetterQueues.contains(spec.name()) ? GroupForm.WORK : group.form();
         boolean topic = String.valueOf(form == null ? inherited : form).equals(GroupForm.TOPIC.label());
         return topic
                 ? QueueOptions.DEFAULT

@@ -6,6 +6,7 @@ import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.internal.VertxInternal;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -73,7 +74,8 @@ final class Reconciler implements AutoCloseable {
             BiFunction<ShardTask, String, Future<Void>> callOff) {
         this.callOff = callOff;
         this.vertx = vertx;
-        this.context = vertx.getOrCreateContext();
+        // Not an event loop: clients would wait while it goes through thousands of tasks.
+        this.context = ((VertxInternal) vertx).createWorkerContext();
         this.state = state;
         this.shards = shards;
         this.confirm = confirm;
