@@ -45,10 +45,8 @@ final class ClientLimitsBench implements Callable<Integer> {
         try {
             for (int size : sizes) {
                 try (Bed bed = Bed.start(options, size)) {
-                    for (long rate : rates) {
-                        for (PublishWay way : ways) {
-                            measure(bed, vertx, size, rate, way);
-                        }
+                    for (PublishWay way : ways) {
+                        measure(bed, vertx, size, way);
                     }
                 }
             }
@@ -59,40 +57,60 @@ final class ClientLimitsBench implements Callable<Integer> {
         return broken ? 1 : 0;
     }
 
-    private void measure(Bed bed, Vertx vertx, int size, long rate, PublishWay way) throws Exception {
-        String tenant = way.name().toLowerCase(Locale.ROOT).replace('_', '-') + "-" + rate;
-        JsonObject limits = new JsonObject().put("publish.messagesPerSecond", rate);
-        PublishTarget target = new PublishTarget(bed, vertx, tenant, bed.onboard(tenant, List.of("q"), limits));
+    /** A tenant for each rate, all at the same time. */
+    private void measure(Bed bed, Vertx vertx, int size, PublishWay way) throws Exception {
+        List<PublishTarget> targets = new ArrayList<>();
         List<AutoCloseable> running = new ArrayList<>();
         try {
-            way.start(target, running);
+            for (long rate : rates) {
+                String tenant = way.name().toLowerCase(Locale.ROOT).replace('_', '-') + "-" + rate;
+                JsonObject limits = new JsonObject().put("publish.messagesPerSecond", rate);
+                PublishTarget target = new PublishTarget(bed, vertx, tenant, bed.onboard(tenant, List.of("q"), limits));
+                targets.add(target);
+                way.start(target, running);
+            }
             Thread.sleep(SPEND_BURST_MS);
-            long refused = target.refused().sum();
-            long confirmed = target.confirmed().sum();
-            long startNs = System.nanoTime();
+            List<Outcomes> before = targets.stream().map(Outcomes::of).toList();
             Thread.sleep(options.seconds() * 1_000L);
-            confirmed = target.confirmed().sum() - confirmed;
-            double part = confirmed / (rate * (System.nanoTime() - startNs) / 1e9);
-            boolean holds = part <= MOST && (part >= LEAST || !way.isOrdinary);
-            broken |= !holds;
-            table.add(String.format(
-                    Locale.ROOT,
-                    "| %d | %,d | %s | %,d | %.1f %% | %,d | %s |",
-                    size,
-                    rate,
-                    way.title,
-                    confirmed,
-                    100 * part,
-                    target.refused().sum() - refused,
-                    holds ? "holds" : "**broken**"));
-            Report.progress(table.get(table.size() - 1));
+            for (int i = 0; i < targets.size(); i++) {
+                addRow(size, rates.get(i), way, Outcomes.of(targets.get(i)).since(before.get(i)));
+            }
         } finally {
             // Closing waits for the outcomes of messages under way.
             String unlimited = "{\"limits\":{\"publish.messagesPerSecond\":null}}";
-            bed.node(0).admin("PATCH", "/v1/tenants/" + tenant, unlimited);
+            for (PublishTarget target : targets) {
+                bed.node(0).admin("PATCH", "/v1/tenants/" + target.tenant(), unlimited);
+            }
             for (AutoCloseable each : running) {
                 each.close();
             }
         }
+    }
+
+    private record Outcomes(long confirmed, long refused, long timeNs) {
+        static Outcomes of(PublishTarget target) {
+            return new Outcomes(target.confirmed().sum(), target.refused().sum(), System.nanoTime());
+        }
+
+        Outcomes since(Outcomes before) {
+            return new Outcomes(confirmed - before.confirmed, refused - before.refused, timeNs - before.timeNs);
+        }
+    }
+
+    private void addRow(int size, long rate, PublishWay way, Outcomes outcomes) {
+        double part = outcomes.confirmed / (rate * (outcomes.timeNs / 1e9));
+        boolean holds = part <= MOST && (part >= LEAST || !way.isOrdinary);
+        broken |= !holds;
+        table.add(String.format(
+                Locale.ROOT,
+                "| %d | %,d | %s | %,d | %.1f %% | %,d | %s |",
+                size,
+                rate,
+                way.title,
+                outcomes.confirmed,
+                100 * part,
+                outcomes.refused,
+                holds ? "holds" : "**broken**"));
+        Report.progress(table.get(table.size() - 1));
     }
 }

@@ -70,8 +70,22 @@ final class Ground implements AutoCloseable {
         return cluster.nodes().stream().anyMatch(LocalNode::alive);
     }
 
+    /** Deletes all tenants but one, and answers why nodes have ended: one may end only after its attack. */
+    List<String> clear(String tenant) throws IOException {
+        List<String> ended = revive();
+        try {
+            deleteOthers(tenant);
+        } catch (IOException e) {
+            if (!ended.addAll(revive())) {
+                throw e;
+            }
+            deleteOthers(tenant);
+        }
+        return ended;
+    }
+
     /** Starts the nodes again that ended; answers for each why it did, as far as its log tells. */
-    List<String> revive() throws IOException {
+    private List<String> revive() throws IOException {
         List<String> reasons = new ArrayList<>();
         for (int i = 0; i < cluster.size(); i++) {
             if (!cluster.node(i).alive()) {
@@ -162,7 +176,7 @@ final class Ground implements AutoCloseable {
     }
 
     /** Deletes all tenants but one, with what they have. */
-    void deleteOthers(String tenant) throws IOException {
+    private void deleteOthers(String tenant) throws IOException {
         for (Object each : admin("GET", "/v1/tenants", "").getJsonArray("tenants")) {
             String name = ((JsonObject) each).getString("tenant");
             if (!name.equals(tenant)) {
@@ -189,7 +203,7 @@ final class Ground implements AutoCloseable {
                     last = e;
                 }
             }
-            if (System.nanoTime() > deadlineNs) {
+            if (System.nanoTime() > deadlineNs || !serves()) {
                 throw last;
             }
         }

@@ -87,8 +87,7 @@ public final class IsolationRun {
                 got = got(before, attackers.tally(), (System.nanoTime() - startNs) / 1e9);
             }
         }
-        List<String> ended = ground.revive();
-        ground.deleteOthers(VICTIM);
+        List<String> ended = ground.clear(VICTIM);
         awaitCalm(ground, bystanders);
         Row row = new Row(name, figures, got, refusals.take(), ended);
         rows.add(row);

@@ -5,7 +5,8 @@ import java.util.List;
 
 /**
  * Holds a process to one core's worth of time, where that needs no privileges: {@code taskset} of Linux, which ties it
- * to one core.
+ * to one core. With {@code setsid} Linux schedules all its threads as one group. Otherwise a thread of a node that
+ * wakes up on this core waits behind a hundred threads of attackers.
  *
  * @param prefix words before the command
  * @param told for the reader of the results
@@ -13,16 +14,16 @@ import java.util.List;
 record OneCore(List<String> prefix, String told) {
     static OneCore find() throws InterruptedException {
         int last = Runtime.getRuntime().availableProcessors() - 1;
-        List<String> prefix = List.of("taskset", "-c", String.valueOf(last));
+        List<String> prefix = List.of("setsid", "taskset", "-c", String.valueOf(last));
         try {
-            Process tried = new ProcessBuilder("taskset", "-c", String.valueOf(last), "true")
+            Process tried = new ProcessBuilder("setsid", "taskset", "-c", String.valueOf(last), "true")
                     .redirectErrorStream(true)
                     .start();
             if (tried.waitFor() == 0) {
                 return new OneCore(prefix, "all attackers together are tied to one core (taskset)");
             }
         } catch (IOException missing) {
-            return new OneCore(List.of(), "the attackers use all cores: taskset is missing");
+            return new OneCore(List.of(), "the attackers use all cores: setsid is missing");
         }
         return new OneCore(List.of(), "the attackers use all cores: taskset is refused");
     }

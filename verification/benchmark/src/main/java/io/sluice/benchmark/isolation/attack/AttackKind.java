@@ -93,7 +93,7 @@ public enum AttackKind {
             target -> Flood.fill(target, Load.of(100, 256), 20_000, 5)),
     TENANT_DELETION(
             "tenant-deletion",
-            "tenants with 10,000 queues are deleted and made again",
+            "a tenant with 10,000 queues is deleted and made again",
             1,
             TenantDeletion::new,
             TenantDeletion::prepare);

@@ -4,7 +4,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 
-/** Has a tenant with 10,000 queues deleted, made again, deleted … */
+/** Has a tenant with 10,000 queues deleted, made again, deleted … Only the first hostile tenant does so. */
 final class TenantDeletion implements Attack {
     private static final int QUEUES = 10_000;
 
@@ -17,7 +17,13 @@ final class TenantDeletion implements Attack {
     }
 
     static void prepare(Target target) throws IOException {
-        new TenantDeletion(target).make();
+        if (takesPart(target)) {
+            new TenantDeletion(target).make();
+        }
+    }
+
+    private static boolean takesPart(Target target) {
+        return target.self().equals(target.order().tenants().get(0));
     }
 
     private void make() throws IOException {
@@ -37,6 +43,9 @@ final class TenantDeletion implements Attack {
 
     @Override
     public boolean strike() throws IOException {
+        if (!takesPart(target)) {
+            return false;
+        }
         count("tenants deleted", operator.call("DELETE", path(), ""));
         make();
         return true;
