@@ -32,7 +32,7 @@ public record LogSettings(
                 doc = "entries that a shard hands to the log before the first is committed")
         int inFlightEntries,
 
-        @Setting(value = "32MB", min = "1MB", max = "16GB", doc = "recent entries kept in memory, per shard")
+        @Setting(value = "16MB", min = "1MB", max = "16GB", doc = "recent entries kept in memory, per shard")
         long tailCacheBytes,
 
         @Setting(value = "1GB", min = "1MB", max = "1TB", doc = "log bytes after which a snapshot is taken")

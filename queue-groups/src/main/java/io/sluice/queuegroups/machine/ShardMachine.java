@@ -249,9 +249,7 @@ public final class ShardMachine {
         return hashes.divergedIndex();
     }
 
-    /**
-     * Commands and entries that could not be read since this object was made; each is a bug of the node that wrote it.
-     */
+    /** Commands and entries that this object could not read; each is a bug of the node that wrote it. */
     public long malformedCount() {
         return malformedCount;
     }
@@ -312,11 +310,13 @@ public final class ShardMachine {
     }
 
     private void tell(Changes.Place place, ChangeVisitor visitor) {
+        Queue queue = queue(place.groupId(), place.queueId());
         if (place.queueId() == 0) {
             visitor.group(place.tenantId(), place.groupId());
+        } else if (queue == null) {
+            visitor.queue(place.tenantId(), place.groupId(), place.queueId(), null, 0);
         } else {
-            QueueStats stats = stats(place.groupId(), place.queueId());
-            visitor.queue(place.tenantId(), place.groupId(), place.queueId(), stats);
+            visitor.queue(place.tenantId(), place.groupId(), place.queueId(), queue.stats(), queue.heapBytes());
         }
     }
 

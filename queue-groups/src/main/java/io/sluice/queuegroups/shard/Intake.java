@@ -9,7 +9,7 @@ import io.sluice.queuegroups.api.command.PublishCommand;
  * Decides what becomes of a command that arrives at a shard's leader: it waits for the log, it waits as a refusal that
  * uses up its sequences, or it fails at once.
  *
- * <p>Only a PUBLISH is refused for want of room or disk; what frees both (settlements, unsubscribes, deletions) goes on
+ * <p>Only a PUBLISH is refused for want of memory or disk; what frees both (settlements, unsubscribes, deletions) goes on
  * up to a second bound, and past that one is answered, never dropped.
  *
  * <p><em>Confined to:</em> the shard's context.
@@ -78,6 +78,9 @@ final class Intake {
                     failed);
         } else if (!diskShort.isEmpty()) {
             refuse(publish, ErrorCode.THROTTLED, diskShort, failed);
+        } else if (figures.memory().isExceededBy(publish.tenantId())) {
+            String message = "backlog memory: too many of this tenant's messages wait; consume or purge some";
+            refuse(publish, ErrorCode.THROTTLED, message, failed);
         } else if (exceeds(publish, publishBytes())) {
             refuse(publish, ErrorCode.THROTTLED, "too much waits for the log already; retry later", failed);
         } else {

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class NodeFigures {
     private final Meters meters;
     private final TenantLookup tenants;
+    private final BacklogMemory memory;
     private final Map<Long, TenantFigures> byTenant = new ConcurrentHashMap<>();
     private final Map<Integer, Map<Long, TenantHoldings>> byShard = new ConcurrentHashMap<>();
     private final QueueTraffic traffic = new QueueTraffic(() -> System.nanoTime() / 1_000_000);
@@ -24,11 +25,17 @@ final class NodeFigures {
 
     private volatile boolean otherShards;
 
-    NodeFigures(Meters meters, TenantLookup tenants) {
+    NodeFigures(Meters meters, TenantLookup tenants, long heapBytes) {
+        this.memory = new BacklogMemory(heapBytes);
         this.meters = meters;
         this.tenants = tenants;
         traffic.show(meters);
         lags.show(meters);
+    }
+
+    /** Of all shards that this node holds, leading or not. */
+    BacklogMemory memory() {
+        return memory;
     }
 
     /** Of the queues whose shards lead here. */

@@ -5,6 +5,7 @@ import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.machine.ChangeVisitor;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.shard.ConsumerSync.Held;
+import it.unimi.dsi.fastutil.longs.Long2LongOpenHashMap;
 import it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -30,6 +31,7 @@ final class ShardFigures implements ChangeVisitor {
     private final DroppedMessages dropped;
     private final LongConsumer groupGone;
     private final Long2ObjectOpenHashMap<QueueStats> queues = new Long2ObjectOpenHashMap<>();
+    private final Long2LongOpenHashMap queueHeapBytes = new Long2LongOpenHashMap();
     private final Long2ObjectOpenHashMap<TenantHoldings> queueSums = new Long2ObjectOpenHashMap<>();
     private final ConcurrentHashMap<Long, TenantHoldings> tenants = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, SubscriptionLags.Topic> topics = new ConcurrentHashMap<>();
@@ -85,10 +87,13 @@ final class ShardFigures implements ChangeVisitor {
         return looking;
     }
 
-    private void forget() {
+    /** The machine was replaced, or this node no longer holds the shard. */
+    void forget() {
         queues.keySet().forEach(queueId -> consumers.put(queueId, List.of()));
         queues.clear();
         queueSums.clear();
+        queueHeapBytes.clear();
+        tenants.forEach((tenantId, held) -> node.memory().add(tenantId, -held.heapBytes()));
         tenants.clear();
         topics.clear();
         liveBytes.set(0);
@@ -103,9 +108,10 @@ final class ShardFigures implements ChangeVisitor {
     }
 
     @Override
-    public void queue(long tenantId, long groupId, long queueId, @Nullable QueueStats stats) {
+    public void queue(long tenantId, long groupId, long queueId, @Nullable QueueStats stats, long heapBytes) {
         QueueStats before = stats == null ? queues.remove(queueId) : queues.put(queueId, stats);
-        TenantHoldings more = TenantHoldings.of(stats).minus(TenantHoldings.of(before));
+        long heapBefore = heapBytes == 0 ? queueHeapBytes.remove(queueId) : queueHeapBytes.put(queueId, heapBytes);
+        TenantHoldings more = TenantHoldings.of(stats, heapBytes).minus(TenantHoldings.of(before, heapBefore));
         queueSums.merge(tenantId, more, TenantHoldings::plus);
         if (counts && stats != null) {
             dropped.count(machine(), groupId, queueId, tenantId, before, stats);
@@ -136,6 +142,7 @@ final class ShardFigures implements ChangeVisitor {
                 .plus(TenantHoldings.of(machine().usage(tenantId)));
         TenantHoldings before = now.equals(TenantHoldings.NONE) ? tenants.remove(tenantId) : tenants.put(tenantId, now);
         liveBytes.addAndGet(now.storageBytes() - (before == null ? 0 : before.storageBytes()));
+        node.memory().add(tenantId, now.heapBytes() - (before == null ? 0 : before.heapBytes()));
         if (now.equals(TenantHoldings.NONE)) {
             queueSums.remove(tenantId);
         }

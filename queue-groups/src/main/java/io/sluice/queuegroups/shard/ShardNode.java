@@ -44,7 +44,8 @@ public final class ShardNode implements QueueGroups {
     private ShardNode(QueueGroupsEnvironment env) {
         this.env = env;
         this.threads = ShardThreads.start(env.vertx(), env.groups().bodyReaderThreads());
-        this.figures = new NodeFigures(env.meters(), env.tenants());
+        this.figures = new NodeFigures(
+                env.meters(), env.tenants(), Runtime.getRuntime().maxMemory());
         this.disks = new ReplicaDisks(env.clocks().steadyMs());
         this.router = new BusRouter(
                 env.vertx(),

@@ -41,6 +41,10 @@ final class ShardParts {
     private static final int NODE_WEIGHT = 100;
     private static final long LANE_CACHE_BYTES = 4L << 20;
     private static final long VERSION_TIMEOUT_MS = 3_000;
+    /** A loose run takes up to 500 B, and all tenants may have twice as many as one: an eighth of the heap. */
+    private static final long HEAP_BYTES_PER_LOOSE_RUN = 8_192;
+
+    private static final long LEAST_LOOSE_RUNS = 16_384;
 
     private final int shard;
     private final QueueGroupsEnvironment env;
@@ -242,6 +246,7 @@ final class ShardParts {
             opened.close();
         }
         verticles.undeployAll();
+        machine.answer((now, effects) -> shardFigures.forget());
     }
 
     /** The shard's own verticle is deployed while the machine is being made, so it can't be bound to the machine. */
@@ -267,13 +272,14 @@ final class ShardParts {
     }
 
     private static MachineLimits limits(QueueGroupsEnvironment env) {
+        long heapBytes = Runtime.getRuntime().maxMemory() / env.log().shards();
         MachineLimits rest = MachineLimits.DEFAULT;
         return new MachineLimits(
                 env.groups().maxProducersPerGroup(),
                 env.groups().producerExpiryMs(),
                 rest.maxConsumersPerQueue(),
                 rest.maxLooseRunsPerQueue(),
-                rest.maxLooseRunsPerTenant(),
+                (int) Math.max(LEAST_LOOSE_RUNS, Math.min(Integer.MAX_VALUE, heapBytes / HEAP_BYTES_PER_LOOSE_RUN)),
                 rest.maxRejectedRangesPerProducer(),
                 env.groups().maxProducerBytesPerTenant(),
                 rest.tickWorkCount(),

@@ -131,6 +131,10 @@ final class TenantFigures {
                 "sluice_loose_runs",
                 "Runs of messages that are checked out or wait for redelivery or for their key",
                 () -> holdings.looseRuns());
+        meters.gauge(
+                "sluice_backlog_memory_bytes",
+                "Heap for references to waiting messages, and for ids that find repeats",
+                () -> holdings.heapBytes());
         meters.gauge("sluice_consumers", "Consumers subscribed", () -> holdings.consumers());
     }
 }

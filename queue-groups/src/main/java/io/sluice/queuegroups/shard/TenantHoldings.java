@@ -14,21 +14,42 @@ record TenantHoldings(
         long failing,
         long blockedKeys,
         long producerBytes,
-        long looseRuns) {
-    static final TenantHoldings NONE = new TenantHoldings(0, 0, 0, 0, 0, 0, 0, 0, 0);
+        long looseRuns,
+        long heapBytes) {
+    private static final int DEDUPE_ID_BYTES = 40;
+
+    static final TenantHoldings NONE = new TenantHoldings(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
     static TenantHoldings of(TenantUsage usage) {
         return new TenantHoldings(
-                usage.storageBytes(), usage.unacked(), 0, 0, 0, 0, 0, usage.producerBytes(), usage.looseRuns());
+                usage.storageBytes(),
+                usage.unacked(),
+                0,
+                0,
+                0,
+                0,
+                0,
+                usage.producerBytes(),
+                usage.looseRuns(),
+                usage.dedupeIds() * DEDUPE_ID_BYTES);
     }
 
     /** What the tenant's usage does not tell already. */
-    static TenantHoldings of(@Nullable QueueStats queue) {
+    static TenantHoldings of(@Nullable QueueStats queue, long heapBytes) {
         if (queue == null) {
             return NONE;
         }
         return new TenantHoldings(
-                0, 0, queue.ready(), queue.delayed(), queue.consumers(), queue.failing(), queue.blockedKeys(), 0, 0);
+                0,
+                0,
+                queue.ready(),
+                queue.delayed(),
+                queue.consumers(),
+                queue.failing(),
+                queue.blockedKeys(),
+                0,
+                0,
+                heapBytes);
     }
 
     TenantHoldings minus(TenantHoldings other) {
@@ -41,7 +62,8 @@ record TenantHoldings(
                 failing - other.failing,
                 blockedKeys - other.blockedKeys,
                 producerBytes - other.producerBytes,
-                looseRuns - other.looseRuns);
+                looseRuns - other.looseRuns,
+                heapBytes - other.heapBytes);
     }
 
     TenantHoldings plus(TenantHoldings other) {
@@ -54,6 +76,7 @@ record TenantHoldings(
                 failing + other.failing,
                 blockedKeys + other.blockedKeys,
                 producerBytes + other.producerBytes,
-                looseRuns + other.looseRuns);
+                looseRuns + other.looseRuns,
+                heapBytes + other.heapBytes);
     }
 }

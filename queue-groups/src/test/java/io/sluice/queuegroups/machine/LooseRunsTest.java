@@ -114,20 +114,35 @@ class LooseRunsTest {
         h.apply(h.settle(1, epoch, 1, requeue(1, BOUND, 1_000_000)));
         assertThat(h.stats(10).ready()).as("nothing fresh is given out").isEqualTo(20);
 
-        h.apply(new DefineGroupCommand(1, GroupForm.WORK, "neighbour", "orders").forGroup(NEIGHBOUR, 2));
-        h.apply(new DefineQueueCommand(2, 50, 0, "q", BY_KEY).forGroup(NEIGHBOUR, 2));
+        assertThat(takenByNewTenant(NEIGHBOUR, 5)).isEqualTo(5);
+    }
+
+    @Test
+    void tenantsThatNeverAckShareOneBoundAndEachStillGetsSome() {
+        List<Integer> taken = new ArrayList<>();
+        for (long tenant = NEIGHBOUR; tenant < NEIGHBOUR + 6; tenant++) {
+            taken.add(takenByNewTenant(tenant, 30));
+            h.restart();
+        }
+        assertThat(taken).containsExactly(BOUND, 5, 3, 1, 1, 1);
+    }
+
+    /** Publishes so many messages, and answers how many its consumer gets without an ack. */
+    private int takenByNewTenant(long tenant, int count) {
+        h.apply(new DefineGroupCommand(1, GroupForm.WORK, "neighbour", "orders").forGroup(tenant, tenant));
+        h.apply(new DefineQueueCommand(2, 10 * tenant, 0, "q", BY_KEY).forGroup(tenant, tenant));
         int other = only(
-                        h.apply(new OpenProducerCommand("p", "key").from(NEIGHBOUR, 2, ORIGIN, 200)),
+                        h.apply(new OpenProducerCommand("p", "key").from(tenant, tenant, ORIGIN, 200)),
                         ShardEvent.ProducerOpened.class)
                 .get(0)
                 .epoch();
-        h.apply(new SubscribeCommand(50, 100, 1 << 20).from(NEIGHBOUR, 2, ORIGIN, 201));
-        var messages = Messages.encode(apart(1, 5));
+        h.apply(new SubscribeCommand(10 * tenant, 100, 1 << 20).from(tenant, tenant, ORIGIN, 201));
+        var messages = Messages.encode(apart(1, count));
         var section = new PublishCommand.Section(
-                50, 5, messages.remaining(), apart(1, 1).get(0).flags());
+                10 * tenant, count, messages.remaining(), apart(1, 1).get(0).flags());
         List<Harness.Sent> sent = h.apply(
-                new PublishCommand(other, 1, false, List.of(section), messages).from(NEIGHBOUR, 2, ORIGIN, 200));
-        assertThat(h.ids(sent)).hasSize(5);
+                new PublishCommand(other, 1, false, List.of(section), messages).from(tenant, tenant, ORIGIN, 200));
+        return h.ids(sent).size();
     }
 
     @Test

@@ -21,7 +21,7 @@ final class ToldChanges implements ChangeVisitor {
     }
 
     @Override
-    public void queue(long tenantId, long groupId, long queueId, @Nullable QueueStats stats) {
+    public void queue(long tenantId, long groupId, long queueId, @Nullable QueueStats stats, long heapBytes) {
         if (stats == null) {
             queues.remove(queueId);
         } else {

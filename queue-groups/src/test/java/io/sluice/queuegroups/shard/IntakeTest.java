@@ -18,8 +18,8 @@ final class IntakeTest {
     private static final int REFUSALS = 1_000 * 200;
 
     private final FairQueue queue = new FairQueue(16 << 10, tenant -> 1, () -> 0);
-    private final Intake intake = new Intake(
-            queue, new Intake.Bounds(MAX_PENDING, 1 << 20, 0), new NodeFigures(new RecordingMeters(), new Names()));
+    private final NodeFigures figures = new NodeFigures(new RecordingMeters(), new Names(), 600 << 20);
+    private final Intake intake = new Intake(queue, new Intake.Bounds(MAX_PENDING, 1 << 20, 0), figures);
 
     private static final class Names implements TenantLookup {
         @Override
@@ -52,6 +52,30 @@ final class IntakeTest {
         intake.take(newer, 2, (command, code, message) -> failed.add(code));
         assertThat(failed).hasSize(1);
         assertThat(queue.pendingBytes()).isPositive();
+    }
+
+    private boolean isTaken(long tenant) {
+        long before = queue.pendingBytes(tenant);
+        publish(tenant);
+        return queue.pendingBytes(tenant) > before + PIECE;
+    }
+
+    @Test
+    void tenantsWhoseBacklogsFillTheHeapAreRefusedAndOthersAreNot() {
+        figures.memory().add(1, 45 << 20);
+        assertThat(isTaken(1)).isTrue();
+        figures.memory().add(2, 20 << 20);
+        assertThat(isTaken(1)).isFalse();
+        assertThat(isTaken(2)).isTrue();
+
+        figures.memory().add(2, 40 << 20);
+        figures.memory().add(3, 100 << 10);
+        assertThat(isTaken(2)).isFalse();
+        assertThat(isTaken(3)).as("a small backlog on a full node").isTrue();
+
+        figures.memory().add(2, -(60 << 20));
+        assertThat(isTaken(1)).isTrue();
+        assertThat(isTaken(2)).isTrue();
     }
 
     @Test

@@ -71,7 +71,7 @@ final class LeaderHarness implements AutoCloseable {
             batches.add(m.body());
             failures.addAll(m.body().events());
         });
-        NodeFigures figures = new NodeFigures(meters, new Names());
+        NodeFigures figures = new NodeFigures(meters, new Names(), 1 << 30);
         FairQueue queue = new FairQueue(16 << 10, tenant -> 1, steadyMs::get);
         ShardLeader.Parts parts = new ShardLeader.Parts(
                 queue,

@@ -51,6 +51,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 class ShardFiguresTest {
@@ -58,7 +60,7 @@ class ShardFiguresTest {
 
     private final Events events = new Events(() -> 0);
     private final RecordingMeters meters = new RecordingMeters();
-    private final NodeFigures node = new NodeFigures(meters, new Names());
+    private final NodeFigures node = new NodeFigures(meters, new Names(), 16 << 10);
     private final DroppedMessages dropped = new DroppedMessages("shard-0", node, events);
     private final List<Long> gone = new ArrayList<>();
     private final ShardFigures figures = new ShardFigures(0, node, dropped, gone::add);
@@ -107,6 +109,26 @@ class ShardFiguresTest {
         apply(new ChangeSubscriptionCommand(10, ChangeSubscriptionCommand.Change.DELETE, "billing").forGroup(7, 1));
         look();
         assertThat(meters.rows(5)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"WORK,0", "WORK,60000", "TOPIC,0", "TOPIC,60000"})
+    void countsTheMemoryOfWaitingMessagesOnEveryReplica(GroupForm form, long delayMs) {
+        QueueOptions options = QueueOptions.DEFAULT.with(QueueOption.FORM, form).with(QueueOption.DELAY_MS, delayMs);
+        if (form == GroupForm.TOPIC) {
+            options = options.with(Map.of("subscriptions", Map.of("billing", "#")));
+        }
+        apply(new DefineGroupCommand(1, GroupForm.WORK, "acme", "orders").forGroup(7, 1));
+        apply(new DefineQueueCommand(2, 10, 0, "events", options).forGroup(7, 1));
+        apply(new OpenProducerCommand("p", "key").from(7, 1, ORIGIN, 5));
+        for (int sequence = 1; sequence <= 2_048; sequence++) {
+            publish(sequence);
+        }
+        look();
+        assertThat(node.memory().isExceededBy(7)).isTrue();
+        apply(new DeleteQueueCommand(3, 10).forGroup(7, 1));
+        look();
+        assertThat(node.memory().isExceededBy(7)).isFalse();
     }
 
     @Test
@@ -232,7 +254,7 @@ class ShardFiguresTest {
         List<Long> told = new ArrayList<>();
         machine.tellChanges(Integer.MAX_VALUE, new ChangeVisitor() {
             @Override
-            public void queue(long tenantId, long groupId, long queueId, @Nullable QueueStats stats) {
+            public void queue(long tenantId, long groupId, long queueId, @Nullable QueueStats stats, long heapBytes) {
                 told.add(queueId);
             }
 

@@ -20,7 +20,7 @@ import io.sluice.queuegroups.machine.state.StateWriter;
  * @param maxConsumersPerQueue consumers of one queue
  * @param maxLooseRunsPerQueue runs of one queue that are checked out, wait for redelivery or for their key; beyond it
  *     nothing fresh is given out
- * @param maxLooseRunsPerTenant the same for all queues of a tenant; each may have a small share in any case
+ * @param maxLooseRunsPerTenant the same for all queues of a tenant; all tenants together may have twice as many
  * @param maxRejectedRangesPerProducer remembered ranges of rejected sequences
  * @param maxProducerBytesPerTenant memory for what is remembered of one tenant's producers
  * @param tickWorkCount units of work (runs released, expired or made ready) that one TICK does at most

@@ -12,6 +12,7 @@ import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.Ledger;
 import io.sluice.queuegroups.machine.store.PinTable;
 import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.store.ShardTotals;
 import io.sluice.queuegroups.machine.store.TenantUsage;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import it.unimi.dsi.fastutil.longs.Long2ObjectLinkedOpenHashMap;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class Groups {
     private final ShardScope scope;
     private final PinTable pins = new PinTable();
+    private final ShardTotals totals = new ShardTotals();
     private final Long2ObjectLinkedOpenHashMap<GroupMachine> groups = new Long2ObjectLinkedOpenHashMap<>();
     private final LongLinkedOpenHashSet deleted = new LongLinkedOpenHashSet();
     private final Long2ObjectLinkedOpenHashMap<Ledger> tenants = new Long2ObjectLinkedOpenHashMap<>();
@@ -61,7 +63,7 @@ public final class Groups {
     }
 
     public GroupContext context(long tenantId, long groupId) {
-        Ledger ledger = tenants.computeIfAbsent(tenantId, id -> new Ledger(id, pins));
+        Ledger ledger = tenants.computeIfAbsent(tenantId, id -> new Ledger(id, pins, totals));
         return new GroupContext(tenantId, groupId, ledger, scope);
     }
 

@@ -98,6 +98,9 @@ public interface Queue {
 
     long heldMessages();
 
+    /** About the memory that the references to its ready and delayed messages take. */
+    long heapBytes();
+
     /** Messages for somebody who only looks, the oldest first. */
     List<StoredMessage> peek(Peek.Part part, long after, int most);
 

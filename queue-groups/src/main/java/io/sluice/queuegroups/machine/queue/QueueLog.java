@@ -167,6 +167,10 @@ final class QueueLog {
         }
     }
 
+    long heapBytes() {
+        return RunDeque.heapBytes(ready().lines()) + RunDeque.heapBytes(delayed.buckets());
+    }
+
     void write(StateWriter out) {
         out.varint(nextPosition);
         out.bool(lanes != null);

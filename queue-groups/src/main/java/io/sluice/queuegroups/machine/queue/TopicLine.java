@@ -227,6 +227,10 @@ final class TopicLine {
         }
     }
 
+    long heapBytes() {
+        return ready.heapBytes() + RunDeque.heapBytes(delayed.buckets());
+    }
+
     void forEachDelayed(Consumer<Run> visitor) {
         delayed.buckets().forEach(bucket -> bucket.forEach(visitor));
     }

@@ -305,6 +305,11 @@ public final class TopicQueue implements Queue {
     }
 
     @Override
+    public long heapBytes() {
+        return lines.all().stream().mapToLong(TopicLine::heapBytes).sum();
+    }
+
+    @Override
     public long heldMessages() {
         return shared.messages()
                 + lines.all().stream().mapToLong(TopicLine::messages).sum();

@@ -301,6 +301,11 @@ public final class WorkQueue implements Queue, RedriveTarget {
     }
 
     @Override
+    public long heapBytes() {
+        return log.heapBytes();
+    }
+
+    @Override
     public long heldMessages() {
         return holdings.messages();
     }

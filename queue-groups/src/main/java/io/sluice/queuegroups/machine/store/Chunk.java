@@ -65,6 +65,11 @@ public record Chunk(
                 endPosition);
     }
 
+    /** About what it takes in memory. */
+    long heapBytes() {
+        return RunDeque.RUN_HEAP_BYTES + (long) data.length;
+    }
+
     void forEach(Consumer<Run> visitor) {
         RunCodec.readAll(new StateReader(ByteBuffer.wrap(data)), visitor);
     }

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 public final class Ledger implements Storage {
     private final long tenantId;
     private final PinTable pins;
+    private final ShardTotals totals;
     /** Of each group that has any, by its id: where one must go, it may be another group's. */
     private final TreeMap<Long, IdleProducers> producers = new TreeMap<>();
 
@@ -21,7 +22,13 @@ public final class Ledger implements Storage {
     private long dedupeIds;
     private long lanes;
 
+    /** A ledger that counts against no bounds of a shard. */
     public Ledger(long tenantId, PinTable pins) {
+        this(tenantId, pins, new ShardTotals());
+    }
+
+    public Ledger(long tenantId, PinTable pins, ShardTotals totals) {
+        this.totals = totals;
         this.tenantId = tenantId;
         this.pins = pins;
     }
@@ -70,6 +77,7 @@ public final class Ledger implements Storage {
     /** So many more runs are checked out or wait, or fewer. */
     public void loosen(long moreRuns) {
         looseRuns += moreRuns;
+        totals.looseRuns += moreRuns;
     }
 
     /** So many more ids of messages are remembered, or fewer. */
@@ -94,7 +102,7 @@ public final class Ledger implements Storage {
     public void forgetBounded() {
         producers.clear();
         producerBytes = 0;
-        looseRuns = 0;
+        loosen(-looseRuns);
         subscriptions = 0;
         dedupeIds = 0;
         lanes = 0;
@@ -102,6 +110,11 @@ public final class Ledger implements Storage {
 
     public long looseRuns() {
         return looseRuns;
+    }
+
+    /** Of all tenants together. */
+    public long looseRunsOfShard() {
+        return totals.looseRuns;
     }
 
     /** So many more subscriptions of topics, or fewer. */

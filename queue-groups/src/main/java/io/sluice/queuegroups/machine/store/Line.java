@@ -274,6 +274,11 @@ public final class Line {
         Check.that(expected.equals(places), "places in a line: " + places + ", but its readers are at " + expected);
     }
 
+    /** About what its runs take in memory. */
+    public long heapBytes() {
+        return RunDeque.heapBytes(sealed.values(), tail.size());
+    }
+
     public void write(StateWriter out) {
         out.varint(front);
         out.varint(end);

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 public final class RunDeque implements ReadyRuns {
     /** Large enough that the object around a chunk costs little, small enough that rewriting one does too. */
     public static final int CHUNK_RUNS = 512;
+    /** About what a decoded run takes in memory. */
+    static final int RUN_HEAP_BYTES = 100;
 
     private ArrayDeque<Run> head = new ArrayDeque<>(2);
     private ArrayDeque<Chunk> sealed = new ArrayDeque<>(2);
@@ -144,6 +146,23 @@ public final class RunDeque implements ReadyRuns {
         bytes = 0;
         minExpiryMs = Run.NEVER;
         return all;
+    }
+
+    /** About what the runs of these take in memory. */
+    public static long heapBytes(Iterable<RunDeque> deques) {
+        long sum = 0;
+        for (RunDeque deque : deques) {
+            sum += heapBytes(deque.sealed, deque.head.size() + deque.tail.size());
+        }
+        return sum;
+    }
+
+    static long heapBytes(Iterable<Chunk> chunks, long decodedRuns) {
+        long sum = decodedRuns * RUN_HEAP_BYTES;
+        for (Chunk chunk : chunks) {
+            sum += chunk.heapBytes();
+        }
+        return sum;
     }
 
     private void refill() {

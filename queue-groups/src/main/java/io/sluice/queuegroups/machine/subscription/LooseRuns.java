@@ -13,11 +13,16 @@ import io.sluice.queuegroups.machine.store.Run;
  * all queues of a tenant. Beyond a bound nothing fresh is given out until some are acked. A queue always gets a small
  * share, so that one where nothing moves does not hold up the tenant's others.
  *
+ * <p>All tenants of a shard share twice the bound of one: each may have as many as are still free, and some in any
+ * case.
+ *
  * <p><em>Invariant:</em> outside a command the tenant's ledger has the count of each of its queues.
  */
 final class LooseRuns {
     /** Part of the tenant's bound that each queue may have in any case. */
     private static final int SHARE = 1_024;
+    /** Part of its bound that a tenant may have whatever other tenants hold. */
+    private static final int TENANT_SHARE = 64;
 
     private static final long RETRY_MS = 250;
 
@@ -43,9 +48,12 @@ final class LooseRuns {
     }
 
     private boolean tenantIsFull() {
-        int most = context.limits().maxLooseRunsPerTenant();
+        long most = context.limits().maxLooseRunsPerTenant();
         long ofTenant = context.ledger().looseRuns() - counted + count();
-        return ofTenant >= most && count() >= Math.max(1, most / SHARE);
+        long free = 2 * most - (context.ledger().looseRunsOfShard() - counted + count());
+        // The shares of thousands of queues would add up to more than the bound.
+        long ofQueue = free > 0 ? most / SHARE : 0;
+        return ofTenant >= Math.max(free, most / TENANT_SHARE) && count() >= Math.max(1, ofQueue);
     }
 
     /** Tells the ledger; after every change. */
