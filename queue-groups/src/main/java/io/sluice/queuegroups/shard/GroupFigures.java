@@ -3,6 +3,7 @@ package io.sluice.queuegroups.shard;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ShardEvent;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * A group's contribution to its tenant's meters, from the effects that its verticle performs.
@@ -10,35 +11,35 @@ import java.util.function.LongSupplier;
  * <p><em>Confined to:</em> the verticle's context.
  */
 final class GroupFigures {
-    private final TenantFigures tenant;
+    private final Supplier<TenantFigures> tenant;
     private final LongSupplier clockMs;
 
-    GroupFigures(TenantFigures tenant, LongSupplier clockMs) {
+    GroupFigures(Supplier<TenantFigures> tenant, LongSupplier clockMs) {
         this.tenant = tenant;
         this.clockMs = clockMs;
     }
 
     void performed(Effect effect) {
         if (effect instanceof ShardEvent.Confirmed e) {
-            tenant.confirmed(e.lastSequence() - e.firstSequence() + 1);
+            tenant.get().confirmed(e.lastSequence() - e.firstSequence() + 1);
         } else if (effect instanceof Effect.Settled e) {
-            tenant.acked(e.acked());
+            tenant.get().acked(e.acked());
         } else if (effect instanceof ShardEvent.ReceiptsSettled e) {
-            tenant.acked(e.acked());
+            tenant.get().acked(e.acked());
         }
     }
 
     void bodyRead() {
-        tenant.bodyRead();
+        tenant.get().bodyRead();
     }
 
     void delivered(Effect.Deliver deliver) {
-        tenant.delivered(deliver.count(), deliver.bytes());
+        tenant.get().delivered(deliver.count(), deliver.bytes());
         if (deliver.deliveryCount() > 1) {
-            tenant.redelivered(deliver.count());
+            tenant.get().redelivered(deliver.count());
         } else {
             long dwellMs = Math.max(0, clockMs.getAsLong() - deliver.timestampMs());
-            tenant.dwelt(dwellMs * 1_000_000, deliver.count());
+            tenant.get().dwelt(dwellMs * 1_000_000, deliver.count());
         }
     }
 }

@@ -19,8 +19,6 @@ final class Intake {
     private final Bounds bounds;
     private final NodeFigures figures;
     private String diskShort = "";
-    private long lastTenantId = -1;
-    private TenantFigures lastTenant;
 
     /**
      * @param maxPendingBytes cost of a tenant's waiting commands beyond which its PUBLISH commands are refused; other
@@ -39,7 +37,6 @@ final class Intake {
         this.queue = queue;
         this.bounds = bounds;
         this.figures = figures;
-        this.lastTenant = figures.tenant(0);
     }
 
     /** Free disk as last seen, and whether too few of the other replicas have room. */
@@ -84,7 +81,7 @@ final class Intake {
         } else if (exceeds(publish, publishBytes())) {
             refuse(publish, ErrorCode.THROTTLED, "too much waits for the log already; retry later", failed);
         } else {
-            figuresOf(publish).published(PublishCommand.countOf(publish));
+            figures.tenant(publish.tenantId()).published(PublishCommand.countOf(publish));
             queue.add(new Pending(publish, null));
         }
     }
@@ -113,13 +110,5 @@ final class Intake {
     private boolean exceeds(ShardCommand command, long bytes) {
         long waiting = queue.pendingBytes(command.tenantId());
         return waiting > 0 && waiting + command.costBytes() > bytes;
-    }
-
-    private TenantFigures figuresOf(ShardCommand command) {
-        if (command.tenantId() != lastTenantId) {
-            lastTenantId = command.tenantId();
-            lastTenant = figures.tenant(lastTenantId);
-        }
-        return lastTenant;
     }
 }

@@ -12,6 +12,9 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** The meters of all tenants and what each holds over all shards that lead on this node. Safe for any thread. */
 final class NodeFigures {
+    /** Stands for the tenants whose names this node does not know. */
+    private static final long UNKNOWN = -1;
+
     private final Meters meters;
     private final TenantLookup tenants;
     private final BacklogMemory memory;
@@ -48,8 +51,17 @@ final class NodeFigures {
         return lags;
     }
 
+    /** Callers must not keep it: a shard can serve a new tenant before this node knows its name. */
     TenantFigures tenant(long tenantId) {
-        return byTenant.computeIfAbsent(tenantId, id -> TenantFigures.of(meters, nameOf(id)));
+        TenantFigures known = byTenant.get(tenantId);
+        return known != null
+                ? known
+                : byTenant.computeIfAbsent(
+                        isNamed(tenantId) ? tenantId : UNKNOWN, id -> TenantFigures.of(meters, nameOf(id)));
+    }
+
+    private boolean isNamed(long tenantId) {
+        return tenantId == 0 || !tenants.name(tenantId).isEmpty();
     }
 
     /** @param holdings of the shard's tenants, kept up to date by its owner */
@@ -79,23 +91,28 @@ final class NodeFigures {
             changed.addAll(shown);
             byShard.values().forEach(holdings -> changed.addAll(holdings.keySet()));
         }
+        List<Long> unnamed = new ArrayList<>();
         for (Iterator<Long> each = changed.iterator(); each.hasNext(); ) {
             Long tenantId = each.next();
             // First, or else a change during the look would be forgotten.
             each.remove();
-            show(tenantId);
+            if (!show(tenantId)) {
+                unnamed.add(tenantId);
+            }
         }
-        byTenant.keySet()
-                .removeIf(tenantId -> !shown.contains(tenantId)
-                        && tenantId != 0
-                        && tenants.name(tenantId).isEmpty());
+        changed.addAll(unnamed);
+        byTenant.keySet().removeIf(tenantId -> !shown.contains(tenantId) && !isNamed(tenantId));
         byShard.forEach((shard, holdings) -> listener.usage(shard, uses(holdings)));
     }
 
-    private void show(Long tenantId) {
+    /** @return false if the tenant holds something, and its name is not known yet */
+    private boolean show(Long tenantId) {
         TenantHoldings sum = TenantHoldings.NONE;
         for (Map<Long, TenantHoldings> holdings : byShard.values()) {
             sum = sum.plus(holdings.getOrDefault(tenantId, TenantHoldings.NONE));
+        }
+        if (!shown.contains(tenantId) && !isNamed(tenantId)) {
+            return sum.equals(TenantHoldings.NONE);
         }
         boolean wasShown = shown.remove(tenantId);
         if (!sum.equals(TenantHoldings.NONE)) {
@@ -104,6 +121,7 @@ final class NodeFigures {
         if (wasShown || shown.contains(tenantId)) {
             tenant(tenantId).holds(sum);
         }
+        return true;
     }
 
     private static List<UsageListener.TenantUse> uses(Map<Long, TenantHoldings> holdings) {

@@ -89,7 +89,7 @@ final class ShardParts {
         this.verticles = new GroupVerticles(
                 env.vertx(),
                 (groupId, tenantId) -> new QueueGroupVerticle(
-                        groupId, tenantId, lanes, new GroupFigures(figures.tenant(tenantId), clock)),
+                        groupId, tenantId, lanes, new GroupFigures(() -> figures.tenant(tenantId), clock)),
                 this::tenantOf);
         DroppedMessages dropped =
                 new DroppedMessages(name(), figures, env.meters().events());

@@ -59,7 +59,7 @@ class QueueGroupVerticleTest {
                         () -> disk.lookups.get() * 1_000L),
                 failures);
         TenantFigures figures = TenantFigures.of(new RecordingMeters(), "t");
-        return new QueueGroupVerticle(21, 11, lanes, new GroupFigures(figures, System::currentTimeMillis));
+        return new QueueGroupVerticle(21, 11, lanes, new GroupFigures(() -> figures, System::currentTimeMillis));
     }
 
     @BeforeEach

@@ -2,6 +2,9 @@ package io.sluice.queuegroups.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.queuegroups.api.TenantLookup;
+import java.util.HashMap;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class TenantFiguresTest {
@@ -24,5 +27,31 @@ class TenantFiguresTest {
         assertThat(meters.count("acme/sluice_log_wait_ms_total")).isEqualTo(2);
         assertThat(meters.count("acme/sluice_log_commands_total")).isEqualTo(20);
         assertThat(meters.count("acme/sluice_log_bytes_total")).isEqualTo(1_000);
+    }
+
+    @Test
+    void tenantIsCountedUnderItsNameAsSoonAsTheNodeKnowsIt() {
+        RecordingMeters meters = new RecordingMeters();
+        Map<Long, String> names = new HashMap<>();
+        NodeFigures node = new NodeFigures(meters, new TenantLookup() {
+            @Override
+            public int weight(long tenantId) {
+                return 1;
+            }
+
+            @Override
+            public String name(long tenantId) {
+                return names.getOrDefault(tenantId, "");
+            }
+        });
+        node.leading(0, Map.of(7L, new TenantHoldings(0, 0, 0, 0, 0, 3, 2, 0, 0)));
+        node.tenant(7).published(1);
+        node.publish((shard, uses) -> {});
+
+        names.put(7L, "acme");
+        node.tenant(7).published(5);
+        node.publish((shard, uses) -> {});
+        assertThat(meters.count("acme/sluice_published_total")).isEqualTo(5);
+        assertThat(meters.gauge("acme/sluice_failing")).isEqualTo(3);
     }
 }
