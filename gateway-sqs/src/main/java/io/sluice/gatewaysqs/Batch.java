@@ -1,5 +1,6 @@
 package io.sluice.gatewaysqs;
 
+import io.sluice.gatewaysqs.wire.Action;
 import io.sluice.gatewaysqs.wire.Fault;
 import io.sluice.gatewaysqs.wire.Fault.Code;
 import io.sluice.gatewaysqs.wire.Parameters;
@@ -11,33 +12,36 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The entries of a batch, and its answer once each of them has its outcome. */
+/** The answer to a batch, once each of its entries has an outcome. */
 final class Batch {
     private static final int MAX_ENTRIES = 10;
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9_-]{1,80}");
 
-    private final SqsRequest request;
-    private final List<Parameters> entries;
+    private final Reply reply;
+    private final Action action;
+    private final List<String> ids;
     private final @Nullable JsonObject[] successful;
     private final @Nullable JsonObject[] failed;
     private int left;
+    private int retryableCount;
 
-    private Batch(SqsRequest request, List<Parameters> entries) {
-        this.request = request;
-        this.entries = entries;
+    Batch(SqsRequest request, List<Parameters> entries) {
+        this.reply = request.reply();
+        this.action = request.action();
+        this.ids = entries.stream().map(entry -> entry.text("Id", "")).toList();
         this.successful = new JsonObject[entries.size()];
         this.failed = new JsonObject[entries.size()];
         this.left = entries.size();
     }
 
     /** The parameters have a fault if the batch is refused as a whole. */
-    static Batch read(SqsRequest request) {
+    static List<Parameters> entries(SqsRequest request) {
         List<Parameters> entries = request.parameters().entries("Entries");
         Fault fault = check(request.action().label().replace("Batch", ""), entries);
         if (fault != null) {
             request.parameters().fail(fault);
         }
-        return new Batch(request, entries);
+        return entries;
     }
 
     private static @Nullable Fault check(String action, List<Parameters> entries) {
@@ -68,27 +72,25 @@ final class Batch {
         return null;
     }
 
-    List<Parameters> entries() {
-        return entries;
-    }
-
     /** @param result of the entry at that place, without its id */
     void succeeded(int index, JsonObject result) {
-        successful[index] = new JsonObject().put("Id", id(index)).mergeIn(result);
+        successful[index] = new JsonObject().put("Id", ids.get(index)).mergeIn(result);
         done();
     }
 
-    void failed(int index, Fault fault) {
+    /** SDKs back off and repeat a request that is refused as a whole, but never an entry. */
+    void failed(int index, Fault fault, int retryAfterMs) {
+        boolean retryable = fault.code() == Code.REQUEST_THROTTLED || fault.code() == Code.SERVICE_UNAVAILABLE;
+        if (retryable && ++retryableCount == ids.size()) {
+            reply.refuse(fault, retryAfterMs);
+            return;
+        }
         failed[index] = new JsonObject()
-                .put("Id", id(index))
-                .put("SenderFault", fault.code().isOfSender())
+                .put("Id", ids.get(index))
+                .put("SenderFault", !retryable && fault.code().isOfSender())
                 .put("Code", fault.code().queryCode())
                 .put("Message", fault.message());
         done();
-    }
-
-    private String id(int index) {
-        return entries.get(index).text("Id", "");
     }
 
     /** SDKs take an empty list for one that is there. */
@@ -98,7 +100,7 @@ final class Batch {
             JsonObject result = new JsonObject();
             put(result, "Successful", successful);
             put(result, "Failed", failed);
-            request.answer(result);
+            reply.answer(action, result);
         }
     }
 

@@ -4,6 +4,7 @@ import io.sluice.gatewaysqs.message.AttributeFilter;
 import io.sluice.gatewaysqs.message.ReceivedView;
 import io.sluice.gatewaysqs.message.SqsMessage;
 import io.sluice.gatewaysqs.message.StoredForm;
+import io.sluice.gatewaysqs.queue.QueueNames;
 import io.sluice.gatewaysqs.queue.QueueSettings;
 import io.sluice.gatewaysqs.wire.Action;
 import io.sluice.gatewaysqs.wire.Fault;
@@ -32,6 +33,11 @@ final class Receiving {
     /** For messages that return before their receiver has its answer. */
     private static final int SHORT_LEASE_MS = 10_000;
 
+    /** Of a list of attribute names. It stays in memory while the receiver waits. */
+    private static final int MAX_NAMES = 100;
+
+    private static final int MAX_NAMES_CHARS = 4_096;
+
     private Receiving() {}
 
     static void receive(SqsRequest request) {
@@ -45,15 +51,15 @@ final class Receiving {
         int waitSeconds = parameters.number("WaitTimeSeconds", settings.waitSeconds(), 0, MAX_WAIT_SECONDS);
         int visibleAfterSeconds =
                 parameters.number("VisibilityTimeout", settings.visibilitySeconds(), 0, MAX_VISIBILITY_SECONDS);
-        List<String> system = new ArrayList<>(parameters.texts("AttributeNames"));
-        system.addAll(parameters.texts("MessageSystemAttributeNames"));
+        List<String> system = new ArrayList<>(names(parameters, "AttributeNames"));
+        system.addAll(names(parameters, "MessageSystemAttributeNames"));
         ReceivedView view = new ReceivedView(
-                new AttributeFilter(system), new AttributeFilter(parameters.texts("MessageAttributeNames")));
+                new AttributeFilter(system), new AttributeFilter(names(parameters, "MessageAttributeNames")));
         if (!request.isRefused()) {
             // A lease of 0 is the queue's own.
             int leaseMs = visibleAfterSeconds == 0 ? SHORT_LEASE_MS : visibleAfterSeconds * 1_000;
-            UnaryOperator<String> sourceArn = source -> request.names()
-                    .arn(request.region(), new QueueAddress(queue.address().group(), source));
+            UnaryOperator<String> sourceArn =
+                    arns(request.names(), request.region(), queue.address().group());
             Poll poll = new Poll(request, view, sourceArn, settings.fifo(), visibleAfterSeconds == 0);
             poll.start(id -> new Receive(
                     id,
@@ -63,6 +69,19 @@ final class Receiving {
                     leaseMs,
                     queue.address().toString()));
         }
+    }
+
+    private static List<String> names(Parameters parameters, String list) {
+        List<String> names = parameters.texts(list);
+        if (names.size() > MAX_NAMES || names.stream().mapToInt(String::length).sum() > MAX_NAMES_CHARS) {
+            parameters.fail(Fault.invalid(list + " can have " + MAX_NAMES + " names with " + MAX_NAMES_CHARS
+                    + " characters together. Ask for All, or for a prefix."));
+        }
+        return names;
+    }
+
+    private static UnaryOperator<String> arns(QueueNames names, String region, String group) {
+        return queue -> names.arn(region, new QueueAddress(group, queue));
     }
 
     /** If they could not be returned, they are when their lease ends. */
@@ -116,9 +135,18 @@ final class Receiving {
             JsonArray messages = new JsonArray();
             items.forEach(item -> messages.add(show(item)));
             JsonObject result = messages.isEmpty() ? new JsonObject() : new JsonObject().put("Messages", messages);
-            Runnable answer = () -> reply.answer(Action.RECEIVE_MESSAGE, result, () -> giveBack(items));
+            List<byte[]> receipts = items.stream().map(Received.Item::receipt).toList();
+            Runnable answer = () ->
+                    reply.answer(Action.RECEIVE_MESSAGE, result, session.peer()::holdUnsent, () -> giveBack(receipts));
             if (returns && !items.isEmpty()) {
-                settle(SettleReceipts.Action.REQUEUE, items, new AfterReturn(answer));
+                long bytes = items.stream()
+                        .mapToLong(item -> item.message().remaining())
+                        .sum();
+                session.peer().holdUnsent(bytes);
+                settle(SettleReceipts.Action.REQUEUE, receipts, new AfterReturn(() -> {
+                    session.peer().holdUnsent(-bytes);
+                    answer.run();
+                }));
             } else {
                 answer.run();
             }
@@ -137,14 +165,13 @@ final class Receiving {
         }
 
         /** The client never got them, so it did not fail with them either. */
-        private void giveBack(List<Received.Item> items) {
-            if (!items.isEmpty()) {
-                settle(SettleReceipts.Action.RELEASE, items, KeySession.NOBODY);
+        private void giveBack(List<byte[]> receipts) {
+            if (!receipts.isEmpty()) {
+                settle(SettleReceipts.Action.RELEASE, receipts, KeySession.NOBODY);
             }
         }
 
-        private void settle(SettleReceipts.Action action, List<Received.Item> items, KeySession.Answer then) {
-            List<byte[]> receipts = items.stream().map(Received.Item::receipt).toList();
+        private void settle(SettleReceipts.Action action, List<byte[]> receipts, KeySession.Answer then) {
             session.request(settle -> new SettleReceipts(settle, action, 0, receipts), then);
         }
 

@@ -4,7 +4,9 @@ import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gatewaysqs.wire.Action;
 import io.sluice.gatewaysqs.wire.Fault;
 import io.sluice.gatewaysqs.wire.WireProtocol;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
@@ -12,19 +14,27 @@ import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The answer to one request. After the first one, and once the client has gone, every call does nothing.
- * <em>Confined to:</em> the connection's event loop.
+ * Made on the connection's event loop; {@link #answer(Action, JsonObject)} and {@code refuse} are safe for any thread.
  */
 final class Reply {
     private static final Logger LOG = LoggerFactory.getLogger(Reply.class);
     private static final int OK = 200;
 
+    /** The JDK's format of RFC 1123 writes days without the leading zero that HTTP demands. */
+    static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
+            .withZone(ZoneOffset.UTC);
+
+    private final Thread loop = Thread.currentThread();
+    private final Context context = Vertx.currentContext();
     private final HttpServerResponse response;
     private final WireProtocol protocol;
     private final LinkMeters meters;
@@ -37,14 +47,28 @@ final class Reply {
 
     /** @param result in the shape of the JSON protocol */
     void answer(Action action, JsonObject result) {
-        answer(action, result, () -> {});
+        onLoop(() -> answer(action, result, bytes -> {}, () -> {}));
     }
 
-    /** @param whenLost called if the client is gone before it has all of the answer */
-    void answer(Action action, JsonObject result, Runnable whenLost) {
+    private void onLoop(Runnable task) {
+        if (Thread.currentThread().equals(loop)) {
+            task.run();
+        } else {
+            context.runOnContext(now -> task.run());
+        }
+    }
+
+    /**
+     * @param unsent told the size of the answer, and its negative once the node holds it no longer
+     * @param whenLost called if the client is gone before it has all of the answer
+     */
+    void answer(Action action, JsonObject result, LongConsumer unsent, Runnable whenLost) {
         if (isOpen()) {
             String id = requestId();
-            end(OK, id, protocol.answer(action, result, id)).onFailure(gone -> whenLost.run());
+            Buffer body = protocol.answer(action, result, id);
+            int bytes = body.length();
+            unsent.accept(bytes);
+            end(OK, id, body).onComplete(written -> unsent.accept(-bytes)).onFailure(gone -> whenLost.run());
         } else {
             whenLost.run();
         }
@@ -56,6 +80,10 @@ final class Reply {
 
     /** @param retryAfterMs 0 where waiting does not help */
     void refuse(Fault fault, int retryAfterMs) {
+        onLoop(() -> writeRefusal(fault, retryAfterMs));
+    }
+
+    private void writeRefusal(Fault fault, int retryAfterMs) {
         if (!isOpen()) {
             return;
         }
@@ -104,10 +132,7 @@ final class Reply {
         meters.bytesOut().add(body.length());
         return response.setStatusCode(status)
                 .putHeader(HttpHeaders.CONTENT_TYPE, protocol.contentType())
-                .putHeader(
-                        HttpHeaders.DATE,
-                        DateTimeFormatter.RFC_1123_DATE_TIME.format(
-                                Instant.now().atOffset(ZoneOffset.UTC)))
+                .putHeader(HttpHeaders.DATE, DATE.format(Instant.now()))
                 .putHeader("x-amzn-RequestId", id)
                 .end(body);
     }

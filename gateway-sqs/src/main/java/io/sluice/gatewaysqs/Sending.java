@@ -6,6 +6,7 @@ import io.sluice.gatewaysqs.message.SqsMessage;
 import io.sluice.gatewaysqs.message.StoredForm;
 import io.sluice.gatewaysqs.queue.QueueSettings;
 import io.sluice.gatewaysqs.signature.SignedHead;
+import io.sluice.gatewaysqs.wire.Action;
 import io.sluice.gatewaysqs.wire.Fault;
 import io.sluice.gatewaysqs.wire.Fault.Code;
 import io.sluice.gatewaysqs.wire.Parameters;
@@ -15,6 +16,7 @@ import io.sluice.protocol.QueueAddress;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -42,20 +44,22 @@ final class Sending {
             parameters.check(check(draft, target.settings));
         }
         if (!request.isRefused() && target != null) {
-            publish(target, draft, request::answer, request.reply()::refuse);
+            Reply reply = request.reply();
+            publish(target, draft, result -> reply.answer(Action.SEND_MESSAGE, result), reply::refuse);
         }
     }
 
     void sendBatch(SqsRequest request) {
         Target target = target(request);
-        Batch batch = Batch.read(request);
+        List<Parameters> entries = Batch.entries(request);
         if (request.isRefused() || target == null) {
             return;
         }
-        Draft[] drafts = new Draft[batch.entries().size()];
+        Batch batch = new Batch(request, entries);
+        Draft[] drafts = new Draft[entries.size()];
         int bytes = 0;
         for (int i = 0; i < drafts.length; i++) {
-            drafts[i] = Draft.read(batch.entries().get(i));
+            drafts[i] = Draft.read(entries.get(i));
             bytes += drafts[i].sizeBytes();
             Fault unnamed = checkIds(drafts[i], target.settings);
             if (unnamed != null) {
@@ -73,7 +77,7 @@ final class Sending {
         }
         for (int i = 0; i < drafts.length; i++) {
             int index = i;
-            Parameters entry = batch.entries().get(i);
+            Parameters entry = entries.get(i);
             entry.check(check(drafts[i], target.settings));
             Fault fault = entry.fault();
             if (fault == null) {
@@ -81,9 +85,9 @@ final class Sending {
                         target,
                         drafts[i],
                         result -> batch.succeeded(index, result),
-                        (refusal, retryAfterMs) -> batch.failed(index, refusal));
+                        (refusal, retryAfterMs) -> batch.failed(index, refusal, retryAfterMs));
             } else {
-                batch.failed(index, fault);
+                batch.failed(index, fault, 0);
             }
         }
     }

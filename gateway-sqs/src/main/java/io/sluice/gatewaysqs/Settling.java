@@ -17,12 +17,18 @@ import org.jspecify.annotations.Nullable;
 
 /** DeleteMessage, ChangeMessageVisibility, and their batches. Stateless. */
 final class Settling {
+    /** As on AWS. */
+    private static final int MAX_HANDLE_CHARS = 1_024;
+
     private Settling() {}
 
     /** One receipt and what becomes of its message. */
     private record Settlement(Action action, long delayMs, String handle) {
         static Settlement read(Parameters parameters, boolean deletes) {
             String handle = parameters.required("ReceiptHandle");
+            if (handle.length() > MAX_HANDLE_CHARS) {
+                parameters.fail(invalid(handle));
+            }
             if (deletes) {
                 return new Settlement(Action.ACK, 0, handle);
             }
@@ -45,11 +51,13 @@ final class Settling {
         QueueSettings settings = settings(request);
         Settlement settlement = Settlement.read(request.parameters(), deletes);
         if (!request.isRefused() && settings != null) {
+            Reply reply = request.reply();
+            var action = request.action();
             settle(request.session(), settlement, settings.fifo(), fault -> {
                 if (fault == null) {
-                    request.answer(new JsonObject());
+                    reply.answer(action, new JsonObject());
                 } else {
-                    request.reply().refuse(fault);
+                    reply.refuse(fault);
                 }
             });
         }
@@ -57,23 +65,24 @@ final class Settling {
 
     static void settleBatch(SqsRequest request, boolean deletes) {
         QueueSettings settings = settings(request);
-        Batch batch = Batch.read(request);
+        List<Parameters> entries = Batch.entries(request);
         if (request.isRefused() || settings == null) {
             return;
         }
-        for (int i = 0; i < batch.entries().size(); i++) {
+        Batch batch = new Batch(request, entries);
+        for (int i = 0; i < entries.size(); i++) {
             int index = i;
-            Parameters entry = batch.entries().get(i);
+            Parameters entry = entries.get(i);
             Settlement settlement = Settlement.read(entry, deletes);
             Fault wrong = entry.fault();
             if (wrong != null) {
-                batch.failed(index, wrong);
+                batch.failed(index, wrong, 0);
             } else {
                 settle(request.session(), settlement, settings.fifo(), fault -> {
                     if (fault == null) {
                         batch.succeeded(index, new JsonObject());
                     } else {
-                        batch.failed(index, fault);
+                        batch.failed(index, fault, 0);
                     }
                 });
             }
@@ -109,12 +118,14 @@ final class Settling {
         return switch (state) {
             case DONE -> null;
             case GONE -> gone(settlement, fifo);
-            case INVALID ->
-                new Fault(
-                        Code.RECEIPT_HANDLE_IS_INVALID,
-                        "The input receipt handle \"" + Text.shortened(settlement.handle)
-                                + "\" is not a valid receipt handle.");
+            case INVALID -> invalid(settlement.handle);
         };
+    }
+
+    private static Fault invalid(String handle) {
+        return new Fault(
+                Code.RECEIPT_HANDLE_IS_INVALID,
+                "The input receipt handle \"" + Text.shortened(handle) + "\" is not a valid receipt handle.");
     }
 
     /** Who deletes late has done its work; only FIFO queues mind, since another one may do it again just now. */

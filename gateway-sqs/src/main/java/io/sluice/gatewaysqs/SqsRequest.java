@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request whose client is known, with all that serving it needs.
  *
+ * <p>Its parameters can take megabytes, and are charged to nobody. A send, receive or settlement that waits keeps the
+ * {@link Reply} only.
+ *
  * @param session over which the request is served
  * @param accessKeyId public part of the key that signed it
  * @param tenant as it is now

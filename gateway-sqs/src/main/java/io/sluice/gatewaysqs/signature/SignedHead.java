@@ -35,6 +35,9 @@ public record SignedHead(String accessKeyId, String scope, String time, byte[] s
     private static final int SCOPE_PARTS = 5;
     private static final int SIGNATURE_CHARS = 64;
 
+    /** A domain name and a port. A list of queues repeats it a thousand times. */
+    private static final int MAX_HOST_CHARS = 260;
+
     /** Whether the value of an {@code Authorization} header is a signature of this kind. */
     public static boolean isSignature(@Nullable String authorization) {
         return authorization != null && authorization.startsWith(ALGORITHM);
@@ -80,6 +83,9 @@ public record SignedHead(String accessKeyId, String scope, String time, byte[] s
         }
         if (!signed.contains("host") || !signed.contains("x-amz-date")) {
             return refused(Code.SIGNATURE_DOES_NOT_MATCH, "'Host' and 'X-Amz-Date' must be signed headers.");
+        }
+        if (String.valueOf(headers.get("Host")).length() > MAX_HOST_CHARS) {
+            return refused(Code.INVALID_ADDRESS, "'Host' can have " + MAX_HOST_CHARS + " characters.");
         }
         String scope = String.join("/", List.of(credential).subList(1, SCOPE_PARTS));
         try {

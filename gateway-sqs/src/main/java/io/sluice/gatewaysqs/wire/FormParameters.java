@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * <p>{@code MessageAttribute.1.Name} names a field of the first element of a list. Some lists are maps in JSON.
  */
 final class FormParameters {
+    /** Short ones take many times their size in memory. The largest batch has 400. */
+    static final int MAX_PARAMETERS = 2_000;
+
     /** No parameter is deeper, and a client could exhaust the stack. */
     private static final int MAX_DEPTH = 8;
 
@@ -57,9 +60,16 @@ final class FormParameters {
         private @Nullable String text;
     }
 
-    /** @throws IllegalArgumentException where it is not encoded as a form is */
-    void add(String encoded) {
-        for (String pair : encoded.split("&", -1)) {
+    /**
+     * @return false if there are too many
+     * @throws IllegalArgumentException where it is not encoded as a form is
+     */
+    boolean add(String encoded) {
+        String[] pairs = encoded.split("&", MAX_PARAMETERS + 1);
+        if (pairs.length > MAX_PARAMETERS) {
+            return false;
+        }
+        for (String pair : pairs) {
             int equals = pair.indexOf('=');
             if (equals > 0) {
                 Node node = root;
@@ -69,6 +79,7 @@ final class FormParameters {
                 node.text = decode(pair.substring(equals + 1));
             }
         }
+        return true;
     }
 
     private static String decode(String text) {

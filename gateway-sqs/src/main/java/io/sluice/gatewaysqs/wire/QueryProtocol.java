@@ -29,8 +29,11 @@ final class QueryProtocol implements WireProtocol {
         int question = uri.indexOf('?');
         FormParameters form = new FormParameters();
         try {
-            form.add(question < 0 ? "" : uri.substring(question + 1));
-            form.add(body.toString(StandardCharsets.UTF_8));
+            if (!form.add(question < 0 ? "" : uri.substring(question + 1))
+                    || !form.add(body.toString(StandardCharsets.UTF_8))) {
+                return Checked.refused(Fault.invalid(
+                        "A request can have " + FormParameters.MAX_PARAMETERS + " parameters. Send fewer."));
+            }
         } catch (IllegalArgumentException e) {
             return Checked.refused(
                     new Fault(Code.MALFORMED_INPUT, "The parameters are not encoded as those of a form."));

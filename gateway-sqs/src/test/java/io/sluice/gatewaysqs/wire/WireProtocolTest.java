@@ -44,6 +44,16 @@ final class WireProtocolTest {
         assertThat(read(FORM, "/?Action=ListQueues", "").fault()).isNull();
     }
 
+    @Test
+    void refusesWhatWouldTakeManyTimesItsSizeInMemory() {
+        assertThat(code(read(target("ListQueues"), "/", "{\"a\":[" + "{},".repeat(5_000) + "{}]}")))
+                .isEqualTo(Code.INVALID_PARAMETER_VALUE);
+        assertThat(code(read(target("ListQueues"), "/", "{\"" + "a".repeat(2_000) + "\":1}")))
+                .isEqualTo(Code.INVALID_PARAMETER_VALUE);
+        assertThat(code(read(FORM, "/", "Action=ListQueues" + "&a.b.c=".repeat(2_000))))
+                .isEqualTo(Code.INVALID_PARAMETER_VALUE);
+    }
+
     private static Code code(Checked<Call> read) {
         return Objects.requireNonNull(read.fault()).code();
     }

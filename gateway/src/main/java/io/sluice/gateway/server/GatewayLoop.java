@@ -1,5 +1,7 @@
 package io.sluice.gateway.server;
 
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.sluice.gateway.link.AcceptedSocket;
 import io.sluice.gateway.link.Guard;
 import io.sluice.gateway.link.TcpWire;
@@ -21,6 +23,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.ServerWebSocket;
 import io.vertx.core.http.ServerWebSocketHandshake;
 import io.vertx.core.net.NetServer;
+import io.vertx.core.net.impl.ConnectionBase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -74,7 +77,7 @@ public final class GatewayLoop extends VerticleBase {
         HttpServer server = vertx.createHttpServer(ListenerOptions.http(node.settings(), open.subprotocols()));
         server.webSocketHandshakeHandler(handshake -> handshake(handshake, open));
         server.webSocketHandler(socket -> accept(socket, own, open));
-        server.requestHandler(request -> serve(request, own, open));
+        server.requestHandler(request -> serveWhenWritable(request, own, open));
         http = server;
         return server.listen(
                 orShared(node.settings().httpPort(), 0), node.settings().host());
@@ -92,6 +95,24 @@ public final class GatewayLoop extends VerticleBase {
     /** Vert.x lets the listeners of all loops share a random port only where they ask for the same negative one. */
     private static int orShared(int port, int number) {
         return port == 0 ? -1 - number : port;
+    }
+
+    /** A client that pipelines requests and reads no answers must not make the node hold all of them. */
+    private void serveWhenWritable(HttpServerRequest request, Loop own, Protocols open) {
+        Channel channel = ((ConnectionBase) request.connection()).channel();
+        if (channel.isWritable()) {
+            serve(request, own, open);
+            return;
+        }
+        request.pause();
+        channel.writeAndFlush(Unpooled.EMPTY_BUFFER)
+                .addListener(written -> own.execute(() -> {
+                    if (channel.isActive()) {
+                        // The body follows in a later task, when the request has its handlers.
+                        request.resume();
+                        serve(request, own, open);
+                    }
+                }));
     }
 
     private void serve(HttpServerRequest request, Loop own, Protocols open) {

@@ -30,6 +30,8 @@ final class ListenerOptions {
     /**
      * Without compression of WebSocket messages, since the size of what one inflates to has no bound. Without HTTP/2,
      * since no client needs it, and its streams and header tables let a stranger use much memory.
+     *
+     * <p>Responses are written on the event loop only. Otherwise Vert.x gives each connection a queue of 9 kB.
      */
     static HttpServerOptions http(GatewaySettings settings, List<String> subprotocols) {
         HttpServerOptions options = new HttpServerOptions()
@@ -44,6 +46,7 @@ final class ListenerOptions {
                 .setSslHandshakeTimeout(settings.connectTimeoutMs())
                 .setSslHandshakeTimeoutUnit(TimeUnit.MILLISECONDS)
                 .setMaxHeaderSize(FirstRequest.MAX_HEAD_BYTES)
+                .setStrictThreadMode(true)
                 .setHttp2ClearTextEnabled(false)
                 .setUseAlpn(false);
         if (settings.tls().enabled()) {

@@ -112,6 +112,8 @@ final class RequestBody {
 
     private void finish(RequestReceiver receiver) {
         if (!done) {
+            // The request may wait long for its answer. Its handlers would keep the body, which is charged no more.
+            request.handler(null).endHandler(null).exceptionHandler(null);
             serve(() -> {
                 receiver.end(gathered);
                 return receiver;

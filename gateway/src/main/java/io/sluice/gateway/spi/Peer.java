@@ -17,6 +17,11 @@ public interface Peer {
     /** What is held for the client. */
     ConnectionMemory memory();
 
+    /** Charges HTTP answers that the client has not read yet; less than 0 gives back. */
+    default void holdUnsent(long bytes) {
+        memory().unsent().add(bytes);
+    }
+
     /** Charges what the protocol holds of what the client sent. */
     Inflow inflow();
 

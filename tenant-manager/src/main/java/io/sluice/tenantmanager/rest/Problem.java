@@ -89,9 +89,6 @@ record Problem(int status, String code, String title, String field, String detai
         if (status == 401) {
             ctx.response().putHeader("WWW-Authenticate", "Bearer realm=\"sluice\"");
         }
-        ctx.response()
-                .setStatusCode(status)
-                .putHeader("Content-Type", "application/problem+json")
-                .end(body.toBuffer());
+        Responses.end(ctx, status, "application/problem+json", body.toBuffer());
     }
 }

@@ -120,11 +120,8 @@ record Request(RoutingContext ctx) {
     /** For what holds nothing that a tenant must not see. */
     Future<Void> answer(int status, Buffer body) {
         // A key that is shown once must not stay in a cache.
-        return ctx.response()
-                .setStatusCode(status)
-                .putHeader("Content-Type", "application/json")
-                .putHeader("Cache-Control", "no-store")
-                .end(body);
+        ctx.response().putHeader("Cache-Control", "no-store");
+        return Responses.end(ctx, status, "application/json", body);
     }
 
     void refuse(Problem problem) {

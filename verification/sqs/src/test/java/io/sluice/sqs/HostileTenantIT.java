@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.local.LocalCluster;
 import io.sluice.testkit.SluiceExtension;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -66,7 +70,7 @@ final class HostileTenantIT {
     @Test
     void hugeBatchesAreRefusedAsAWhole() {
         String url = other.createQueue(request -> request.queueName("huge")).queueUrl();
-        List<SendMessageBatchRequestEntry> entries = IntStream.range(0, 20_000)
+        List<SendMessageBatchRequestEntry> entries = IntStream.range(0, 1_000)
                 .mapToObj(i -> SendMessageBatchRequestEntry.builder()
                         .id("e" + i)
                         .messageBody("x")
@@ -75,7 +79,108 @@ final class HostileTenantIT {
         assertThatThrownBy(() ->
                         other.sendMessageBatch(request -> request.queueUrl(url).entries(entries)))
                 .isInstanceOf(TooManyEntriesInBatchRequestException.class)
-                .hasMessageContaining("You have sent 20000.");
+                .hasMessageContaining("You have sent 1000.");
+    }
+
+    /** Bodies and parameters together would be more than the node's heap. */
+    @Test
+    @Tag("long")
+    void longPollsKeepNothingOfTheirRequests() throws Exception {
+        String url = sqs.createQueue(request -> request.queueName("padded")).queueUrl();
+        byte[] poll = RawClient.signed(
+                access,
+                "ReceiveMessage",
+                JsonObject.of("QueueUrl", url, "WaitTimeSeconds", 20, "Padding", "x".repeat(4_000_000)));
+        List<RawClient> clients = new ArrayList<>();
+        try {
+            for (int i = 0; i < 60; i++) {
+                clients.add(new RawClient(access.endpoint()));
+                clients.get(i).send(poll);
+            }
+            clients.forEach(
+                    each -> sqs.sendMessage(request -> request.queueUrl(url).messageBody("wake up")));
+            for (RawClient client : clients) {
+                assertThat(client.read()).containsAnyOf("wake up", "{}");
+            }
+        } finally {
+            for (RawClient client : clients) {
+                client.close();
+            }
+        }
+    }
+
+    @Test
+    void longListsOfNamesAndLongHostsAreRefused() throws Exception {
+        String url = sqs.createQueue(request -> request.queueName("names")).queueUrl();
+        assertThatThrownBy(() ->
+                        sqs.receiveMessage(request -> request.queueUrl(url).messageAttributeNames("x".repeat(5_000))))
+                .hasMessageContaining("MessageAttributeNames can have");
+        SqsAccess far =
+                new SqsAccess(URI.create("http://" + "a.".repeat(200) + "b"), access.accessKeyId(), access.secret());
+        try (RawClient client = new RawClient(access.endpoint())) {
+            client.send(RawClient.signed(far, "ListQueues", new JsonObject()));
+            assertThat(client.read()).contains("InvalidAddress");
+        }
+    }
+
+    @Test
+    void unreadAnswersAreChargedAndHoldUpTheRequestsBehindThem(LocalCluster cluster) throws Exception {
+        String url = sqs.createQueue(request -> request.queueName("unread")).queueUrl();
+        sqs.sendMessage(request -> request.queueUrl(url).messageBody("x".repeat(1_000_000)));
+        byte[] receive = RawClient.signed(
+                access,
+                "ReceiveMessage",
+                JsonObject.of("QueueUrl", url, "VisibilityTimeout", 0, "WaitTimeSeconds", 20));
+        int requests = 20;
+        try (RawClient client = new RawClient(access.endpoint())) {
+            for (int i = 0; i < requests; i++) {
+                client.send(receive);
+            }
+            while (unsentBytes(cluster) < 1e6) {
+                Thread.sleep(20);
+            }
+            // Meanwhile the node could have served all of them.
+            for (int i = 0; i < requests; i++) {
+                sqs.receiveMessage(
+                        request -> request.queueUrl(url).visibilityTimeout(0).waitTimeSeconds(20));
+            }
+            assertThat(unsentBytes(cluster)).isLessThan(4e6);
+            for (int i = 0; i < requests; i++) {
+                assertThat(client.read().length()).isGreaterThan(1_000_000);
+            }
+        }
+    }
+
+    private static double unsentBytes(LocalCluster cluster) throws IOException {
+        return cluster.node(0)
+                .admin("GET", "/metrics", "")
+                .lines()
+                .filter(line -> line.startsWith("sluice_gateway_memory_bytes") && line.contains("unsent"))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .sum();
+    }
+
+    @Test
+    void batchOverTheRateIsRefusedSoThatTheSdkBacksOff(LocalCluster cluster) throws Exception {
+        SqsAccess limited = SqsAccess.make(cluster, "limited");
+        cluster.node(0).admin("PATCH", "/v1/tenants/limited", "{\"limits\":{\"publish.bytesPerSecond\":1000}}");
+        var entry = SendMessageBatchRequestEntry.builder()
+                .id("a")
+                .messageBody("x".repeat(200_000))
+                .build();
+        try (SqsClient client = limited.builder()
+                .overrideConfiguration(settings -> settings.retryStrategy(retry -> retry.maxAttempts(2)))
+                .build()) {
+            String url =
+                    client.createQueue(request -> request.queueName("slow")).queueUrl();
+            assertThatThrownBy(() -> IntStream.range(0, 20)
+                            .forEach(i -> client.sendMessageBatch(
+                                    request -> request.queueUrl(url).entries(entry))))
+                    .isInstanceOfSatisfying(SqsException.class, refused -> {
+                        assertThat(refused.isThrottlingException()).isTrue();
+                        assertThat(refused.numAttempts()).isEqualTo(2);
+                    });
+        }
     }
 
     /** Access key ids are public: anybody can send requests in a tenant's name. */

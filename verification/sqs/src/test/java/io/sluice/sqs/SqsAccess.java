@@ -9,6 +9,7 @@ import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.sqs.SqsClient;
+import software.amazon.awssdk.services.sqs.SqsClientBuilder;
 
 /**
  * What an application changes to use Sluice instead of Amazon SQS.
@@ -52,10 +53,13 @@ record SqsAccess(URI endpoint, String accessKeyId, String secret) {
     }
 
     SqsClient client(URI address, Region region) {
+        return builder().endpointOverride(address).region(region).build();
+    }
+
+    SqsClientBuilder builder() {
         return SqsClient.builder()
-                .endpointOverride(address)
-                .region(region)
-                .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(accessKeyId, secret)))
-                .build();
+                .endpointOverride(endpoint)
+                .region(Region.EU_WEST_1)
+                .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(accessKeyId, secret)));
     }
 }

@@ -1,0 +1,25 @@
+package io.sluice.tenantmanager.rest;
+
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.http.HttpServerRequestInternal;
+import io.vertx.ext.web.RoutingContext;
+
+/** Writes responses on the event loop of their connection, as the clients' listener demands. Safe for any thread. */
+final class Responses {
+    private Responses() {}
+
+    /** Completes once the client's socket has taken the response, or is closed. */
+    static Future<Void> end(RoutingContext ctx, int status, String type, Buffer body) {
+        ContextInternal loop = ((HttpServerRequestInternal) ctx.request()).context();
+        if (loop.nettyEventLoop().inEventLoop()) {
+            return ctx.response()
+                    .setStatusCode(status)
+                    .putHeader("Content-Type", type)
+                    .end(body);
+        }
+        return Future.future(
+                done -> loop.runOnContext(now -> end(ctx, status, type, body).onComplete(done)));
+    }
+}
