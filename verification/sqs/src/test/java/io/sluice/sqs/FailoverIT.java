@@ -1,0 +1,206 @@
+package io.sluice.sqs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.local.LocalCluster;
+import io.sluice.testkit.SluiceExtension;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.sqs.SqsClient;
+import software.amazon.awssdk.services.sqs.model.Message;
+import software.amazon.awssdk.services.sqs.model.SqsException;
+
+/** Producers and consumers of the SDK on each node of a cluster, while the leader is killed and the group moves. */
+@Tag("long")
+@Timeout(300)
+final class FailoverIT {
+    @RegisterExtension
+    static final SluiceExtension NODES = SluiceExtension.nodes(3, "--log-shards", "2");
+
+    private static final String GROUP = "/v1/tenants/shop/groups/jobs";
+    private static final int STEP_MESSAGES = 100;
+
+    private final List<SqsClient> clients = new ArrayList<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final List<Future<?>> producers = new ArrayList<>();
+    private final List<Future<?>> consumers = new ArrayList<>();
+    private final AtomicInteger numbers = new AtomicInteger();
+    private final Set<String> confirmed = ConcurrentHashMap.newKeySet();
+    private final Set<String> received = ConcurrentHashMap.newKeySet();
+    private volatile boolean sending = true;
+
+    @AfterEach
+    void stop() {
+        threads.shutdownNow();
+        clients.forEach(SqsClient::close);
+    }
+
+    @Test
+    void confirmedMessagesAndReceiptsSurviveAKillARestartAndAMove(LocalCluster cluster) throws Exception {
+        SqsAccess access = SqsAccess.make(cluster, "shop");
+        cluster.nodes().forEach(node -> clients.add(access.client(URI.create(node.http()), Region.EU_WEST_1)));
+        String held = fillFifoQueue();
+        startLoad(
+                clients.get(0).createQueue(request -> request.queueName("load")).queueUrl());
+        awaitProgress();
+        int shard = shard(cluster);
+        int leader = leader(cluster, shard);
+        List<Message> taken = clients.get(leader)
+                .receiveMessage(
+                        request -> request.queueUrl(held).maxNumberOfMessages(3).visibilityTimeout(600))
+                .messages();
+        assertThat(taken).hasSize(3);
+
+        cluster.kill(leader);
+        awaitProgress();
+        delete((leader + 1) % 3, held, taken.get(0));
+
+        cluster.start(leader);
+        awaitProgress();
+        delete(leader, held, taken.get(1));
+
+        cluster.node(0)
+                .admin(
+                        "POST",
+                        GROUP + "/move",
+                        JsonObject.of("shard", 1 - shard).encode());
+        await(() -> shard(cluster) != shard);
+        awaitProgress();
+        delete((leader + 2) % 3, held, taken.get(2));
+
+        sending = false;
+        await(() -> producers.stream().allMatch(Future::isDone) && received.containsAll(confirmed));
+    }
+
+    /** Only a FIFO queue refuses a receipt that it does not know any more. */
+    private String fillFifoQueue() {
+        SqsClient sqs = clients.get(0);
+        String url = sqs.createQueue(
+                        request -> request.queueName("held.fifo").attributesWithStrings(Map.of("FifoQueue", "true")))
+                .queueUrl();
+        for (String id : List.of("a", "b", "c")) {
+            sqs.sendMessage(request ->
+                    request.queueUrl(url).messageBody(id).messageGroupId(id).messageDeduplicationId(id));
+        }
+        return url;
+    }
+
+    private void delete(int node, String url, Message message) {
+        clients.get(node).deleteMessage(request -> request.queueUrl(url).receiptHandle(message.receiptHandle()));
+    }
+
+    private void startLoad(String url) throws Exception {
+        for (int i = 0; i < clients.size(); i++) {
+            int node = i;
+            await(() -> knows(node));
+            producers.add(threads.submit(() -> produce(node, url)));
+            consumers.add(threads.submit(() -> consume(node, url)));
+        }
+    }
+
+    private static boolean knows(int node) throws IOException {
+        var asked = NODES.cluster().node(node);
+        return asked.admin("GET", "/v1/tenants/shop", "").contains("\"load\"")
+                && new JsonObject(asked.admin("GET", "/v1/pending", "")).getInteger("count") == 0;
+    }
+
+    private void produce(int node, String url) {
+        while (sending) {
+            String body = "message " + numbers.incrementAndGet();
+            call(node, sqs -> sqs.sendMessage(request -> request.queueUrl(url).messageBody(body)));
+            confirmed.add(body);
+        }
+    }
+
+    private void consume(int node, String url) {
+        while (!threads.isShutdown()) {
+            var answer = call(
+                    node,
+                    sqs -> sqs.receiveMessage(request -> request.queueUrl(url)
+                            .maxNumberOfMessages(10)
+                            .waitTimeSeconds(1)
+                            .visibilityTimeout(5)));
+            for (Message message : answer.messages()) {
+                received.add(message.body());
+                call(
+                        node,
+                        sqs -> sqs.deleteMessage(
+                                request -> request.queueUrl(url).receiptHandle(message.receiptHandle())));
+            }
+        }
+    }
+
+    /** Tries the next node where one is gone, unavailable or busy, as a load balancer would. */
+    private <T> T call(int first, Function<SqsClient, T> request) {
+        for (int node = first; ; node++) {
+            try {
+                return request.apply(clients.get(node % clients.size()));
+            } catch (SdkClientException | SqsException e) {
+                if (threads.isShutdown()
+                        || e instanceof SqsException refused
+                                && refused.statusCode() != 503
+                                && !refused.isThrottlingException()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private void awaitProgress() throws Exception {
+        int count = confirmed.size() + STEP_MESSAGES;
+        await(() -> received.size() >= count);
+    }
+
+    /** Fails as soon as a producer or consumer does. */
+    private void await(Callable<Boolean> condition) throws Exception {
+        while (!condition.call()) {
+            rethrow(producers);
+            rethrow(consumers);
+            Thread.sleep(20);
+        }
+    }
+
+    private static void rethrow(List<Future<?>> tasks) throws Exception {
+        for (Future<?> task : tasks) {
+            if (task.isDone()) {
+                task.get();
+            }
+        }
+    }
+
+    private static int shard(LocalCluster cluster) throws IOException {
+        return new JsonObject(cluster.node(0).admin("GET", GROUP, "")).getInteger("shard");
+    }
+
+    private static int leader(LocalCluster cluster, int shard) throws Exception {
+        while (true) {
+            for (Object each : new JsonObject(cluster.node(0).admin("GET", "/v1/cluster", "")).getJsonArray("shards")) {
+                JsonObject log = (JsonObject) each;
+                if (log.getString("name").equals("shard-" + shard)
+                        && !log.getString("leader").isEmpty()) {
+                    return cluster.index(log.getString("leader"));
+                }
+            }
+            Thread.sleep(20);
+        }
+    }
+}
