@@ -30,7 +30,8 @@ final class TopCommand implements Callable<Integer> {
             number("UNACKED", "unacked"),
             number("BYTES STORED", "storageBytes"),
             number("CONNECTIONS", "connections"),
-            number("LOG WAIT MS", "logWaitMs"));
+            number("LOG WAIT MS", "logWaitMs"),
+            new Column("LOG SHARE", row -> Math.round(100 * row.path("logShare").asDouble()) + " %"));
 
     @Mixin
     private AdminOptions admin;

@@ -2761,8 +2761,11 @@ components:
             logWaitMs:
               type: number
               description: Mean time that a command waits for its turn in the log.
+            logShare:
+              type: number
+              description: Its part, 0 to 1, of the bytes that all tenants write to the logs. Only in `/v1/now`.
             limits:
-              description: The same by the name of the rate. Missing where none did.
+              description: Like `heldBack`, by the name of the rate. Missing where none did.
               type: object
               additionalProperties:
                 type: number

@@ -71,7 +71,13 @@ final class NowHandlers {
                 .sorted(BY_WEIGHT)
                 .toList();
         JsonArray rows = new JsonArray();
-        tenants.stream().limit(limit).forEach(tenant -> rows.add(recent ? withRecent(tenant) : row(tenant)));
+        double written =
+                tenants.stream().mapToDouble(TenantSample::logBytesPerSecond).sum();
+        for (TenantSample tenant : tenants.subList(0, Math.min(limit, tenants.size()))) {
+            // For the operator only: a tenant could compute from its share how much the others write.
+            double share = written == 0 ? 0 : tenant.logBytesPerSecond() / written;
+            rows.add((recent ? withRecent(tenant) : row(tenant)).put("logShare", Views.rounded(share)));
+        }
         return new JsonObject()
                 .put("time", Views.time(cluster.nowMs()))
                 .put("node", cluster.self())

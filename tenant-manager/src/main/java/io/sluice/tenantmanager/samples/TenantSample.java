@@ -72,6 +72,11 @@ public record TenantSample(String tenant, double[] values) {
         return get(Figure.BYTES_IN) + get(Figure.BYTES_OUT);
     }
 
+    /** What it writes to the logs of all shards. */
+    public double logBytesPerSecond() {
+        return get(Figure.LOG_BYTES);
+    }
+
     /** Mean time that a command waited for its turn in the log. */
     public double logWaitMs() {
         double commands = get(Figure.LOG_COMMANDS);

@@ -77,6 +77,7 @@ class TenantAccessIT {
                         .getJsonObject("finding")
                         .getString("kind"))
                 .isEqualTo("fine");
+        assertThat(get("/tenants/acme/now", reader).json().encode()).doesNotContain("logShare");
         assertThat(get("/tenants/acme/queues", reader).status()).isEqualTo(200);
     }
 
