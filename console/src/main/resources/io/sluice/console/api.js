@@ -23,6 +23,23 @@ export const isOperator = () => me?.role === "operator";
 /** Whether the signed-in key has a permission such as `manage:keys`, by its own name. The server decides in the end. */
 export const may = (permission) => isOperator() || me.permissions.includes(permission);
 
+/** Whether it may do something, such as `manage`, with a queue. @param address GROUP/QUEUE */
+export const mayWith = (verb, address) =>
+  isOperator() || me.permissions.some((pattern) => matches(pattern, `${verb}:${address}`));
+
+function matches(pattern, text) {
+  const [first, ...parts] = pattern.split("*");
+  if (parts.length === 0) return pattern === text;
+  const last = parts.pop();
+  let at = first.length;
+  for (const part of parts) {
+    at = text.indexOf(part, at);
+    if (at < 0) return false;
+    at += part.length;
+  }
+  return text.startsWith(first) && text.slice(at).endsWith(last);
+}
+
 /** @param tenant empty for the operator, whose secret is the admin token */
 export async function signIn(tenant, secret) {
   const bytes = new TextEncoder().encode(`${tenant}:${secret}`);

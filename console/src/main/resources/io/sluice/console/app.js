@@ -4,6 +4,7 @@ import { html, nothing, render } from "./lit-html.js";
 import * as api from "./api.js";
 import * as store from "./store.js";
 import * as ui from "./ui.js";
+import { time } from "./format.js";
 import { live, onChange, pause, start, stop } from "./live.js";
 import { cluster } from "./pages/cluster.js";
 import { connections } from "./pages/connections.js";
@@ -61,9 +62,13 @@ function frame(at) {
       ${state()}
       <button class="quiet" @click=${leave}>Sign out</button>
     </header>
+    ${live.state === "lost" ? outdated() : nothing}
     <main id="content" tabindex="-1" class=${live.state === "lost" ? "stale" : ""}>${PAGES[at.page](at)}</main>
     ${ui.dialog()} ${ui.notices()}`;
 }
+
+const outdated = () => html`<p class="outdated" role="alert">
+  ${live.now ? `The figures are from ${time(live.now.time)}.` : nothing} ${live.problem?.message}</p>`;
 
 function menu(current) {
   return html`<nav aria-label="Pages">
@@ -81,7 +86,8 @@ function focusContent(event) {
 
 function state() {
   const node = live.now?.node ? `${live.now.node} ` : "";
-  const text = { live: `${node}live`, paused: "paused", lost: "no connection, trying again" }[live.state];
+  const lost = `${live.problem?.status ? "refused" : "no connection"}, trying again`;
+  const text = { live: `${node}live`, paused: "paused", lost }[live.state];
   return html`<button class="state ${live.state}" title="Pause or go on (p)" aria-live="polite" @click=${pause}>
     ${text}</button>`;
 }

@@ -18,11 +18,12 @@ export function sparkline(values = [], label = "") {
   </svg>`;
 }
 
-/** A share from 0 to 1 as a bar with its figure. */
-export function bar(share, text) {
+/** A share from 0 to 1 as a bar with its figure. @param warns whether a large share is a problem */
+export function bar(share, text, warns = true) {
   const level = share >= 0.95 ? "full" : share >= 0.8 ? "high" : "";
   return html`<span class="bar">
-    <meter class=${level} min="0" max="1" .value=${Math.min(1, share)} aria-label=${percent(share)}></meter> ${text}
+    <meter class=${warns ? level : ""} min="0" max="1" .value=${Math.min(1, share)}
+      aria-label=${percent(share)}></meter> ${text}
   </span>`;
 }
 
@@ -91,7 +92,8 @@ function drawMarks(plot, color) {
     ctx.lineTo(x, bbox.top + bbox.height);
     ctx.stroke();
     ctx.font = `${12 * devicePixelRatio}px system-ui`;
-    ctx.fillText(mark.text, x + 6, bbox.top + 14 * devicePixelRatio);
+    ctx.textAlign = "right";
+    ctx.fillText(mark.text, x - 6, bbox.top);
     ctx.restore();
   }
 }

@@ -16,6 +16,9 @@ export function count(value) {
   return value > 0 && value < 10 && !Number.isInteger(value) ? short.format(value) : whole.format(value);
 }
 
+/** 1 message; 21,200 messages */
+export const several = (value, noun) => `${count(value)} ${noun}${value === 1 ? "" : "s"}`;
+
 /** 5.9 MB */
 export function bytes(value) {
   if (value === undefined || value === null) return "–";

@@ -1,6 +1,10 @@
 // The newest sample, asked for once a second while somebody looks.
 
 import { get, isOperator, me, Problem } from "./api.js";
+import { use } from "./store.js";
+
+/** Most tenants in the sample of an operator. */
+export const LISTED = 50;
 
 const EVERY_MS = 1_000;
 const SLOW_MS = 4_000;
@@ -33,6 +37,15 @@ export function pause() {
   changed();
 }
 
+/** Time, finding and figures of one tenant, also if it is not among the listed ones. Empty until they are loaded. */
+export function tenantNow(name) {
+  if (!isOperator()) return live.now ?? { tenant: {} };
+  const path = `tenants/${name}/now`;
+  let last;
+  const load = async () => (last = live.state === "paused" && last ? last : await get(path));
+  return use(path, EVERY_MS, load).data ?? { tenant: {} };
+}
+
 /** After a sign-in. */
 export function start() {
   Object.assign(live, { now: null, problem: null, state: "live" });
@@ -50,7 +63,7 @@ async function ask() {
   try {
     const first = live.now === null || live.state === "lost";
     const now = isOperator()
-      ? await get(`now?limit=200${first ? "&recent=true" : ""}`)
+      ? await get(`now?limit=${LISTED}${first ? "&recent=true" : ""}`)
       : own(await get(`tenants/${me.tenant}/now`));
     if (live.state === "paused") return;
     remember(now, first);

@@ -39,6 +39,7 @@ async function fetchInto(path, entry, everyMs, load) {
     entry.problem = problem;
   }
   if (entries.get(path) !== entry) return;
+  clearTimeout(entry.timer);
   if (everyMs > 0) entry.timer = setTimeout(entry.again, everyMs);
   changed();
 }

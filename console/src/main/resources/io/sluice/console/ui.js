@@ -145,6 +145,7 @@ export function tell(text, undo) {
 }
 
 function close() {
+  clearTimeout(notice?.timer);
   notice = undefined;
   changed();
 }
@@ -176,6 +177,10 @@ export function table(columns, rows, empty = "Nothing here yet.") {
 }
 
 export async function copy(text) {
-  await navigator.clipboard.writeText(text);
-  tell("Copied.");
+  try {
+    await navigator.clipboard.writeText(text);
+    tell("Copied.");
+  } catch {
+    tell("Not copied: browsers allow that over HTTPS only. Select the text and copy it.");
+  }
 }

@@ -3,7 +3,7 @@
 import { html } from "../lit-html.js";
 import { chart } from "../charts.js";
 import { count, time } from "../format.js";
-import { live } from "../live.js";
+import { tenantNow } from "../live.js";
 import { use } from "../store.js";
 import { loaded, table } from "../ui.js";
 
@@ -54,9 +54,9 @@ function series(tenant, past) {
 
 function recent(tenant) {
   const points = newest.get(tenant) ?? [];
-  const at = Date.parse(live.now?.time) / 1000;
-  if (live.now && points.at(-1)?.[0] !== at) {
-    const row = live.now.tenants.find((one) => one.tenant === tenant) ?? {};
+  const { time: sampled, tenant: row } = tenantNow(tenant);
+  const at = Date.parse(sampled) / 1000;
+  if (sampled && points.at(-1)?.[0] !== at) {
     points.push([at, ...SHOWN.map((field) => row[field] ?? 0)]);
     newest.set(tenant, points.slice(-90));
   }

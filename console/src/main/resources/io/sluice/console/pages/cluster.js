@@ -50,16 +50,17 @@ function remove(node) {
 function shards({ nodes: all, shards: logs }) {
   const columns = [
     ["Shard", (shard) => shard.name],
-    ...all.map((node) => [node.id, (shard) => replica(shard, node.id)]),
+    ...all.map((node) => [node.id, (shard) => replica(shard, node)]),
     ["On disk", (shard) => bytes(shard.diskBytes), "number"],
   ];
   return html`${ui.table(columns, logs)}
     <p class="faint">● leads, ○ votes, ◌ follows without a vote</p>`;
 }
 
-function replica(shard, node) {
+function replica(shard, { id: node, alive }) {
   const held = shard.replicas.find((one) => one.node === node);
   if (!held) return nothing;
+  if (!alive) return html`<span class="bad">down</span>`;
   const follower = held.role === "voter" ? ["○", "votes"] : ["◌", "follows"];
   const [sign, role] = shard.leader === node ? ["●", "leads"] : follower;
   return html`<span title=${role} aria-label=${role}>${sign}</span>

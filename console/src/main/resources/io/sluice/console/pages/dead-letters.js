@@ -1,25 +1,32 @@
 // Dead letters: where they came from, and the ways back or out. The server does it; this shows how far it is.
 
 import { html, nothing } from "../lit-html.js";
-import { call, get, may } from "../api.js";
-import { count } from "../format.js";
+import { call, get, mayWith } from "../api.js";
+import { count, several } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
 
 const REASONS = { failed: "failed", discarded: "discarded by a consumer", overflow: "the queue was full" };
 
+/** The addresses of the queues that take dead letters. @param groups of a tenant, with their queues */
+export const deadLetterQueues = (groups) => new Set(groups.flatMap(({ name, queues }) =>
+  queues.filter((queue) => queue.deadLetterQueue).map((queue) => `${name}/${queue.deadLetterQueue}`)));
+
 /** What the page of a queue offers if others send their dead letters there, else nothing. */
 export function deadLetters({ tenant, groups }, group, queue) {
-  const queues = groups.find(({ name }) => name === group)?.queues ?? [];
-  if (!queues.some(({ deadLetterQueue }) => deadLetterQueue === queue)) {
+  if (!deadLetterQueues(groups).has(`${group}/${queue}`)) {
     return { sendBack: () => nothing, columns: () => [] };
   }
   const path = `tenants/${tenant}/groups/${group}/queues/${queue}`;
-  const mayAct = may("manage:*/*");
+  const mayAct = mayWith("manage", `${group}/${queue}`);
+  const { redrive } = use(path, 1_000).data ?? {};
   return {
-    sendBack: () => (mayAct ? sendAllBack(path) : nothing),
+    // Changes while messages go back, so that their list is loaded again.
+    progress: redrive && `${redrive.moved} ${redrive.running}`,
+    sendBack: () => (mayAct ? sendAllBack(path) : html`<p class="faint">
+      To send them back, ask the operator, or sign in with a key that has <code>manage:${group}/*</code>.</p>`),
     columns: (state) => [
-      ["Came from", ({ deadLetter }) => (deadLetter ? cameFrom(deadLetter) : ""), "wide"],
+      ["Came from", ({ deadLetter }) => (deadLetter ? cameFrom(deadLetter) : "")],
       ...(mayAct && state === "ready" ? [["", (message) => actions(path, message)]] : []),
     ],
   };
@@ -40,7 +47,7 @@ const after = (path, question, action) => ui.act("dead letters", async () => {
 function sendAllBack(path) {
   return ui.loaded(use(path, 1_000, () => get(path)), ({ depth, redrive }) => {
     const begin = after(path, {
-      title: `Send ${count(depth)} messages back?`, action: "Send back",
+      title: `Send ${several(depth, "message")} back?`, action: "Send back",
       text: "Each goes to the queue that it came from. Its failures count from 0.",
     }, () => call("POST", `${path}/redrive`, {}));
     const stop = ui.act("dead letters", async () => {
@@ -53,7 +60,7 @@ function sendAllBack(path) {
         ? html`<button ?disabled=${busy} @click=${stop}>Stop</button>`
         : html`<button ?disabled=${busy || depth === 0} @click=${begin}>Send all back…</button>`}
       ${redrive
-        ? html`<span>${count(redrive.moved)} of ${count(redrive.messages)} messages went back.</span>`
+        ? html`<span>${count(redrive.moved)} of ${several(redrive.messages, "message")} went back.</span>`
         : nothing}
     </p>${ui.trouble("dead letters")}`;
   });
@@ -63,6 +70,7 @@ function actions(path, { position }) {
   const sendBack = ui.act("dead letters", async () => {
     await call("POST", `${path}/redrive`, { positions: [position] });
     await reload(path);
+    ui.tell("The message goes back to the queue that it came from.");
   });
   const discard = after(path, { title: "Discard this message?", action: "Discard", text: "It can't be undone." },
     () => call("POST", `${path}/discard`, { positions: [position] }));

@@ -8,6 +8,8 @@ import { loaded, table } from "../ui.js";
 const EVERY_MS = 5_000;
 /** What is seen more often than that is still going on. */
 const LASTS_MS = 15_000;
+/** Nodes notice one event up to so long after each other. */
+const SAME_MS = 2_000;
 
 const BAD = ["node-lost", "shard-without-leader", "disk-short", "group-quarantined", "node-cut-off"];
 const messages = (number) => `${count(number)} messages`;
@@ -31,7 +33,7 @@ export const tenantOf = ["Tenant", ({ tenant }) => (tenant ? html`<a href="#tena
 
 /** When it began and, if it took a while, when it was over. */
 export function when({ time: began, until = began }) {
-  const lasts = Date.now() - Date.parse(until) < LASTS_MS && Date.parse(until) > Date.parse(began);
+  const lasts = Date.now() - Date.parse(until) < LASTS_MS && Date.parse(until) - Date.parse(began) > SAME_MS;
   const end = Date.parse(until) - Date.parse(began) < 60_000 ? nothing : html`– ${time(until)}`;
   return html`<time datetime=${began} title=${began}>${time(began)}</time> ${lasts ? "until now" : end}`;
 }

@@ -1,13 +1,14 @@
 // The keys of a tenant: made, rotated and revoked. A secret is shown once.
 
 import { html, nothing } from "../lit-html.js";
-import { call, may } from "../api.js";
+import { call, may, me } from "../api.js";
 import { count, time } from "../format.js";
-import { live } from "../live.js";
+import { tenantNow } from "../live.js";
 import { reload } from "../store.js";
 import * as ui from "../ui.js";
 import { secret } from "./secret.js";
 
+/** The newest secret. Only the sign-in that made it is shown it. */
 let made;
 
 export function keys(data) {
@@ -20,7 +21,7 @@ export function keys(data) {
     ["Secret", ({ oldSecretEnds: end }) => (end ? `the old one is valid until ${time(end)}` : nothing), "wide"],
     ["", (key) => (may("manage:keys") ? actions(name, key) : nothing)],
   ];
-  return html`${made?.tenant === name ? secret(data, made) : nothing}
+  return html`${made?.tenant === name && made.by === me ? secret(data, made) : nothing}
     ${ui.trouble("keys")}
     ${ui.table(columns, data.keys, "It has no key, so no client can connect.")}
     ${may("manage:keys") ? create(data) : nothing}`;
@@ -36,7 +37,7 @@ function create({ tenant, groups }) {
     const answer = await call("POST", `tenants/${tenant}/keys`, {
       name, permissions: permissions.split(/[\s,]+/).filter(Boolean), signing: group ? { group } : undefined,
     });
-    made = { tenant, name, key: answer.key, signing: answer.signing };
+    made = { by: me, tenant, name, key: answer.key, signing: answer.signing };
     form.reset();
     await reload(`tenants/${tenant}`);
   });
@@ -46,8 +47,8 @@ function create({ tenant, groups }) {
         title="lower-case letters, digits, dots and dashes"></label>
       <label class="grow">Permissions <input name="permissions" value="publish:*/* consume:*/*" required></label>
       <label title="clients of AWS protocols sign their requests; a queue that they name alone is one of this group">
-        Signs for
-        <select name="group"><option value="">no group</option>
+        For Amazon SQS
+        <select name="group"><option value="">no</option>
           ${groups.map((one) => html`<option>${one.name}</option>`)}</select></label>
       <button ?disabled=${ui.busy("new key")}>Make key</button>
     </form>${ui.trouble("new key")}`;
@@ -61,14 +62,14 @@ function rotate(tenant, { name }) {
     });
     if (!sure) return;
     const answer = await call("POST", `tenants/${tenant}/keys/${name}/rotate`);
-    made = { tenant, name, key: answer.key, signing: answer.signing };
+    made = { by: me, tenant, name, key: answer.key, signing: answer.signing };
     await reload(`tenants/${tenant}`);
   });
 }
 
 function revoke(tenant, { name }) {
   return ui.act("keys", async () => {
-    const connections = live.now?.tenants.find((row) => row.tenant === tenant)?.connections ?? 0;
+    const connections = tenantNow(tenant).tenant.connections;
     const sure = await ui.confirm({
       title: `Revoke ${name}?`, action: "Revoke",
       text: `This closes every connection that uses it. The tenant has ${count(connections)} now.`,

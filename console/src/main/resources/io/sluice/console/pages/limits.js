@@ -4,7 +4,7 @@ import { html, nothing } from "../lit-html.js";
 import { call, isOperator } from "../api.js";
 import { bar } from "../charts.js";
 import { limit as shown, percent } from "../format.js";
-import { live } from "../live.js";
+import { tenantNow } from "../live.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
 import { activity } from "./activity.js";
@@ -17,9 +17,9 @@ const FIGURES = {
 
 const marks = new Map();
 
-export function limits({ tenant: name, limits: own, effectiveLimits: effective, plan }) {
+export function limits({ tenant: name, limits: own, effectiveLimits: effective, plan, weight }) {
   const usage = use(`tenants/${name}/usage`, 2_000);
-  const now = live.now?.tenants.find((row) => row.tenant === name) ?? {};
+  const now = tenantNow(name).tenant;
   const columns = [
     ["Limit", ([limit]) => limit],
     ["Value", ([limit]) => shown(limit, effective[limit])],
@@ -28,11 +28,27 @@ export function limits({ tenant: name, limits: own, effectiveLimits: effective, 
     ...(isOperator() ? [["Change", ([limit]) => edit(name, limit, own, effective)]] : []),
   ];
   return html`${activity(name, marks.get(name))}
-    ${ui.loaded(usage, (data) => ui.table(columns, Object.entries(data.usage)))}
+    <div class="limits">${ui.loaded(usage, (data) => ui.table(columns, Object.entries(data.usage)))}</div>
     ${isOperator()
       ? html`<p class="faint">A number, or <code>unlimited</code>. Leave it empty for the value of the plan. Changes
-          are in force at once, for connected clients too.</p>`
+          are in force at once, for connected clients too.</p>${planAndWeight(name, plan, weight)}`
       : nothing}`;
+}
+
+function planAndWeight(tenant, plan, weight) {
+  const submit = ui.act("plan and weight", async (form) => {
+    await call("PATCH", `tenants/${tenant}`, { plan: form.plan, weight: Number(form.weight) });
+    await reload(`tenants/${tenant}`);
+    ui.tell(`${tenant} has plan ${form.plan} and weight ${form.weight}.`);
+  });
+  return ui.loaded(use("plans?limit=1000"), ({ plans }) => html`<h2>Plan and weight</h2>
+    <form class="row" @submit=${submit}>
+      <label>Plan <select name="plan">
+        ${plans.map((one) => html`<option ?selected=${one.plan === plan}>${one.plan}</option>`)}</select></label>
+      <label>Weight <input name="weight" type="number" min="1" max="100" value=${weight} required></label>
+      <button ?disabled=${ui.busy("plan and weight")}>Change</button>
+    </form>${ui.trouble("plan and weight")}
+    <p class="faint">While a log is busy, tenants share it in proportion to their weights.</p>`);
 }
 
 function inUse(limit, { used, tokensLeft }, value, now) {

@@ -31,7 +31,7 @@ export function messages(data, group, queue, query) {
     ${isOperator()
       ? html`<p class="faint">Keys, headers and bodies are the tenant's: sign in with one of its keys to see them.</p>`
       : nothing}
-    ${ui.loaded(use(path, 0, () => get(path)), (page) => html`
+    ${ui.loaded(use(`${path} ${dead.progress}`, 0, () => get(path)), (page) => html`
       ${ui.table(columns(dead.columns(state)), page.messages, "There is no message here.")}
       <p class="buttons">
         ${after === "0" ? nothing : html`<a class="button" href="${here}?state=${state}">From the beginning</a>`}
@@ -44,8 +44,8 @@ export function messages(data, group, queue, query) {
 function columns(own) {
   const always = [
     ["Published", ({ published }) => html`<time datetime=${published} title=${published}>${time(published)}</time>`],
-    ["Delivered", (message) => times(message.deliveries), "number"],
-    ["Failed", (message) => times(message.failures), "number"],
+    ["Delivered", (message) => times(message.deliveries), "number wide"],
+    ["Failed", (message) => times(message.failures), "number wide"],
     ["Size", (message) => bytes(message.bytes), "number wide"],
   ];
   const content = isOperator() ? [] : [["Key", (message) => message.key ?? "", "wide"], ["Content", contentOf]];

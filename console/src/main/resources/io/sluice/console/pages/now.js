@@ -1,9 +1,9 @@
 // What matters now: one sentence, then the tenants in the order in which they matter.
 
 import { html, nothing } from "../lit-html.js";
-import { sparkline } from "../charts.js";
-import { bytes, count, duration, percent } from "../format.js";
-import { live } from "../live.js";
+import { bar, sparkline } from "../charts.js";
+import { bytes, count, duration, percent, several } from "../format.js";
+import { LISTED, live } from "../live.js";
 import { table } from "../ui.js";
 import { latest, tenantOf } from "./events.js";
 import { finding } from "./finding.js";
@@ -44,6 +44,7 @@ function activity(sample) {
     ["Waiting", (row) => count(row.waiting), "number"],
     ["Stored", (row) => bytes(row.storageBytes), "number wide"],
     ["Log wait", (row) => duration(row.logWaitMs), "number wide"],
+    ["Log share", (row) => bar(row.logShare, percent(row.logShare), false), "wide"],
   ];
   const empty = sample.tenantCount === 0
     ? html`There is no tenant yet. <a class="button" href="#new">Make the first one…</a>`
@@ -51,7 +52,8 @@ function activity(sample) {
   return html`${table(columns, steady(sample.tenants), empty)}
     ${quiet > 0 && sample.tenants.length > 0
       ? html`<p class="faint">
-          … ${count(quiet)} quiet ${quiet === 1 ? "tenant" : "tenants"}. <a href="#tenants">Show all</a>
+          … ${several(quiet, sample.tenants.length < LISTED ? "quiet tenant" : "more tenant")}.
+          <a href="#tenants">Show all</a>
         </p>`
       : nothing}`;
 }
@@ -72,7 +74,7 @@ function heldBack({ limits = {}, refused = {} }) {
   if (quota) return html`<strong class="bad">refused: ${quota}</strong>`;
   const [limit, share] = Object.entries(limits).sort(([, a], [, b]) => b - a)[0] ?? [];
   return share >= 0.01
-    ? html`<span class="warn">${percent(share)} of the time</span> <span class="faint">${limit}</span>`
+    ? html`<span class="warn">${percent(share)} of the time</span> <span class="faint wide">${limit}</span>`
     : html`<span class="faint">no</span>`;
 }
 

@@ -1,7 +1,7 @@
 // A new tenant in one form. What would be made is shown while one types.
 
 import { html, nothing } from "../lit-html.js";
-import { call } from "../api.js";
+import { call, me, Problem } from "../api.js";
 import { use } from "../store.js";
 import * as ui from "../ui.js";
 import { secret } from "./secret.js";
@@ -10,6 +10,7 @@ const PAUSE_MS = 300;
 
 const draft = {
   name: "", plan: "standard", queues: "orders/created", dead: true, key: "app", publish: true, consume: true,
+  manage: false,
 };
 let preview;
 let problem;
@@ -17,11 +18,16 @@ let made;
 let timer;
 
 export function onboarding() {
-  if (made) return created(made);
+  if (made?.by === me) return created(made);
   const plans = use("plans?limit=1000");
   const submit = ui.act("new tenant", async () => {
-    const answer = await call("PUT", `tenants/${encodeURIComponent(draft.name)}`, body());
-    made = { tenant: answer, name: draft.key, key: answer.keys.find((key) => key.name === draft.key)?.key };
+    const path = `tenants/${encodeURIComponent(draft.name)}`;
+    // The same request would change the plan, queues and keys of a tenant that exists.
+    if (!(await call("PUT", `${path}?dryRun=true`, body())).created) {
+      throw new Problem(409, { detail: `${draft.name} exists already. Choose another name.` });
+    }
+    const answer = await call("PUT", path, body());
+    made = { by: me, tenant: answer, name: draft.key, key: answer.keys.find((key) => key.name === draft.key)?.key };
   });
   return html`<div class="title"><h1>New tenant</h1></div>
     <div class="columns">
@@ -31,7 +37,7 @@ export function onboarding() {
           ${(plans.data?.plans ?? []).map(({ plan }) => html`<label class="choice">
             <input type="radio" name="plan" value=${plan} ?checked=${plan === draft.plan}> ${plan}</label>`)}
         </fieldset>
-        <label>Queues, one a line
+        <label>Queues as group/queue, one a line
           <textarea name="queues" rows="4" .value=${draft.queues}></textarea></label>${at("groups")}
         <label class="choice">
           <input type="checkbox" name="dead" ?checked=${draft.dead}> with a dead-letter queue each</label>
@@ -39,6 +45,8 @@ export function onboarding() {
           <label>Name <input name="key" .value=${draft.key} required></label>
           <label class="choice"><input type="checkbox" name="publish" ?checked=${draft.publish}> may publish</label>
           <label class="choice"><input type="checkbox" name="consume" ?checked=${draft.consume}> may consume</label>
+          <label class="choice"><input type="checkbox" name="manage" ?checked=${draft.manage}>
+            may change queues and send dead letters back</label>
         </fieldset>${at("keys")}
         <p><button class="primary" ?disabled=${ui.busy("new tenant")}>Create tenant</button></p>
         ${ui.trouble("new tenant")}
@@ -88,7 +96,7 @@ function body() {
     if (draft.dead) queues.push({ name: `${queue}.dead` });
     groups.set(group, queues);
   }
-  const permissions = [draft.publish && "publish:*/*", draft.consume && "consume:*/*"].filter(Boolean);
+  const permissions = ["publish", "consume", "manage"].filter((verb) => draft[verb]).map((verb) => `${verb}:*/*`);
   return {
     plan: draft.plan,
     groups: [...groups].map(([name, queues]) => ({ name, queues })),
@@ -105,7 +113,8 @@ function at(field) {
 
 function effect() {
   if (!preview) return html`<p class="faint">What would be made appears here.</p>`;
-  return html`<h2>${preview.created ? "This would be made" : `${draft.name} exists: this would change`}</h2>
+  if (!preview.created) return html`<p class="warn"><a href="#tenant/${draft.name}">${draft.name}</a> exists.</p>`;
+  return html`<h2>This would be made</h2>
     <ul>${preview.changes.map((change) => html`<li>${change.op} ${change.what} ${change.to ?? ""}</li>`)}</ul>
     <details><summary>As a request</summary>
       <pre>PUT /v1/tenants/${draft.name}\n${JSON.stringify(body(), null, 2)}</pre>

@@ -2,7 +2,7 @@
 
 import { html } from "../lit-html.js";
 import { all, call } from "../api.js";
-import { count, limit as shown } from "../format.js";
+import { count, several, limit as shown } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
 
@@ -24,7 +24,7 @@ function compare(all, tenants) {
   const columns = [
     ["Limit", (limit) => limit],
     ...all.map(({ plan, limits }) => [
-      html`${plan}<br><span class="faint">${count(on(plan))} tenants</span>`,
+      html`${plan}<br><span class="faint">${several(on(plan), "tenant")}</span>`,
       (limit) => shown(limit, limits[limit]),
       "number",
     ]),

@@ -1,13 +1,14 @@
 // A key that is shown once, with what to do with it.
 
-import { html } from "../lit-html.js";
-import { live } from "../live.js";
+import { html, nothing } from "../lit-html.js";
+import { tenantNow } from "../live.js";
 import { copy } from "../ui.js";
+import { trial } from "./trial.js";
 
 /** @param tenant as the API shows it, with its endpoints @param made {name, key, signing} */
 export function secret({ tenant, endpoints, groups = [] }, { name, key, signing }) {
-  const group = groups.find((one) => one.queues.length > 0);
-  const queue = group ? `${group.name}/${group.queues[0].name}` : "GROUP/QUEUE";
+  const queues = groups.flatMap((group) => group.queues.map((one) => `${group.name}/${one.name}`));
+  const queue = queues[0] ?? "GROUP/QUEUE";
   const environment = `SLUICE_TENANT=${tenant}\nSLUICE_KEY=${key}\nSLUICE_TCP=${endpoints?.tcp ?? ""}\n`
     + (signing ? `AWS_ACCESS_KEY_ID=${signing.accessKeyId}\nAWS_SECRET_ACCESS_KEY=${key}\n` : "");
   const command = `${environment.trim().split("\n").map((line) => `export ${line}`).join("\n")}
@@ -24,10 +25,10 @@ export function secret({ tenant, endpoints, groups = [] }, { name, key, signing 
     </p>
     <pre>${command}</pre>
     <p>${connected(tenant)}</p>
-  </section>`;
+  </section>
+  ${queues.length > 0 ? trial(queues, { tenant, key }) : nothing}`;
 }
 
 function connected(tenant) {
-  const row = live.now?.tenants.find((one) => one.tenant === tenant);
-  return row?.connections > 0 ? `${tenant} is connected.` : "Waiting for the first connection…";
+  return tenantNow(tenant).tenant.connections > 0 ? `${tenant} is connected.` : "Waiting for the first connection…";
 }

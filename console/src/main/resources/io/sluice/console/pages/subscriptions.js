@@ -1,7 +1,7 @@
 // Subscriptions of a topic: how far each is behind, and what it missed.
 
 import { html, nothing } from "../lit-html.js";
-import { all, call, may } from "../api.js";
+import { all, call, mayWith } from "../api.js";
 import { count, duration } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
@@ -20,7 +20,9 @@ export function subscriptions(tenant, group, definition) {
     ["Oldest", ({ lag, oldestAgeMs }) => (lag ? duration(oldestAgeMs) : "–"), "number"],
     ["Unacked", ({ unacked }) => count(unacked), "number wide"],
     ["Missed", missed, "number"],
-    ...(may("manage:*/*") ? [["", (one) => actions(queue, one, one.name in declared)]] : []),
+    ...(mayWith("manage", `${group}/${definition.name}`)
+      ? [["", (one) => actions(queue, one, one.name in declared)]]
+      : []),
   ];
   return html`${ui.trouble("subscription")}
     ${ui.loaded(use(path, 3_000, () => all(path, "subscriptions")), (rows) =>

@@ -1,13 +1,14 @@
 // One tenant: what it does, its queues, limits, keys, and what was changed.
 
 import { html, nothing } from "../lit-html.js";
-import { all, call, isOperator, may } from "../api.js";
-import { bytes, count, duration, percent } from "../format.js";
-import { live } from "../live.js";
+import { all, call, isOperator, mayWith, tenantKey } from "../api.js";
+import { bytes, count, duration, percent, several } from "../format.js";
+import { tenantNow } from "../live.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
 import { activity } from "./activity.js";
 import { ownConnections } from "./connections.js";
+import { deadLetterQueues } from "./dead-letters.js";
 import { latest } from "./events.js";
 import { finding } from "./finding.js";
 import { ownHistory } from "./history.js";
@@ -41,7 +42,7 @@ export function tenant({ path: [name, tab = "", group, queue], query }) {
 const missing = () => html`<p class="empty">There is no such page.</p>`;
 
 function actions({ tenant: name, suspended }) {
-  const connections = row(name).connections ?? 0;
+  const connections = row(name).connections;
   const suspend = ui.act("tenant", async () => {
     const sure = await ui.confirm({
       title: `Suspend ${name}?`, action: "Suspend",
@@ -52,7 +53,7 @@ function actions({ tenant: name, suspended }) {
   const remove = ui.act("tenant", async () => {
     const sure = await ui.confirm({
       title: `Delete ${name}?`, action: "Delete", typed: name,
-      text: `This deletes its queues, its keys and ${count(row(name).waiting ?? 0)} messages that wait.
+      text: `This deletes its queues, its keys and ${count(row(name).waiting)} messages that wait.
         It can't be undone.`,
     });
     if (!sure) return;
@@ -74,11 +75,11 @@ async function change(name, action) {
 
 const PAGES = { "": overview, queues, connections: ownConnections, limits, keys, history: ownHistory };
 
-const row = (name) => live.now?.tenants.find((one) => one.tenant === name) ?? {};
+const row = (name) => tenantNow(name).tenant;
 
-function overview({ tenant: name }) {
-  const now = row(name);
-  return html`${!isOperator() && live.now ? finding(live.now.finding, true) : nothing}
+function overview({ tenant: name, groups }) {
+  const { tenant: now, finding: found } = tenantNow(name);
+  return html`${found ? finding(found, true) : nothing} ${unattended(name, groups)}
     <dl class="figures">
       <div><dt>Published</dt><dd>${count(now.published ?? 0)}/s</dd></div>
       <div><dt>Delivered</dt><dd>${count(now.delivered ?? 0)}/s</dd></div>
@@ -87,37 +88,58 @@ function overview({ tenant: name }) {
       <div><dt>Unacked</dt><dd>${count(now.unacked ?? 0)}</dd></div>
       <div><dt>Stored</dt><dd>${bytes(now.storageBytes ?? 0)}</dd></div>
       <div><dt>Connections</dt><dd>${count(now.connections ?? 0)}</dd></div>
+      <div><dt>Log wait</dt><dd>${duration(now.logWaitMs)}</dd></div>
     </dl>
     ${activity(name)}
     ${latest(`tenants/${name}/events`, `#tenant/${name}/history`)}`;
 }
 
+const MOST_UNATTENDED = 5;
+
+/** Dead letters first, then queues whose messages nobody takes. Only of the first 100: each costs an operation. */
+function unattended(name, groups) {
+  const dead = deadLetterQueues(groups);
+  const queues = (use(`tenants/${name}/queues?limit=100`, 10_000).data?.queues ?? [])
+    .filter((one) => one.depth > 0 && (dead.has(one.queue) || isUnattended(one)))
+    .sort((a, b) => dead.has(b.queue) - dead.has(a.queue) || b.depth - a.depth);
+  if (queues.length === 0) return nothing;
+  return html`<section class="finding warning">${queues.slice(0, MOST_UNATTENDED).map(({ queue, depth }) => html`
+    <div><a href="#tenant/${name}/queues/${queue}">${queue}</a> has
+      ${dead.has(queue) ? several(depth, "failed message") : `${several(depth, "message")} and no consumer`}.</div>`)}
+  </section>`;
+}
+
+/** Clients that pull, as those of Amazon SQS, do not count as consumers. */
+const isUnattended = (queue) => queue.depth > 0 && queue.consumers === 0 && !queue.unacked && !queue.outPerSecond;
+
 function queues({ tenant: name }) {
   const list = use(`tenants/${name}/queues`, 3_000, () => all(`tenants/${name}/queues`, "queues"));
   const columns = [
     ["Queue", (queue) => html`<a href="#tenant/${name}/queues/${queue.queue}">${queue.queue}</a>`],
-    ["In/s", (queue) => count(queue.inPerSecond), "number"],
-    ["Out/s", (queue) => count(queue.outPerSecond), "number"],
+    ["In/s", (queue) => count(queue.inPerSecond), "number wide"],
+    ["Out/s", (queue) => count(queue.outPerSecond), "number wide"],
     ["Waiting", (queue) => count(queue.depth), "number"],
-    ["Oldest", (queue) => (queue.depth ? duration(queue.oldestAgeMs) : "–"), "number"],
+    ["Oldest", (queue) => (queue.depth ? duration(queue.oldestAgeMs) : "–"), "number wide"],
     ["Unacked", (queue) => count(queue.unacked), "number wide"],
     ["Consumers", (queue) => consumers(queue), "number"],
     ["Stored", (queue) => bytes(queue.bytes), "number wide"],
     ["Dead-lettered", (queue) => count(queue.deadLettered), "number wide"],
-    ...(may("manage:*/*")
-      ? [["", (queue) => html`<button class="quiet" @click=${purge(name, queue)}>Purge…</button>`]]
-      : []),
+    ["", (queue) => (mayWith("manage", queue.queue)
+      ? html`<button class="quiet" @click=${purge(name, queue)}>Purge…</button>`
+      : nothing)],
   ];
   return html`${ui.trouble("purge")}
     ${ui.loaded(list, (rows) => html`
       ${ui.table(columns, rows, html`It has no queue. <code>./sluice queue put ${name} GROUP/QUEUE</code> makes one.`)}
-      ${isOperator() || rows.length === 0 ? nothing : trial(rows)}`)}`;
+      ${rows.length === 0
+        ? nothing
+        : trial(rows.map(({ queue }) => queue), isOperator() ? { tenant: name } : tenantKey())}`)}`;
 }
 
 function consumers(queue) {
   if (queue.status !== "ready") return queue.status;
   if (queue.stopped) return html`<strong class="bad">stopped after an error, see History</strong>`;
-  return queue.consumers === 0 && queue.depth > 0 ? html`<strong class="warn">none</strong>` : count(queue.consumers);
+  return isUnattended(queue) ? html`<strong class="warn">none</strong>` : count(queue.consumers);
 }
 
 function purge(tenantName, { queue, depth }) {

@@ -3,11 +3,11 @@
 import { html, nothing } from "../lit-html.js";
 import { all } from "../api.js";
 import { count, time } from "../format.js";
-import { live } from "../live.js";
 import { use } from "../store.js";
 import { filter, loaded, table } from "../ui.js";
 
 const SHOWN = 200;
+const MOST_ACTIVE = 1_000;
 
 export function tenants({ query }) {
   const wanted = query.get("find") ?? "";
@@ -20,15 +20,18 @@ export function tenants({ query }) {
 const isCalled = ({ tenant, displayName }, text) => `${tenant} ${displayName}`.toLowerCase().includes(text);
 
 function view(rows, wanted) {
-  const active = new Map(live.now?.tenants.map((row) => [row.tenant, row]) ?? []);
+  const sample = use(`now?limit=${MOST_ACTIVE}`, 5_000).data;
+  const active = new Map(sample?.tenants.map((row) => [row.tenant, row]) ?? []);
+  // A tenant that is missing from a full sample may be active all the same.
+  const otherwise = sample && active.size < MOST_ACTIVE ? 0 : undefined;
   const columns = [
     ["Tenant", ({ tenant, displayName }) => html`
       <a href="#tenant/${tenant}">${tenant}</a> <span class="faint">${displayName}</span>`],
     ["Plan", (row) => row.plan],
     ["Weight", (row) => row.weight, "number wide"],
     ["Queues", (row) => count(row.queueCount), "number wide"],
-    ["Published/s", (row) => count(active.get(row.tenant)?.published ?? 0), "number"],
-    ["Waiting", (row) => count(active.get(row.tenant)?.waiting ?? 0), "number"],
+    ["Published/s", (row) => count(active.get(row.tenant)?.published ?? otherwise), "number"],
+    ["Waiting", (row) => count(active.get(row.tenant)?.waiting ?? otherwise), "number"],
     ["Created", (row) => time(row.created), "wide"],
     ["", (row) => (row.suspended ? html`<strong class="bad">suspended</strong>` : nothing)],
   ];

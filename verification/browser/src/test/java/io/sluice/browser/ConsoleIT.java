@@ -54,6 +54,18 @@ class ConsoleIT {
         browser.click("Create tenant");
         browser.sees("hats is ready");
         String key = browser.first("code.secret").getText();
+        browser.click("Send");
+        browser.sees("On disk in orders/created");
+        browser.click("I have the key");
+        browser.sees("orders/created has 1 message and no consumer");
+        browser.go("now");
+        browser.sees("Log share");
+        assertThat(node.admin("GET", "/v1/now", "")).contains("logShare");
+        browser.go("new");
+        browser.sees("Create tenant");
+        browser.type("name", "hats");
+        browser.click("Create tenant");
+        browser.sees("hats exists already");
 
         browser.click("Sign out");
         signIn(node, "hats", key);
@@ -86,11 +98,20 @@ class ConsoleIT {
         }
         signInAsOperator(cluster.node(0));
         browser.go("tenant/" + shop.name() + "/queues/orders/dead");
-        browser.click("Send all back");
-        browser.sees("Send 1 messages back");
-        browser.agree();
-        browser.sees("1 of 1 messages went back");
+        browser.sees("created: failed");
         assertThat(browser.text()).doesNotContain("order 4711");
+
+        browser.click("Sign out");
+        String key = "{\"name\":\"orders\",\"permissions\":[\"manage:orders/*\",\"consume:*/*\",\"publish:*/*\"]}";
+        String made = cluster.node(0).admin("POST", "/v1/tenants/" + shop.name() + "/keys", key);
+        signIn(cluster.node(0), shop.name(), new JsonObject(made).getString("key"));
+        browser.sees("orders/dead has 1 failed message");
+        browser.click("orders/dead");
+        browser.click("Send all back");
+        browser.sees("Send 1 message back");
+        browser.agree();
+        browser.sees("1 of 1 message went back");
+        browser.sees("There is no message here");
     }
 
     @Test
@@ -129,10 +150,12 @@ class ConsoleIT {
         browser.click("Make key");
         browser.sees("AWS_ACCESS_KEY_ID=SLQ");
 
+        // The page is not loaded again, so it could remember the secret.
         browser.click("Sign out");
-        signInAsOperator(node);
-        browser.go("tenant/" + shop.name() + "/keys");
+        browser.type("secret", node.adminToken());
+        browser.enter();
         browser.sees("SLQ");
+        assertThat(browser.text()).doesNotContain("AWS_SECRET_ACCESS_KEY");
         browser.click("Revoke…");
         browser.sees("Revoke boss?");
         browser.agree();
@@ -174,6 +197,20 @@ class ConsoleIT {
             browser.click("Cancel");
         }
         browser.sees("No client matches");
+    }
+
+    @Test
+    void anOperatorChangesALimitAndTheWeight(LocalCluster cluster, Tenant shop) throws Exception {
+        signInAsOperator(cluster.node(0));
+        browser.go("tenant/" + shop.name());
+        browser.sees("Nothing holds " + shop.name() + " back");
+        browser.click("Limits");
+        browser.type("value", "1234");
+        browser.enter();
+        browser.sees("1,234/s");
+        browser.type("weight", "7");
+        browser.enter();
+        browser.sees("plan unlimited and weight 7");
     }
 
     @Test
@@ -248,6 +285,7 @@ class ConsoleIT {
             browser.sees("live");
             OWN.cluster().stop(0);
             browser.sees("no connection, trying again");
+            browser.sees("The node does not answer.");
             OWN.cluster().start(0);
             browser.sees("live");
         }
