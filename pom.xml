@@ -538,6 +538,12 @@
         <artifactId>url-connection-client</artifactId>
         <version>${aws.version}</version>
       </dependency>
+      <!-- Its default one, for the benchmark. -->
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>apache5-client</artifactId>
+        <version>${aws.version}</version>
+      </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>

@@ -15,6 +15,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,7 +42,7 @@ final class SqsBench implements Callable<Integer> {
     @Option(
             names = "--requests",
             defaultValue = "32",
-            description = "requests at a time, each on a connection of its own (default: ${DEFAULT-VALUE})")
+            description = "requests at a time, each on a connection of its own, 0 for none (default: ${DEFAULT-VALUE})")
     private int requests;
 
     @Option(
@@ -57,16 +58,27 @@ final class SqsBench implements Callable<Integer> {
             description = "its jars; ./mvnw -f verification/benchmark/peers/elasticmq.xml makes target/elasticmq")
     private @Nullable Path elasticMq;
 
+    @Option(names = "--sdk", description = "send the load through the AWS SDK for Java, which needs much CPU itself")
+    private boolean sdk;
+
+    @Option(
+            names = "--warmup-runs",
+            defaultValue = "1",
+            description = "runs of the load that do not count (default: ${DEFAULT-VALUE})")
+    private int warmupRuns;
+
     private final Vertx vertx = Vertx.vertx();
 
     /** One of the servers that are measured in turn. */
-    private record Contender(String name, SqsLoad load, LongSupplier cpuNs) {}
+    private record Contender(String name, Access access, LongSupplier cpuNs) {}
 
     @Override
     public Integer call() throws Exception {
         Medians medians = new Medians(sizeBytes + " B, " + requests + " requests at a time");
         try {
-            load(medians);
+            if (requests > 0) {
+                load(medians);
+            }
             if (polls > 0) {
                 // On a node of its own: for minutes after a load, the collector runs more often than it has to.
                 try (Server idle = Server.start(options)) {
@@ -84,18 +96,20 @@ final class SqsBench implements Callable<Integer> {
         try (Server server = Server.start(options);
                 ElasticMq peer = elasticMq == null ? null : ElasticMq.start(elasticMq, options)) {
             List<Contender> contenders = new ArrayList<>();
-            contenders.add(contender("Sluice", onboard(server), server::cpuNs));
+            contenders.add(new Contender("Sluice", onboard(server), server::cpuNs));
             if (peer != null) {
-                contenders.add(contender("ElasticMQ", new Access(peer.endpoint(), "x", "x"), peer::cpuNs));
+                contenders.add(new Contender("ElasticMQ", new Access(peer.endpoint(), "x", "x"), peer::cpuNs));
             }
-            for (Contender each : contenders) {
-                measure(each, new Medians("warm-up"));
-            }
-            for (int run = 0; run < options.runs(); run++) {
+            for (int run = 1 - warmupRuns; run <= options.runs(); run++) {
+                Medians into = run < 1 ? new Medians("warm-up") : medians;
                 for (Contender each : contenders) {
-                    measure(each, medians);
+                    if (sdk) {
+                        measureWithSdk(each, into);
+                    } else {
+                        measure(each, into);
+                    }
                 }
-                Report.progress("run " + (run + 1) + " of " + options.runs());
+                Report.progress(run < 1 ? "warm-up" : "run " + run + " of " + options.runs());
             }
         }
     }
@@ -113,25 +127,40 @@ final class SqsBench implements Callable<Integer> {
                 made.getString("key"));
     }
 
-    private Contender contender(String name, Access access, LongSupplier cpuNs) throws Exception {
-        SqsCaller caller = new SqsCaller(vertx, access, requests);
-        return new Contender(name, new SqsLoad(caller, caller.createQueue("load"), requests, sizeBytes), cpuNs);
+    private void measureWithSdk(Contender contender, Medians medians) throws Exception {
+        long forNs = options.seconds() * 1_000_000_000L;
+        String name = contender.name + ": ";
+        try (SqsSdkLoad load = new SqsSdkLoad(contender.access, requests, sizeBytes)) {
+            long cpuNs = contender.cpuNs.getAsLong();
+            long startNs = System.nanoTime();
+            double passed = (double) load.passBatches(forNs);
+            medians.add(
+                    name + "sent, received and deleted in tens",
+                    passed * 1e9 / (System.nanoTime() - startNs),
+                    Medians::rate);
+            medians.add(name + "server CPU a message", (contender.cpuNs.getAsLong() - cpuNs) / passed, Medians::micros);
+            Histogram times = load.sendAlone(forNs / 3);
+            medians.add(name + "single send, p50", (double) times.getValueAtPercentile(50), Medians::millis);
+            medians.add(name + "single send, p99", (double) times.getValueAtPercentile(99), Medians::millis);
+        }
     }
 
     private void measure(Contender contender, Medians medians) throws Exception {
+        SqsCaller caller = new SqsCaller(vertx, contender.access, requests);
+        SqsLoad load = new SqsLoad(caller, caller.createQueue("load"), requests, sizeBytes);
         long forNs = options.seconds() * 1_000_000_000L;
         String name = contender.name + ": ";
         long cpuNs = contender.cpuNs.getAsLong();
         long startNs = System.nanoTime();
-        double sent = contender.load.send(forNs);
+        double sent = load.send(forNs);
         medians.add(name + "sent one by one", sent, Medians::rate);
         medians.add(
                 name + "server CPU for each of these",
                 (contender.cpuNs.getAsLong() - cpuNs) / (sent * (System.nanoTime() - startNs) / 1e9),
                 Medians::micros);
-        medians.add(name + "received and deleted in tens", contender.load.drain(), Medians::rate);
-        medians.add(name + "sent in tens", contender.load.sendBatches(forNs), Medians::rate);
-        double unused = contender.load.drain();
+        medians.add(name + "received and deleted in tens", load.drain(), Medians::rate);
+        medians.add(name + "sent in tens", load.sendBatches(forNs), Medians::rate);
+        double unused = load.drain();
     }
 
     /** Long polls of empty queues, each begun again as soon as it ends. */
