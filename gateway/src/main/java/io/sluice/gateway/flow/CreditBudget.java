@@ -12,23 +12,28 @@ import java.util.function.IntSupplier;
 public final class CreditBudget {
     private final CreditPool pool;
     private final IntSupplier weight;
-    private long busyInPeriod = Long.MIN_VALUE;
+    private final long tenantId;
     private long usedBytes;
     private boolean wanted;
 
-    public CreditBudget(CreditPool pool, IntSupplier weight) {
+    public CreditBudget(CreditPool pool, long tenantId, IntSupplier weight) {
+        this.tenantId = tenantId;
         this.pool = pool;
         this.weight = weight;
     }
 
     /** A producer uses most of its credit. */
     void markBusy() {
-        busyInPeriod = pool.countBusy(weight.getAsInt(), busyInPeriod);
+        pool.countBusy(tenantId, weight.getAsInt());
+    }
+
+    long shareBytes() {
+        return pool.shareBytes(weight.getAsInt());
     }
 
     /** Less than 0 if the tenant has more than its part. */
     long freeBytes() {
-        return pool.shareBytes(weight.getAsInt()) - usedBytes;
+        return shareBytes() - usedBytes;
     }
 
     /** Takes what is left of {@code bytes} and answers how many that are. */

@@ -1,5 +1,6 @@
 package io.sluice.gateway.flow;
 
+import it.unimi.dsi.fastutil.longs.LongOpenHashSet;
 import java.util.function.LongSupplier;
 
 /**
@@ -16,6 +17,7 @@ public final class CreditPool {
 
     private final long bytes;
     private final LongSupplier nowNs;
+    private final LongOpenHashSet busyTenants = new LongOpenHashSet();
     private long period;
     private long busyWeights;
     private long busyWeightsBefore;
@@ -32,13 +34,12 @@ public final class CreditPool {
         return Math.min(bytes / 2, bytes * weight / weights);
     }
 
-    /** Counts a busy tenant, once a period. Returns what the tenant passes as {@code countedIn} next time. */
-    long countBusy(int weight, long countedIn) {
+    /** Counts a busy tenant, once a period however often it connects. */
+    void countBusy(long tenantId, int weight) {
         roll();
-        if (countedIn != period) {
+        if (busyTenants.add(tenantId)) {
             busyWeights += weight;
         }
-        return period;
     }
 
     private void roll() {
@@ -46,6 +47,7 @@ public final class CreditPool {
         if (now != period) {
             busyWeightsBefore = now == period + 1 ? busyWeights : 0;
             busyWeights = 0;
+            busyTenants.clear();
             period = now;
         }
     }

@@ -66,7 +66,7 @@ public final class PublishWindow {
 
     /** For a producer that is not open yet: it takes nothing from its tenant. */
     public static PublishWindow none() {
-        CreditBudget nobody = new CreditBudget(new CreditPool(0, () -> 0), () -> 1);
+        CreditBudget nobody = new CreditBudget(new CreditPool(0, () -> 0), 0, () -> 1);
         return new PublishWindow(nobody, bytes -> true, () -> 0, () -> false, () -> false);
     }
 
@@ -151,8 +151,10 @@ public final class PublishWindow {
 
     private void adapt(long left, long most) {
         long freeBytes = tenant.freeBytes();
-        if (freeBytes < 0) {
-            narrowTo(Math.max(window / 2, window + freeBytes));
+        // Idle producers of the tenant give nothing back, and this one must not make up for all of that.
+        long floor = Math.min(START, tenant.shareBytes());
+        if (freeBytes < 0 && window > floor) {
+            narrowTo(Math.max(floor, Math.max(window / 2, window + freeBytes)));
         } else if (window > MIN && memoryShort.test(window) || window > START && tenant.scarce()) {
             narrowTo(window / 2);
         } else if (left < window / 4 && resolved >= window && most > window && (window < least() || !isSlow())) {

@@ -43,7 +43,7 @@ final class TenantSessions {
     }
 
     private Tenant open(long tenantId, String name) {
-        CreditBudget windows = new CreditBudget(credit, () -> weights.applyAsInt(tenantId));
+        CreditBudget windows = new CreditBudget(credit, tenantId, () -> weights.applyAsInt(tenantId));
         TenantFlow flow = new TenantFlow(admission.gate(tenantId), meters.tenant(tenantId, name), windows, timers);
         return new Tenant(flow, new LinkedHashSet<>());
     }

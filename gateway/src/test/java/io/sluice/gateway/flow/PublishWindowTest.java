@@ -11,6 +11,7 @@ final class PublishWindowTest {
     private static final long ONE_MS_NS = 1_000_000;
 
     private long nowNs;
+    private long lastTenantId;
     private boolean belowShare;
     private boolean small;
     private long freeBytes = UNLIMITED;
@@ -28,11 +29,11 @@ final class PublishWindowTest {
     }
 
     private CreditBudget budget(int weight) {
-        return new CreditBudget(pool, () -> weight);
+        return new CreditBudget(pool, ++lastTenantId, () -> weight);
     }
 
     private CreditBudget budgetOf(long bytes) {
-        return new CreditBudget(new CreditPool(2 * bytes, () -> nowNs), () -> 1);
+        return new CreditBudget(new CreditPool(2 * bytes, () -> nowNs), 1, () -> 1);
     }
 
     /** Sends all that the credit allows, and has the outcomes after that time. */
@@ -82,6 +83,24 @@ final class PublishWindowTest {
         nowNs += 2 * CreditPool.PERIOD_NS;
         exhaust(first, 0, 10);
         assertThat(first.window()).as("the others rest").isEqualTo(4 << 20);
+    }
+
+    @Test
+    void tenantThatReconnectsIsBusyOnce() {
+        for (int i = 0; i < 100; i++) {
+            exhaust(window(new CreditBudget(pool, 1_000, () -> 1)), 0);
+        }
+        assertThat(pool.shareBytes(1)).isEqualTo(CreditPool.BYTES / 2);
+    }
+
+    @Test
+    void idleProducerDoesNotTakeTheFirstWindowFromABusyOne() {
+        CreditBudget tenant = budget(1);
+        exhaust(window(tenant), 0, 10);
+        PublishWindow busy = window(tenant);
+        exhaust(window(budget(100)), 0);
+        exhaust(busy, 0, 10);
+        assertThat(busy.window()).isEqualTo(PublishWindow.START);
     }
 
     @Test

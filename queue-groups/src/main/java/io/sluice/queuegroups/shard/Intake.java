@@ -76,7 +76,7 @@ final class Intake {
         } else if (!diskShort.isEmpty()) {
             refuse(publish, ErrorCode.THROTTLED, diskShort, failed);
         } else if (figures.memory().isExceededBy(publish.tenantId())) {
-            String message = "backlog memory: too many of this tenant's messages wait; consume or purge some";
+            String message = "backlog memory: this tenant holds too much; consume messages, or shorten dedupeWindowMs";
             refuse(publish, ErrorCode.THROTTLED, message, failed);
         } else if (exceeds(publish, publishBytes())) {
             refuse(publish, ErrorCode.THROTTLED, "too much waits for the log already; retry later", failed);

@@ -44,7 +44,7 @@ final class ShardParts {
     /** A loose run takes up to 500 B, and all tenants may have twice as many as one: an eighth of the heap. */
     private static final long HEAP_BYTES_PER_LOOSE_RUN = 8_192;
 
-    private static final long LEAST_LOOSE_RUNS = 16_384;
+    private static final long LEAST_LOOSE_RUNS = 24_576;
 
     private final int shard;
     private final QueueGroupsEnvironment env;
@@ -274,12 +274,14 @@ final class ShardParts {
     private static MachineLimits limits(QueueGroupsEnvironment env) {
         long heapBytes = Runtime.getRuntime().maxMemory() / env.log().shards();
         MachineLimits rest = MachineLimits.DEFAULT;
+        long fitting = Math.max(LEAST_LOOSE_RUNS, heapBytes / HEAP_BYTES_PER_LOOSE_RUN);
+        int looseRuns = (int) Math.min(rest.maxLooseRunsPerTenant(), fitting);
         return new MachineLimits(
                 env.groups().maxProducersPerGroup(),
                 env.groups().producerExpiryMs(),
                 rest.maxConsumersPerQueue(),
-                rest.maxLooseRunsPerQueue(),
-                (int) Math.max(LEAST_LOOSE_RUNS, Math.min(Integer.MAX_VALUE, heapBytes / HEAP_BYTES_PER_LOOSE_RUN)),
+                looseRuns / 2,
+                looseRuns,
                 rest.maxRejectedRangesPerProducer(),
                 env.groups().maxProducerBytesPerTenant(),
                 rest.tickWorkCount(),

@@ -168,7 +168,12 @@ final class QueueLog {
     }
 
     long heapBytes() {
-        return RunDeque.heapBytes(ready().lines()) + RunDeque.heapBytes(delayed.buckets());
+        long bytes = RunDeque.heapBytes(ready().lines()) + RunDeque.heapBytes(delayed.buckets());
+        // Counted in advance, since only publishes can be refused.
+        for (RunDeque each : ready().lines()) {
+            bytes += each.decodingBytes();
+        }
+        return bytes;
     }
 
     void write(StateWriter out) {

@@ -157,6 +157,11 @@ public final class RunDeque implements ReadyRuns {
         return sum;
     }
 
+    /** What it takes beyond that once a consumer makes it decode its first chunk. */
+    public long decodingBytes() {
+        return sealed.isEmpty() ? 0 : (long) Math.max(0, chunkRuns - head.size()) * RUN_HEAP_BYTES;
+    }
+
     static long heapBytes(Iterable<Chunk> chunks, long decodedRuns) {
         long sum = decodedRuns * RUN_HEAP_BYTES;
         for (Chunk chunk : chunks) {

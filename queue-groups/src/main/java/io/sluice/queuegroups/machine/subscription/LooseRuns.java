@@ -51,8 +51,8 @@ final class LooseRuns {
         long most = context.limits().maxLooseRunsPerTenant();
         long ofTenant = context.ledger().looseRuns() - counted + count();
         long free = 2 * most - (context.ledger().looseRunsOfShard() - counted + count());
-        // The shares of thousands of queues would add up to more than the bound.
-        long ofQueue = free > 0 ? most / SHARE : 0;
+        // The shares of thousands of queues would take all that is left for other tenants.
+        long ofQueue = free > most / 2 || ofTenant < most / 16 ? most / SHARE : 0;
         return ofTenant >= Math.max(free, most / TENANT_SHARE) && count() >= Math.max(1, ofQueue);
     }
 
