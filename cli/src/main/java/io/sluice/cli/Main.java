@@ -15,14 +15,15 @@ public final class Main {
     }
 
     static int execute(String... args) {
-        return commandLine()
+        return commandLine(args)
                 .setOut(utf8(FileDescriptor.out))
                 .setErr(utf8(FileDescriptor.err))
                 .execute(args);
     }
 
-    static CommandLine commandLine() {
-        CommandLine commands = new CommandLine(new SluiceCommand());
+    /** The commands that these arguments may need; all without arguments. */
+    static CommandLine commandLine(String... args) {
+        CommandLine commands = SluiceCommand.with(args.length == 0 ? "" : args[0]);
         ManualStyle.apply(commands);
         return commands.setExecutionExceptionHandler((failure, line, parsed) -> {
                     line.getErr().println("sluice: " + Failures.describe(failure));

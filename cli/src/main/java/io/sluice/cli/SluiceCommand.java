@@ -1,5 +1,6 @@
 package io.sluice.cli;
 
+import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -12,8 +13,9 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         resourceBundle = "io.sluice.cli.examples",
         version = "sluice 0.1.0",
-        description = "A multi-tenant message queue: tenants, queues and messages from the command line.",
-        subcommands = {
+        description = "A multi-tenant message queue: tenants, queues and messages from the command line.")
+final class SluiceCommand implements Runnable {
+    private static final List<Class<?>> COMMANDS = List.of(
             TenantCommand.class,
             GroupCommand.class,
             QueueCommand.class,
@@ -34,11 +36,21 @@ import picocli.CommandLine.Spec;
             DemoCommand.class,
             ClusterCommand.class,
             CompletionCommand.class,
-            CommandLine.HelpCommand.class
-        })
-final class SluiceCommand implements Runnable {
+            CommandLine.HelpCommand.class);
+
     @Spec
     private CommandSpec spec;
+
+    /** With the command of that name alone, or with all if there is none. Building all takes longer than most run. */
+    static CommandLine with(String name) {
+        List<Class<?>> named = COMMANDS.stream()
+                .filter(type -> type != CommandLine.HelpCommand.class)
+                .filter(type -> type.getAnnotation(Command.class).name().equals(name))
+                .toList();
+        CommandLine root = new CommandLine(new SluiceCommand());
+        (named.isEmpty() ? COMMANDS : named).forEach(root::addSubcommand);
+        return root;
+    }
 
     @Override
     public void run() {

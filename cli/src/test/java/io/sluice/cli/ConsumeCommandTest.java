@@ -12,7 +12,7 @@ class ConsumeCommandTest {
     @CsvSource({"--count,-3", "--idle-ms,-1", "--prefetch,0"})
     void refusesNumbersThatMakeNoSenseAndNamesTheOption(String option, String value) {
         StringWriter errors = new StringWriter();
-        int exitCode = Main.commandLine()
+        int exitCode = Main.commandLine("consume")
                 .setErr(new PrintWriter(errors, true))
                 .execute("consume", "orders/created", option, value);
         assertThat(exitCode).isEqualTo(2);

@@ -36,7 +36,7 @@ class ManualTest {
                 .toList();
 
         assertThat(String.join(" ", words)).startsWith("sluice " + command);
-        Main.commandLine().parseArgs(words.subList(1, words.size()).toArray(String[]::new));
+        Main.commandLine(words.get(1)).parseArgs(words.subList(1, words.size()).toArray(String[]::new));
         assertThat(usageOf(command)).contains(example);
     }
 
@@ -48,7 +48,7 @@ class ManualTest {
     }
 
     private static String usageOf(String command) {
-        CommandLine line = Main.commandLine();
+        CommandLine line = Main.commandLine(command.split(" "));
         for (String word : command.split(" ")) {
             line = line.getSubcommands().get(word);
         }
@@ -58,6 +58,13 @@ class ManualTest {
     @Test
     void helpOfConsumeSaysHowToTakeExactlyThreeMessages() {
         assertThat(usageOf("consume")).contains("--count 3");
+    }
+
+    @Test
+    void buildsAllCommandsOnlyForHelpAndSuggestions() {
+        assertThat(Main.commandLine("publish").getSubcommands()).containsOnlyKeys("publish");
+        assertThat(Main.commandLine("help").getSubcommands()).containsKeys("publish", "tenant");
+        assertThat(Main.commandLine("pubish").getSubcommands()).containsKeys("publish", "tenant");
     }
 
     @Test
