@@ -13,6 +13,7 @@
 
   <properties>
     <internal>true</internal>
+    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>

@@ -31,7 +31,8 @@ class IsolationIT {
 
     @Test
     void anAttackThatEndsTheNodeFailsTheRunAndTheOthersAreMeasured() throws Exception {
-        IsolationOptions.Server server = new IsolationOptions.Server("512m", folder, List.of(), List.of());
+        List<String> brief = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+        IsolationOptions.Server server = new IsolationOptions.Server("512m", folder, brief, List.of());
         List<List<AttackKind>> rounds = List.of(List.of(AttackKind.PUBLISH_FLOOD), List.of(AttackKind.PRODUCER_CHURN));
         IsolationOptions options = new IsolationOptions(rounds, 1, 1, 1, server);
         IsolationReport report = new IsolationRun(options, IsolationIT::follow).run();

@@ -7,20 +7,36 @@ import io.netty.buffer.Unpooled;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.FrameType.Sender;
 import java.lang.ref.WeakReference;
+import java.lang.reflect.RecordComponent;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 class FrameCodecTest {
     private static final int MAX_BYTES = 1 << 20;
 
-    /** Frames without an array are equal by themselves; a comparison by reflection takes a thousand times as long. */
     private static void assertSame(List<Frame> got, Frame expected) {
-        if (!got.equals(List.of(expected))) {
-            assertThat(got).usingRecursiveFieldByFieldElementComparator().containsExactly(expected);
+        assertThat(values(got)).isEqualTo(values(List.of(expected)));
+    }
+
+    /** Makes records with arrays comparable. AssertJ's recursive comparison takes milliseconds for each frame. */
+    private static Object values(Object value) {
+        if (value instanceof byte[] bytes) {
+            return HexFormat.of().formatHex(bytes);
+        } else if (value instanceof List<?> list) {
+            return list.stream().map(FrameCodecTest::values).toList();
+        } else if (value instanceof Record) {
+            List<Object> values = new ArrayList<>(List.of(value.getClass()));
+            for (RecordComponent component : value.getClass().getRecordComponents()) {
+                values.add(values(ReflectionSupport.invokeMethod(component.getAccessor(), value)));
+            }
+            return values;
         }
+        return value;
     }
 
     @Test

@@ -74,6 +74,15 @@ final class Clients {
             apply(h.settle(sender, consumerEpoch, ++settles, new Settlement(outcome, delayMs, tag, tag)));
         }
 
+        /** One command for each message, all in one entry: the machine is verified after each entry. */
+        void failAll() {
+            ShardCommand[] failures = out.keySet().stream()
+                    .map(tag -> h.settle(sender, consumerEpoch, ++settles, Harness.requeue(tag, tag, 0)))
+                    .toArray(ShardCommand[]::new);
+            out.clear();
+            take(h.apply(failures));
+        }
+
         void ackAll() {
             List.copyOf(out.values()).forEach(this::ack);
         }

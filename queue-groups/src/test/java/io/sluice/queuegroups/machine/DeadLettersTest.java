@@ -131,7 +131,7 @@ class DeadLettersTest {
                         .toList());
         Taker taker = clients.subscribe(10, 10_000);
         clients.pass(50);
-        List.copyOf(taker.ids()).forEach(taker::fail);
+        taker.failAll();
         taker.unsubscribe();
         assertThat(h.stats(10).failing()).isEqualTo(2_500);
 
@@ -158,7 +158,7 @@ class DeadLettersTest {
                         .toList());
         Taker taker = clients.subscribe(10, 10_000);
         clients.pass(50);
-        List.copyOf(taker.ids()).forEach(taker::fail);
+        taker.failAll();
         assertThat(h.stats(10).failing()).isEqualTo(1_500);
 
         h.queue(10, byKey, 0);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -46,6 +47,7 @@ final class OtherLanguagesIT {
 
     /** Applications do not change their SDK each month. */
     @Test
+    @Tag("long")
     void pythonOfTwoYearsAgo() throws Exception {
         String folder = Path.of("target", "python").toAbsolutePath().toString();
         assumeTrue(
@@ -55,6 +57,7 @@ final class OtherLanguagesIT {
     }
 
     @Test
+    @Tag("long")
     void commandLine() throws Exception {
         assumeTrue(succeeds(SCRIPTS, "aws", "--version"), "not tested: there is no AWS CLI (pip: awscli)");
         run(Map.of(), "sh", SCRIPTS.resolve("scenario.sh"));

@@ -40,7 +40,10 @@ class SeenIdsTest {
     }
 
     private void compare(long high, long low, long afterMs) {
-        boolean known = expected.stream().anyMatch(id -> id[0] == high && id[1] == low && id[2] > afterMs);
+        boolean known = false;
+        for (long[] id : expected) {
+            known |= id[0] == high && id[1] == low && id[2] > afterMs;
+        }
         assertThat(seen.has(high, low, afterMs)).isEqualTo(known);
     }
 
