@@ -26,7 +26,7 @@ final class AdminToken {
             return new AdminToken(configured);
         }
         Path file = data.resolve("admin.token");
-        SecretFile.provide(file, "sla_");
+        StoredSecret.provide(file, "sla_");
         return new AdminToken(Files.readString(file).strip());
     }
 

@@ -27,7 +27,7 @@ final class ClusterSecret {
     static ClusterKeys read(String configured, Path data, boolean alone) throws IOException, StartRefused {
         Path file = configured.isEmpty() ? data.resolve(FILE) : Path.of(configured);
         if (alone && configured.isEmpty()) {
-            SecretFile.provide(file, "slc_");
+            StoredSecret.provide(file, "slc_");
         }
         if (!Files.exists(file)) {
             throw new StartRefused("the nodes of a cluster share a secret, and this one has none in "

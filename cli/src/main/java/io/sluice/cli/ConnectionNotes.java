@@ -46,7 +46,7 @@ final class ConnectionNotes implements ClientListener {
     /** Before the first connection and after the last one, the command itself reports what went wrong. */
     @Override
     public synchronized void onError(Throwable error) {
-        String text = Failures.describe(error);
+        String text = FailureText.describe(error);
         if (connected && !text.equals(told)) {
             told = text;
             say(text + "; trying again");

@@ -48,7 +48,7 @@ final class ConsumeCommand implements Callable<Integer> {
     private static final int RETRY_MS = 1_000;
 
     @Mixin
-    private ClientConnection connection;
+    private TenantConnection connection;
 
     @Parameters(index = "0", paramLabel = "GROUP/QUEUE")
     private String address;
@@ -281,7 +281,7 @@ final class ConsumeCommand implements Callable<Integer> {
         try {
             consumer.ended().get();
         } catch (ExecutionException e) {
-            throw new CliException("the consumer was closed: " + Failures.describe(e));
+            throw new CliException("the consumer was closed: " + FailureText.describe(e));
         }
     }
 }

@@ -26,7 +26,7 @@ public final class Main {
         CommandLine commands = SluiceCommand.with(args.length == 0 ? "" : args[0]);
         ManualStyle.apply(commands);
         return commands.setExecutionExceptionHandler((failure, line, parsed) -> {
-                    line.getErr().println("sluice: " + Failures.describe(failure));
+                    line.getErr().println("sluice: " + FailureText.describe(failure));
                     return failure instanceof CliException mistake && mistake.isUsage()
                             ? CommandLine.ExitCode.USAGE
                             : CommandLine.ExitCode.SOFTWARE;

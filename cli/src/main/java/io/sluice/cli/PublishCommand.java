@@ -40,7 +40,7 @@ final class PublishCommand implements Callable<Integer> {
     private static final PublisherOptions OPTIONS = PublisherOptions.DEFAULT.withWindow(1 << 18, 32 << 20);
 
     @Mixin
-    private ClientConnection connection;
+    private TenantConnection connection;
 
     @Parameters(index = "0", paramLabel = "GROUP/QUEUE")
     private String address;

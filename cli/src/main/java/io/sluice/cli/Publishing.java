@@ -98,7 +98,7 @@ final class Publishing {
                 return;
             }
         }
-        stop("message " + Figures.count(number) + " was refused: " + Failures.describe(rejection));
+        stop("message " + Figures.count(number) + " was refused: " + FailureText.describe(rejection));
     }
 
     /** Gives up what was not sent yet. Only the first reason counts. */

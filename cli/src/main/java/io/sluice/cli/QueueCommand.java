@@ -244,7 +244,7 @@ final class QueueCommand extends CommandGroup {
         if (stop) {
             admin.done(admin.api().delete(path(item) + "/redrive"), "stopped: " + item + " sends no more back");
         } else if (options.positions == null) {
-            new Redrive(admin, item.toString(), path(item)).run(options.order());
+            new RedriveRunner(admin, item.toString(), path(item)).run(options.order());
         } else {
             JsonNode sent = admin.api().post(path(item) + "/redrive", options.order());
             admin.done(sent, "sent back " + sent.path("messages") + " of " + options.positions.size() + " messages");

@@ -31,7 +31,7 @@ final class ReceiveCommand implements Callable<Integer> {
     private static final int MOST_AT_ONCE = 1_000;
 
     @Mixin
-    private ClientConnection connection;
+    private TenantConnection connection;
 
     @Parameters(index = "0", paramLabel = "GROUP/QUEUE")
     private String address;

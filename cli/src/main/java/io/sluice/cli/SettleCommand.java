@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true)
 final class SettleCommand implements Callable<Integer> {
     @Mixin
-    private ClientConnection connection;
+    private TenantConnection connection;
 
     @Parameters(index = "0", paramLabel = "ACTION", description = "ack, fail, discard, release or extend")
     private Action action;

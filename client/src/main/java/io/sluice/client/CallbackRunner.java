@@ -38,7 +38,7 @@ final class CallbackRunner {
     }
 
     /** Outside the lock. */
-    void tell(Outcomes outcomes) {
+    void tell(DueCallbacks outcomes) {
         if (outcomes.count() > 0) {
             standstill.ended();
             callbacks.execute(() -> run(outcomes));
@@ -52,7 +52,7 @@ final class CallbackRunner {
         }
     }
 
-    private void run(Outcomes outcomes) {
+    private void run(DueCallbacks outcomes) {
         try {
             outcomes.run();
         } finally {

@@ -129,7 +129,7 @@ public record ClientOptions(
         /** @throws IllegalArgumentException naming the option that is missing or wrong */
         public ClientOptions build() {
             require(!seeds.isEmpty(), "seeds: at least one host:port is needed");
-            seeds.forEach(Endpoint::parse);
+            seeds.forEach(NodeAddress::parse);
             require(!tenant.isBlank(), "tenant: is missing; if it comes from the environment, the variable is not set");
             require(!key.isBlank(), "key: is missing; if it comes from the environment, the variable is not set");
             require(connectTimeoutMs > 0, "connectTimeoutMs: must be above 0, is " + connectTimeoutMs);

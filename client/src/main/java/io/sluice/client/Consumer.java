@@ -18,21 +18,21 @@ import java.util.function.LongConsumer;
 public final class Consumer implements AutoCloseable {
     private static final long CLOSE_WAIT_MS = 10_000;
 
-    private final Session session;
+    private final ClientSession session;
     private final String queue;
     private final Settlements settlements;
     private final ConsumerChannel channel;
-    private final Dispatcher dispatcher;
+    private final HandlerRunner dispatcher;
     private final SerialExecutor executor;
     private final ReturnedKeys returnedKeys;
     private volatile CompletableFuture<Void> ended;
 
-    Consumer(Session session, String queue, ConsumerOptions options, Dispatcher.Handlers handlers) {
+    Consumer(ClientSession session, String queue, ConsumerOptions options, HandlerRunner.Handlers handlers) {
         this.session = session;
         this.queue = queue;
         this.settlements = new Settlements();
         this.executor = session.callbacks().serial(options.callbacksOnEventLoop());
-        this.dispatcher = new Dispatcher(
+        this.dispatcher = new HandlerRunner(
                 this,
                 handlers,
                 session.callbacks(),
@@ -98,7 +98,7 @@ public final class Consumer implements AutoCloseable {
      * others until {@link #close}: so first stop, then let your own threads finish, then close.
      */
     public void stop() {
-        Dispatcher.Begun begun = dispatcher.stop();
+        HandlerRunner.Begun begun = dispatcher.stop();
         session.onLoop(() -> channel.stop(begun));
     }
 

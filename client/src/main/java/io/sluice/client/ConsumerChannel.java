@@ -28,12 +28,12 @@ final class ConsumerChannel implements Channel {
     /** Less than {@link Consumer#close} waits. */
     private static final long CLOSE_WAIT_MS = 8_000;
 
-    private final Session session;
+    private final ClientSession session;
     private final String queue;
     private final SubscriptionSpec subscription;
     private final Settlements settlements;
     private final java.util.function.Consumer<DeliveredRun> runs;
-    private final Backoff backoff = new Backoff(50, 5_000, Math::random);
+    private final JitteredBackoff backoff = new JitteredBackoff(50, 5_000, Math::random);
     private final CompletableFuture<Void> subscribed = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private PrefetchCount prefetchCount;
@@ -52,7 +52,7 @@ final class ConsumerChannel implements Channel {
     private boolean closing;
 
     ConsumerChannel(
-            Session session,
+            ClientSession session,
             String queue,
             ConsumerOptions options,
             Settlements settlements,
@@ -111,7 +111,7 @@ final class ConsumerChannel implements Channel {
     private void resume(Link on) {
         session.request(
                 on,
-                new Request(frame -> resumed(on, (Subscribed) frame), refusal -> notResumed(on, refusal)),
+                new PendingRequest(frame -> resumed(on, (Subscribed) frame), refusal -> notResumed(on, refusal)),
                 id -> new ResumeConsumer(
                         id, consumerId, lastTag, stopped ? 1 : prefetchCount.value(), prefetchBytes, queue));
     }
@@ -162,7 +162,7 @@ final class ConsumerChannel implements Channel {
         lastTag = 0;
         session.request(
                 on,
-                new Request(frame -> subscribed(on, (Subscribed) frame), refusal -> notSubscribed(on, refusal)),
+                new PendingRequest(frame -> subscribed(on, (Subscribed) frame), refusal -> notSubscribed(on, refusal)),
                 id -> new Subscribe(id, prefetchCount.value(), prefetchBytes, queue, subscription));
     }
 
@@ -242,7 +242,7 @@ final class ConsumerChannel implements Channel {
         int seenCount = (int) Math.max(0, lastTag + 1 - frame.firstTag());
         ByteBuffer messages = frame.messages().slice();
         if (seenCount > 0) {
-            messages = messages.position(Dispatcher.skip(messages, seenCount)).slice();
+            messages = messages.position(HandlerRunner.skip(messages, seenCount)).slice();
         }
         lastTag = last;
         long nowNs = System.nanoTime();
@@ -262,7 +262,7 @@ final class ConsumerChannel implements Channel {
     }
 
     /** Has the server send nothing more, and gives back what no handler has begun with. */
-    void stop(Dispatcher.Begun begun) {
+    void stop(HandlerRunner.Begun begun) {
         if (!stopped && !ended.isDone()) {
             stopped = true;
             tellPrefetch();

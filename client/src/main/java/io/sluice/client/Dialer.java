@@ -29,7 +29,7 @@ final class Dialer {
     private boolean closed;
 
     /** A connection that the server accepted. */
-    record Dialed(Endpoint endpoint, Link link, Connected connected) {}
+    record Dialed(NodeAddress endpoint, Link link, Connected connected) {}
 
     Dialer(Vertx vertx, Context loop, ClientOptions options) {
         this.vertx = vertx;
@@ -56,14 +56,14 @@ final class Dialer {
     }
 
     /** Fails with a {@link SluiceException}: UNAVAILABLE where no server answered, else with the server's code. */
-    Future<Dialed> dial(Endpoint endpoint, String key, byte[] resumeToken) {
+    Future<Dialed> dial(NodeAddress endpoint, String key, byte[] resumeToken) {
         return connect(endpoint)
                 .recover(failure -> Future.failedFuture(new SluiceException(
                         ErrorCode.UNAVAILABLE, "no connection to " + endpoint + ": " + reason(failure))))
                 .compose(socket -> greet((NetSocketInternal) socket, endpoint, key, resumeToken));
     }
 
-    private Future<NetSocket> connect(Endpoint endpoint) {
+    private Future<NetSocket> connect(NodeAddress endpoint) {
         try {
             return net.connect(endpoint.port(), endpoint.host());
         } catch (IllegalStateException e) {
@@ -96,7 +96,7 @@ final class Dialer {
                 : failure.getMessage() + " (" + root.getMessage() + ")";
     }
 
-    private Future<Dialed> greet(NetSocketInternal socket, Endpoint endpoint, String key, byte[] resumeToken) {
+    private Future<Dialed> greet(NetSocketInternal socket, NodeAddress endpoint, String key, byte[] resumeToken) {
         Promise<Dialed> promise = Promise.promise();
         Link link = new Link(socket, loop, options.maxFrameBytes());
         long timer = vertx.setTimer(options.connectTimeoutMs(), id -> {
@@ -120,7 +120,7 @@ final class Dialer {
         return promise.future().onComplete(result -> vertx.cancelTimer(timer));
     }
 
-    private static void answer(Frame frame, Endpoint endpoint, Link link, Promise<Dialed> promise) {
+    private static void answer(Frame frame, NodeAddress endpoint, Link link, Promise<Dialed> promise) {
         if (frame instanceof Connected connected) {
             promise.tryComplete(new Dialed(endpoint, link, connected));
             return;

@@ -27,10 +27,10 @@ final class Outbox {
 
     private final PublisherOptions options;
     private final @Nullable PublishCallback[] ring;
-    private final Deque<Batch> sent = new ArrayDeque<>();
-    private final Deque<Batch> waiting = new ArrayDeque<>();
+    private final Deque<PublishBatch> sent = new ArrayDeque<>();
+    private final Deque<PublishBatch> waiting = new ArrayDeque<>();
     private final Deque<Retry> retries = new ArrayDeque<>();
-    private @Nullable Batch forming;
+    private @Nullable PublishBatch forming;
     private int expectedBatchBytes = 1024;
     private long next = 1;
     private long lowest = 1;
@@ -103,7 +103,7 @@ final class Outbox {
             waiting.add(forming);
             forming = null;
         }
-        Batch batch = content.batch(next);
+        PublishBatch batch = content.batch(next);
         waiting.add(batch);
         pending += batch.count();
         pendingBytes += batch.bytes();
@@ -113,15 +113,15 @@ final class Outbox {
         ring[index(next++)] = callback;
     }
 
-    private Batch batchFor(String queue, int messageBytes) {
-        Batch batch = forming;
+    private PublishBatch batchFor(String queue, int messageBytes) {
+        PublishBatch batch = forming;
         if (batch != null && batch.takes(queue, messageBytes, options.batchMessages(), options.batchBytes())) {
             return batch;
         }
         if (batch != null) {
             waiting.add(batch);
         }
-        Batch fresh = new Batch(next, Math.max(expectedBatchBytes, messageBytes));
+        PublishBatch fresh = new PublishBatch(next, Math.max(expectedBatchBytes, messageBytes));
         forming = fresh;
         return fresh;
     }
@@ -133,11 +133,11 @@ final class Outbox {
 
     /** The batch to send now, or null; it counts as sent. */
     @Nullable
-    Batch next() {
+    PublishBatch next() {
         if (!wantsSending()) {
             return null;
         }
-        Batch batch = waiting.poll();
+        PublishBatch batch = waiting.poll();
         if (batch == null) {
             batch = forming;
             forming = null;
@@ -145,9 +145,9 @@ final class Outbox {
         return batch == null ? null : withinCredit(batch);
     }
 
-    private @Nullable Batch withinCredit(Batch batch) {
+    private @Nullable PublishBatch withinCredit(PublishBatch batch) {
         long credit = creditLimit - creditUsed;
-        Batch first = batch;
+        PublishBatch first = batch;
         if (batch.cost() > credit) {
             int count = batch.isWhole() ? 0 : batch.countWithin(credit);
             if (count == 0 && (credit <= 0 || !sent.isEmpty())) {
@@ -178,7 +178,7 @@ final class Outbox {
     }
 
     /** Moves what of {@code first … last} has no outcome yet into {@code outcomes}; other numbers are of no effect. */
-    void complete(long first, long last, Outcomes outcomes) {
+    void complete(long first, long last, DueCallbacks outcomes) {
         long to = Math.min(last, sentThrough);
         for (long sequence = Math.max(first, lowest); sequence <= to; sequence++) {
             PublishCallback callback = ring[index(sequence)];
@@ -196,8 +196,8 @@ final class Outbox {
      *
      * @param refused gets what must not be sent in parts
      */
-    void setAside(long first, long last, Outcomes refused) {
-        for (Batch batch : List.copyOf(sent)) {
+    void setAside(long first, long last, DueCallbacks refused) {
+        for (PublishBatch batch : List.copyOf(sent)) {
             long to = Math.min(last, batch.lastSequence());
             if (batch.isWhole() && to >= first) {
                 complete(Math.max(first, batch.firstSequence()), to, refused);
@@ -231,7 +231,7 @@ final class Outbox {
         while (lowest <= sentThrough && ring[index(lowest)] == null) {
             lowest++;
         }
-        for (Batch batch = sent.peek(); batch != null && batch.lastSequence() < lowest; batch = sent.peek()) {
+        for (PublishBatch batch = sent.peek(); batch != null && batch.lastSequence() < lowest; batch = sent.peek()) {
             sent.remove();
             pendingBytes -= batch.bytes();
         }
@@ -239,7 +239,7 @@ final class Outbox {
 
     /** The connection or the handle is gone: what is under way will be sent again, in order. */
     void disconnected() {
-        for (Batch batch = sent.pollLast(); batch != null; batch = sent.pollLast()) {
+        for (PublishBatch batch = sent.pollLast(); batch != null; batch = sent.pollLast()) {
             waiting.addFirst(batch);
         }
         sentThrough = lowest - 1;
@@ -273,14 +273,14 @@ final class Outbox {
      *
      * @return messages that fail, since it is unknown whether they were stored
      */
-    Outcomes forgotten(long lastSequence, ErrorCode code, String message) {
-        Outcomes unknown = new Outcomes(new PublishRejectedException(code, message, 0));
+    DueCallbacks forgotten(long lastSequence, ErrorCode code, String message) {
+        DueCallbacks unknown = new DueCallbacks(new PublishRejectedException(code, message, 0));
         Deque<Retry> setAside = new ArrayDeque<>(retries);
         retries.clear();
         if (forming != null) {
             waiting.add(forming);
         }
-        for (Batch batch : waiting) {
+        for (PublishBatch batch : waiting) {
             for (long sequence = batch.firstSequence(); sequence <= batch.lastSequence(); sequence++) {
                 PublishCallback callback = sequence < lowest ? null : ring[index(sequence)];
                 if (callback != null && !batch.isWhole() && (lowestNotStored || sequence > everSentThrough)) {
@@ -311,7 +311,7 @@ final class Outbox {
      * Gives up what no server can have: what was never sent, and what was throttled and set aside. Nothing may be
      * appended afterwards.
      */
-    void cancelUnsent(Outcomes outcomes) {
+    void cancelUnsent(DueCallbacks outcomes) {
         for (long sequence = Math.max(lowest, everSentThrough + 1); sequence < next; sequence++) {
             PublishCallback callback = ring[index(sequence)];
             if (callback != null) {
@@ -332,9 +332,9 @@ final class Outbox {
      *
      * @param code for messages that were certainly not stored; for the others this is unknown
      */
-    List<Outcomes> failAll(ErrorCode code, String message) {
-        Outcomes notStored = new Outcomes(new PublishRejectedException(code, message, 0));
-        Outcomes unknown = new Outcomes(new PublishRejectedException(
+    List<DueCallbacks> failAll(ErrorCode code, String message) {
+        DueCallbacks notStored = new DueCallbacks(new PublishRejectedException(code, message, 0));
+        DueCallbacks unknown = new DueCallbacks(new PublishRejectedException(
                 ErrorCode.UNAVAILABLE, message + "; it is not known whether the message was stored", 0));
         for (long sequence = lowest; sequence < next; sequence++) {
             PublishCallback callback = ring[index(sequence)];

@@ -24,13 +24,13 @@ final class ProducerChannel implements Channel {
     private static final long MIN_REOPEN_MS = 50;
     private static final long MAX_REOPEN_MS = 500;
 
-    private final Session session;
+    private final ClientSession session;
     private final String group;
     private final String producerName;
     private final PublisherOptions options;
     private final PublishBuffer buffer;
     private final CallbackRunner runner;
-    private final Backoff reopenBackoff = new Backoff(MIN_REOPEN_MS, MAX_REOPEN_MS, Math::random);
+    private final JitteredBackoff reopenBackoff = new JitteredBackoff(MIN_REOPEN_MS, MAX_REOPEN_MS, Math::random);
     private final CompletableFuture<Void> opened = new CompletableFuture<>();
 
     private @Nullable Link link;
@@ -44,7 +44,7 @@ final class ProducerChannel implements Channel {
     /** Whether the tenant's limits, or this publisher's options, say so. */
     private boolean rejectsOverRate;
 
-    ProducerChannel(Session session, String group, String producerName, PublisherOptions options) {
+    ProducerChannel(ClientSession session, String group, String producerName, PublisherOptions options) {
         this.session = session;
         this.group = group;
         this.producerName = producerName;
@@ -75,7 +75,7 @@ final class ProducerChannel implements Channel {
         opening = true;
         session.request(
                 on,
-                new Request(frame -> opened(on, (ProducerOpened) frame), refusal -> refused(on, refusal)),
+                new PendingRequest(frame -> opened(on, (ProducerOpened) frame), refusal -> refused(on, refusal)),
                 id -> new OpenProducer(id, options.rejectOverRate(), group, producerName));
     }
 
@@ -110,7 +110,7 @@ final class ProducerChannel implements Channel {
     }
 
     /** Answers what had to be given up. */
-    private List<Outcomes> resume(ProducerOpened frame) {
+    private List<DueCallbacks> resume(ProducerOpened frame) {
         if (!begun) {
             begun = true;
             buffer.change(outbox -> outbox.begin(frame.lastSequence(), frame.creditLimit()));
@@ -150,7 +150,7 @@ final class ProducerChannel implements Channel {
 
     private void send() {
         while (true) {
-            Batch batch = buffer.next(handle >= 0);
+            PublishBatch batch = buffer.next(handle >= 0);
             if (batch == null || link == null) {
                 return;
             }
@@ -161,7 +161,7 @@ final class ProducerChannel implements Channel {
     // Outcomes
 
     void confirmed(Confirm frame) {
-        Outcomes outcomes = new Outcomes(null);
+        DueCallbacks outcomes = new DueCallbacks(null);
         buffer.change(outbox -> {
             for (int i = 0; i < frame.sequences().count(); i++) {
                 outbox.complete(frame.sequences().first(i), frame.sequences().last(i), outcomes);
@@ -203,7 +203,7 @@ final class ProducerChannel implements Channel {
             return;
         }
         runner.tellOfStandstill(frame);
-        Outcomes outcomes = rejection(frame);
+        DueCallbacks outcomes = rejection(frame);
         buffer.change(outbox -> outbox.setAside(frame.firstSequence(), frame.lastSequence(), outcomes));
         runner.tell(outcomes);
         session.later(frame.retryAfterMs(), () -> {
@@ -212,12 +212,12 @@ final class ProducerChannel implements Channel {
         });
     }
 
-    private static Outcomes rejection(Reject frame) {
-        return new Outcomes(new PublishRejectedException(frame.code(), frame.message(), frame.retryAfterMs()));
+    private static DueCallbacks rejection(Reject frame) {
+        return new DueCallbacks(new PublishRejectedException(frame.code(), frame.message(), frame.retryAfterMs()));
     }
 
     private void rejectedForGood(Reject frame) {
-        Outcomes outcomes = rejection(frame);
+        DueCallbacks outcomes = rejection(frame);
         buffer.change(outbox -> outbox.complete(frame.firstSequence(), frame.lastSequence(), outcomes));
         runner.tell(outcomes);
         send();

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Invariants:</em> the outbox is used under the lock only. Safe for any thread.
  */
 final class PublishBuffer {
-    private final Session session;
+    private final ClientSession session;
     private final PublisherOptions options;
     private final Runnable send;
     private final ReentrantLock lock = new ReentrantLock();
@@ -28,7 +28,7 @@ final class PublishBuffer {
     private volatile @Nullable PublishRejectedException failure;
 
     /** @param send run on the event loop when there is something to send */
-    PublishBuffer(Session session, PublisherOptions options, Runnable send) {
+    PublishBuffer(ClientSession session, PublisherOptions options, Runnable send) {
         this.session = session;
         this.options = options;
         this.send = send;
@@ -106,7 +106,7 @@ final class PublishBuffer {
     /** Gives up what was never sent, so surely not stored; takes no further messages. */
     void cancelUnsent() {
         var cancelled = new PublishRejectedException(ErrorCode.THROTTLED, "cancelled while it waited to be sent", 0);
-        Outcomes outcomes = new Outcomes(cancelled);
+        DueCallbacks outcomes = new DueCallbacks(cancelled);
         change(now -> {
             failure = failure == null ? cancelled : failure;
             now.cancelUnsent(outcomes);
@@ -120,7 +120,7 @@ final class PublishBuffer {
     }
 
     /** Takes no further messages and gives up all that have no outcome. */
-    List<Outcomes> fail(ErrorCode code, String message) {
+    List<DueCallbacks> fail(ErrorCode code, String message) {
         return update(now -> {
             failure = failure == null ? new PublishRejectedException(code, message, 0) : failure;
             return now.failAll(code, message);
@@ -134,7 +134,7 @@ final class PublishBuffer {
 
     /** The next batch to send, or null. @param open whether one can be sent */
     @Nullable
-    Batch next(boolean open) {
+    PublishBatch next(boolean open) {
         return ask(now -> {
             sendScheduled = false;
             return open ? now.next() : null;

@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 public final class Publisher implements AutoCloseable {
     private static final long CLOSE_WAIT_MS = 30_000;
 
-    private final Session session;
+    private final ClientSession session;
     private final ProducerChannel channel;
     private final PublisherOptions options;
     private final java.util.function.Consumer<Publisher> onClose;
 
     Publisher(
-            Session session,
+            ClientSession session,
             ProducerChannel channel,
             PublisherOptions options,
             java.util.function.Consumer<Publisher> onClose) {

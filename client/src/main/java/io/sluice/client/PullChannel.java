@@ -21,7 +21,7 @@ final class PullChannel implements Channel {
     private static final int RETRY_MS = 50;
     private static final int WATCH_MS = 250;
 
-    private final Session session;
+    private final ClientSession session;
     private final ReceiptChannel receipts;
     private final ReceivedMessages messages;
     private final Set<Asked> asked = new LinkedHashSet<>();
@@ -47,7 +47,7 @@ final class PullChannel implements Channel {
         }
     }
 
-    PullChannel(Session session, ReceiptChannel receipts) {
+    PullChannel(ClientSession session, ReceiptChannel receipts) {
         this.session = session;
         this.receipts = receipts;
         this.messages = new ReceivedMessages(session, receipts);
@@ -69,7 +69,7 @@ final class PullChannel implements Channel {
         });
         session.onLoop(() -> ask(one));
         if (session.callbacks().isClosed()) {
-            one.answer.completeExceptionally(Session.closed());
+            one.answer.completeExceptionally(ClientSession.closed());
         }
         return one.answer;
     }
@@ -88,7 +88,7 @@ final class PullChannel implements Channel {
         if (on == null) {
             watch();
         } else if (asked.contains(one) && one.requestId == 0) {
-            Request request = new Request(frame -> received(one, (Received) frame), refusal -> refused(one, refusal));
+            PendingRequest request = new PendingRequest(frame -> received(one, (Received) frame), refusal -> refused(one, refusal));
             session.request(on, request, id -> {
                 one.requestId = id;
                 return new Receive(

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class ReceiptChannel implements Channel {
     private static final int RETRY_MS = 50;
 
-    private final Session session;
-    private final Set<Batch> open = new LinkedHashSet<>();
+    private final ClientSession session;
+    private final Set<PublishBatch> open = new LinkedHashSet<>();
     private final List<CompletableFuture<Void>> awaitingEnd = new ArrayList<>();
     private List<Decision> gathered = new ArrayList<>();
     private @Nullable Link link;
@@ -36,7 +36,7 @@ final class ReceiptChannel implements Channel {
     }
 
     /** Equal decisions in one frame. */
-    private static final class Batch {
+    private static final class PublishBatch {
         final List<Decision> decisions = new ArrayList<>();
         boolean underWay;
 
@@ -46,7 +46,7 @@ final class ReceiptChannel implements Channel {
         }
     }
 
-    ReceiptChannel(Session session) {
+    ReceiptChannel(ClientSession session) {
         this.session = session;
     }
 
@@ -55,7 +55,7 @@ final class ReceiptChannel implements Channel {
         Decision decision = new Decision(receipt, action, delayMs, new CompletableFuture<>());
         session.onLoop(() -> gather(decision));
         if (session.callbacks().isClosed()) {
-            decision.outcome.completeExceptionally(Session.closed());
+            decision.outcome.completeExceptionally(ClientSession.closed());
         }
         return decision.outcome;
     }
@@ -96,10 +96,10 @@ final class ReceiptChannel implements Channel {
     private void flush() {
         List<Decision> all = gathered;
         gathered = new ArrayList<>();
-        Batch batch = null;
+        PublishBatch batch = null;
         for (Decision decision : all) {
             if (batch == null || !batch.takes(decision)) {
-                batch = new Batch();
+                batch = new PublishBatch();
                 open.add(batch);
             }
             batch.decisions.add(decision);
@@ -107,7 +107,7 @@ final class ReceiptChannel implements Channel {
         List.copyOf(open).forEach(this::send);
     }
 
-    private void send(Batch batch) {
+    private void send(PublishBatch batch) {
         if (link != null && !batch.underWay && open.contains(batch)) {
             batch.underWay = true;
             Decision first = batch.decisions.get(0);
@@ -115,12 +115,12 @@ final class ReceiptChannel implements Channel {
                     batch.decisions.stream().map(Decision::receipt).toList();
             session.request(
                     link,
-                    new Request(frame -> answered(batch, (ReceiptsSettled) frame), refusal -> refused(batch, refusal)),
+                    new PendingRequest(frame -> answered(batch, (ReceiptsSettled) frame), refusal -> refused(batch, refusal)),
                     id -> new SettleReceipts(id, first.action(), first.delayMs(), receipts));
         }
     }
 
-    private void answered(Batch batch, ReceiptsSettled frame) {
+    private void answered(PublishBatch batch, ReceiptsSettled frame) {
         open.remove(batch);
         for (int i = 0; i < batch.decisions.size(); i++) {
             batch.decisions.get(i).outcome().complete(frame.states().get(i));
@@ -128,7 +128,7 @@ final class ReceiptChannel implements Channel {
         tellIfIdle();
     }
 
-    private void refused(Batch batch, Failure refusal) {
+    private void refused(PublishBatch batch, Failure refusal) {
         batch.underWay = false;
         if (refusal.code().retryable()) {
             session.later(Math.max(RETRY_MS, refusal.retryAfterMs()), () -> send(batch));

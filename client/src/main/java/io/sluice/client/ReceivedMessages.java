@@ -11,11 +11,11 @@ import java.util.List;
 
 /** Reads pulled messages; returns those that are damaged as failed. <em>Confined to:</em> the event loop. */
 final class ReceivedMessages {
-    private final Session session;
+    private final ClientSession session;
     private final ReceiptChannel receipts;
     private final MessageValidator validator;
 
-    ReceivedMessages(Session session, ReceiptChannel receipts) {
+    ReceivedMessages(ClientSession session, ReceiptChannel receipts) {
         this.session = session;
         this.receipts = receipts;
         this.validator = new MessageValidator(session.options().maxFrameBytes());

@@ -29,7 +29,7 @@ public final class SluiceClient implements AutoCloseable {
     private final Vertx vertx;
     private final boolean ownVertx;
     private final Callbacks callbacks;
-    private final Session session;
+    private final ClientSession session;
     private final ReceiptChannel receipts;
     private final PullChannel pulls;
     private final Set<AutoCloseable> open = ConcurrentHashMap.newKeySet();
@@ -40,7 +40,7 @@ public final class SluiceClient implements AutoCloseable {
         this.ownVertx = ownVertx;
         this.callbacks = new Callbacks(options.name(), options.listener());
         Context loop = vertx.getOrCreateContext();
-        this.session = new Session(options, vertx, loop, callbacks);
+        this.session = new ClientSession(options, vertx, loop, callbacks);
         this.receipts = new ReceiptChannel(session);
         this.pulls = new PullChannel(session, receipts);
         session.onLoop(() -> {
@@ -118,15 +118,15 @@ public final class SluiceClient implements AutoCloseable {
      * @throws SluiceException when the server refuses ({@code NOT_FOUND}, {@code FORBIDDEN}, …) or does not answer
      */
     public Consumer consumer(String queue, ConsumerOptions consumerOptions, DeliveryHandler handler) {
-        return subscribe(queue, consumerOptions, Dispatcher.Handlers.of(handler));
+        return subscribe(queue, consumerOptions, HandlerRunner.Handlers.of(handler));
     }
 
     /** As {@link #consumer}, with messages as they arrived together: cheaper. */
     public Consumer batchConsumer(String queue, ConsumerOptions consumerOptions, BatchHandler handler) {
-        return subscribe(queue, consumerOptions, Dispatcher.Handlers.of(handler));
+        return subscribe(queue, consumerOptions, HandlerRunner.Handlers.of(handler));
     }
 
-    private Consumer subscribe(String queue, ConsumerOptions consumerOptions, Dispatcher.Handlers handlers) {
+    private Consumer subscribe(String queue, ConsumerOptions consumerOptions, HandlerRunner.Handlers handlers) {
         String address = QueueAddress.of(queue).toString();
         Consumer consumer = new Consumer(session, address, consumerOptions, handlers);
         ConsumerChannel channel = consumer.channel();

@@ -31,8 +31,8 @@ public final class Transaction {
             return messages.size();
         }
 
-        Batch batch(long firstSequence) {
-            Batch batch = new Batch(firstSequence, bytes, receipts);
+        PublishBatch batch(long firstSequence) {
+            PublishBatch batch = new PublishBatch(firstSequence, bytes, receipts);
             messages.forEach(each -> batch.append(each.queue(), each.message(), each.bodyCrc()));
             return batch;
         }

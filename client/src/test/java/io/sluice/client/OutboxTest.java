@@ -44,19 +44,19 @@ class OutboxTest {
     }
 
     private void confirm(long first, long last) {
-        Outcomes outcomes = new Outcomes(null);
+        DueCallbacks outcomes = new DueCallbacks(null);
         outbox.complete(first, last, outcomes);
         outcomes.run();
     }
 
-    private Batch next() {
-        Batch batch = outbox.next();
+    private PublishBatch next() {
+        PublishBatch batch = outbox.next();
         assertThat(batch).isNotNull();
         return batch;
     }
 
     private void assertNext(long first, long last) {
-        Batch batch = next();
+        PublishBatch batch = next();
         assertThat(batch.firstSequence()).isEqualTo(first);
         assertThat(batch.lastSequence()).isEqualTo(last);
     }
@@ -112,7 +112,7 @@ class OutboxTest {
         assertNext(1, 3);
         assertThat(outbox.next()).as("more than the credit allows").isNull();
         confirm(1, 3);
-        Batch whole = next();
+        PublishBatch whole = next();
         Publish frame = whole.frame(1, 0);
         assertThat(frame.count() + frame.receipts().size()).isEqualTo(5);
         assertThat(frame.atomic()).isTrue();
@@ -132,7 +132,7 @@ class OutboxTest {
         assertNext(1, 1);
         assertNext(2, 3);
         assertNext(4, 4);
-        Outcomes refused = new Outcomes(new PublishRejectedException(ErrorCode.THROTTLED, "slow down", 5));
+        DueCallbacks refused = new DueCallbacks(new PublishRejectedException(ErrorCode.THROTTLED, "slow down", 5));
         outbox.setAside(1, 4, refused);
         assertThat(refused.count()).isEqualTo(2);
         outbox.readmit();
@@ -147,8 +147,8 @@ class OutboxTest {
         append(25);
         assertNext(1, 10);
         assertNext(11, 20);
-        outbox.setAside(4, 6, new Outcomes(null));
-        Outcomes cancelled = new Outcomes(new PublishRejectedException(ErrorCode.THROTTLED, "cancelled", 0));
+        outbox.setAside(4, 6, new DueCallbacks(null));
+        DueCallbacks cancelled = new DueCallbacks(new PublishRejectedException(ErrorCode.THROTTLED, "cancelled", 0));
         outbox.cancelUnsent(cancelled);
         assertThat(cancelled.count()).isEqualTo(8);
         assertThat(outbox.next()).isNull();
@@ -220,7 +220,7 @@ class OutboxTest {
         append(2);
         outbox.disconnected();
         assertThat(outbox.reopened(0, Long.MAX_VALUE)).isEqualTo(Outbox.Reopened.FORGOTTEN);
-        Outcomes unknown = outbox.forgotten(0, ErrorCode.UNAVAILABLE, "forgotten");
+        DueCallbacks unknown = outbox.forgotten(0, ErrorCode.UNAVAILABLE, "forgotten");
         assertThat(unknown.count()).isEqualTo(7);
         assertNext(1, 2);
         confirm(1, 2);
@@ -231,12 +231,12 @@ class OutboxTest {
     void throttledMessagesComeBackUnderNewSequencesAndKeepTheirQueue() {
         append(4);
         next();
-        outbox.setAside(2, 3, new Outcomes(null));
+        outbox.setAside(2, 3, new DueCallbacks(null));
         confirm(1, 4);
         assertThat(told).containsExactly(1L, 4L);
         assertThat(outbox.pending()).isEqualTo(2);
         assertThat(outbox.readmit()).isTrue();
-        Batch again = next();
+        PublishBatch again = next();
         assertThat(again.frame(1, 0).sections()).containsExactly(new Publish.Section("q", 2, 2 * MESSAGE_BYTES));
         assertThat(again.firstSequence()).isEqualTo(5);
         confirm(5, 6);
@@ -248,13 +248,13 @@ class OutboxTest {
     void failsEverythingOnceAndTellsWhatMayBeStored() {
         append(12);
         next();
-        outbox.setAside(1, 2, new Outcomes(null));
+        outbox.setAside(1, 2, new DueCallbacks(null));
         assertThat(outbox.failAll(ErrorCode.FORBIDDEN, "over"))
-                .extracting(Outcomes::count)
+                .extracting(DueCallbacks::count)
                 .containsExactly(8, 4);
         assertThat(outbox.pending()).isZero();
         assertThat(outbox.failAll(ErrorCode.FORBIDDEN, "over"))
-                .extracting(Outcomes::count)
+                .extracting(DueCallbacks::count)
                 .containsOnly(0);
     }
 
@@ -281,7 +281,7 @@ class OutboxTest {
                         }
                     }
                     case 2 -> {
-                        Batch batch = outbox.next();
+                        PublishBatch batch = outbox.next();
                         lastSent = batch == null ? lastSent : Math.max(lastSent, batch.lastSequence());
                     }
                     case 3 -> {
@@ -295,7 +295,7 @@ class OutboxTest {
                                     .isEqualTo(Outbox.Reopened.GOES_ON);
                         } else if (random.nextInt(4) == 0 && lastSent > 0) {
                             long first = 1L + random.nextInt((int) lastSent);
-                            outbox.setAside(first, first + 2, new Outcomes(null));
+                            outbox.setAside(first, first + 2, new DueCallbacks(null));
                             outbox.readmit();
                         }
                     }

@@ -65,7 +65,7 @@ public final class Demo {
         try (SteadyTraffic steady = new SteadyTraffic(acme, STEADY_PER_SECOND)) {
             Thread.sleep(1_000L * Math.min(3, seconds));
             steady.latencies().take();
-            Latencies.Summary alone = watch(steady, null);
+            DemoLatencies.Summary alone = watch(steady, null);
             say("4. noisy floods beside it, without any limit");
             flood(noisy, steady, alone);
             boolean whole = steady.settle();
@@ -73,11 +73,11 @@ public final class Demo {
         }
     }
 
-    private void flood(DemoTenant noisy, SteadyTraffic steady, Latencies.Summary alone)
+    private void flood(DemoTenant noisy, SteadyTraffic steady, DemoLatencies.Summary alone)
             throws IOException, InterruptedException {
         long before = noisy.depth();
         try (FloodTraffic flood = new FloodTraffic(noisy)) {
-            Latencies.Summary beside = watch(steady, flood);
+            DemoLatencies.Summary beside = watch(steady, flood);
             double promisedMs = Math.max(WORST_P99_MS, MOST_TIMES_ALONE * alone.p99Ms());
             check(
                     String.format(
@@ -112,13 +112,13 @@ public final class Demo {
     }
 
     /** Prints acme's latency each second. */
-    private Latencies.Summary watch(SteadyTraffic steady, @Nullable FloodTraffic flood) throws InterruptedException {
+    private DemoLatencies.Summary watch(SteadyTraffic steady, @Nullable FloodTraffic flood) throws InterruptedException {
         double worst = 0;
         double middle = 0;
         for (int second = 0; second < seconds; second++) {
             long before = flood == null ? 0 : flood.confirmed();
             Thread.sleep(1_000);
-            Latencies.Summary summary = steady.latencies().take();
+            DemoLatencies.Summary summary = steady.latencies().take();
             String beside = flood == null
                     ? ""
                     : String.format(Locale.ROOT, "   noisy: %,d confirmed in this second", flood.confirmed() - before);
@@ -126,7 +126,7 @@ public final class Demo {
             worst = Math.max(worst, summary.p99Ms());
             middle = Math.max(middle, summary.p50Ms());
         }
-        return new Latencies.Summary(seconds, middle, worst);
+        return new DemoLatencies.Summary(seconds, middle, worst);
     }
 
     private void check(String what, boolean holds) {

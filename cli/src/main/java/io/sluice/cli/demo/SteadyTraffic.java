@@ -21,7 +21,7 @@ final class SteadyTraffic implements AutoCloseable {
     private final SluiceClient producing;
     private final SluiceClient consuming;
     private final Publisher publisher;
-    private final Latencies latencies = new Latencies();
+    private final DemoLatencies latencies = new DemoLatencies();
     private final AtomicBoolean running = new AtomicBoolean(true);
     private final AtomicLong confirmed = new AtomicLong();
     private final AtomicLong received = new AtomicLong();
@@ -70,7 +70,7 @@ final class SteadyTraffic implements AutoCloseable {
         delivery.ack();
     }
 
-    Latencies latencies() {
+    DemoLatencies latencies() {
         return latencies;
     }
 

@@ -22,14 +22,14 @@ final class MemberDesk {
     private static final LogConfiguration UNKNOWN = new LogConfiguration(List.of(), List.of());
 
     private final Function<String, ReplicaFile> files;
-    private final Map<String, Admission> open = new ConcurrentHashMap<>();
+    private final Map<String, ReplicaAdmission> open = new ConcurrentHashMap<>();
 
     /** @param files the replica file of a log by its name */
     MemberDesk(Function<String, ReplicaFile> files) {
         this.files = files;
     }
 
-    void opened(String log, Admission admission) {
+    void opened(String log, ReplicaAdmission admission) {
         open.put(log, admission);
     }
 
@@ -40,7 +40,7 @@ final class MemberDesk {
     /** @param asker the node that asks */
     ByteString answer(String asker, ByteString bytes) {
         Question question = Question.decode(asker, bytes);
-        Admission admission = open.get(question.log());
+        ReplicaAdmission admission = open.get(question.log());
         Stage stage = files.apply(question.log()).stage();
         return (admission == null
                         ? new Answer(stage, Verdict.NOT_LEADER, "", UNKNOWN)

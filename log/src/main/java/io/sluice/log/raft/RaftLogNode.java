@@ -84,9 +84,9 @@ public final class RaftLogNode implements LogNode {
     private final VertxRpcServer server;
     private final ExecutorService installThreads;
     private final RemoteEntries remote;
-    private final CopyPace sending;
-    private final CopyPace receiving;
-    private final CopyPace writing;
+    private final SnapshotPace sending;
+    private final SnapshotPace receiving;
+    private final SnapshotPace writing;
     private final PeerCalls calls;
     private final MemberDesk desk = new MemberDesk(this::replicaFile);
     private final List<ReplicatedLog> logs = new CopyOnWriteArrayList<>();
@@ -114,9 +114,9 @@ public final class RaftLogNode implements LogNode {
         this.rpcThreads = threads("log-rpc", RPC_THREADS);
         this.installThreads = threads("log-install", INSTALL_THREADS);
         long pace = options.settings().snapshotBytesPerSecond();
-        this.sending = new CopyPace(pace, System::nanoTime);
-        this.receiving = new CopyPace(pace, System::nanoTime);
-        this.writing = new CopyPace(pace, System::nanoTime);
+        this.sending = new SnapshotPace(pace, System::nanoTime);
+        this.receiving = new SnapshotPace(pace, System::nanoTime);
+        this.writing = new SnapshotPace(pace, System::nanoTime);
         NetServerOptions listen =
                 new NetServerOptions(options.server()).setHost(options.host()).setPort(options.raftPort());
         listen.setTcpUserTimeout(UNTAKEN_TIMEOUT_MS);
@@ -259,7 +259,7 @@ public final class RaftLogNode implements LogNode {
             throw failure.openFailure();
         }
         logs.add(log);
-        desk.opened(name, new Admission(log.membership(), store::lastIndex));
+        desk.opened(name, new ReplicaAdmission(log.membership(), store::lastIndex));
         failure.opened();
         LogMeters.register(meters, log);
         return log;

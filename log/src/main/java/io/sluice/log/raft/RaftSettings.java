@@ -26,7 +26,7 @@ final class RaftSettings {
             Configuration initial,
             MachineAdapter machine,
             RaftServices services,
-            CopyPace sending) {
+            SnapshotPace sending) {
         node.setServiceFactory(services);
         node.setFsm(machine);
         node.setInitialConf(initial);

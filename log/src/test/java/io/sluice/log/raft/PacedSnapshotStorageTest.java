@@ -22,7 +22,7 @@ final class PacedSnapshotStorageTest {
     @Test
     void filesOfABrokenOffCopyCanBeTakenAwayWhileTheyAreWalkedThrough() throws IOException {
         PacedSnapshotStorage storage =
-                new PacedSnapshotStorage(folder.toString(), new RaftOptions(), new CopyPace(1 << 20, System::nanoTime));
+                new PacedSnapshotStorage(folder.toString(), new RaftOptions(), new SnapshotPace(1 << 20, System::nanoTime));
         assertThat(storage.init(null)).isTrue();
         LocalSnapshotWriter brokenOff = (LocalSnapshotWriter) storage.create(true);
         for (String name : new String[] {"a", "b", "c"}) {

@@ -57,7 +57,7 @@ final class SnapshotRuleTest {
     @Test
     void writersAndReceiversAreHeldToTheRate() {
         AtomicLong clockNs = new AtomicLong();
-        CopyPace pace = new CopyPace(1000, clockNs::get);
+        SnapshotPace pace = new SnapshotPace(1000, clockNs::get);
         assertThat(pace.takeNs(100)).isZero();
         assertThat(pace.takeNs(500)).isEqualTo(500_000_000);
         clockNs.addAndGet(500_000_000);

@@ -95,7 +95,7 @@ final class Intake {
     }
 
     private void refuse(ShardCommand publish, ErrorCode code, String message, Failed failed) {
-        takeOther(Refusals.skip(publish, code, message), (skip, why, text) -> failed.failed(publish, why, text));
+        takeOther(ShardRefusals.skip(publish, code, message), (skip, why, text) -> failed.failed(publish, why, text));
     }
 
     private void takeOther(ShardCommand command, Failed failed) {

@@ -205,6 +205,6 @@ final class ShardLeader implements Proposer.Listener, Recovery.Leader {
     }
 
     private void fail(ShardCommand command, ErrorCode code, String message) {
-        outbox.add(command.origin(), Refusals.failed(command, code, message));
+        outbox.add(command.origin(), ShardRefusals.failed(command, code, message));
     }
 }

@@ -35,7 +35,7 @@ public final class Samples implements AutoCloseable {
     private final Vertx vertx;
     private final ClusterView cluster;
     private final NodeSampler sampler;
-    private final Watch watch;
+    private final EventDetector watch;
     private final SampleBoard board = new SampleBoard();
     private final History recent;
     private final History day;
@@ -49,7 +49,7 @@ public final class Samples implements AutoCloseable {
         this.vertx = vertx;
         this.cluster = cluster;
         this.sampler = new NodeSampler(meters, System::nanoTime);
-        this.watch = new Watch(meters.events());
+        this.watch = new EventDetector(meters.events());
         this.recent = new History(RECENT_STEP_SECONDS, RECENT_STEPS, HISTORY_TENANTS);
         this.day = new History(DAY_STEP_SECONDS, DAY_STEPS, HISTORY_TENANTS);
         this.consumer = vertx.eventBus().consumer(ADDRESS + cluster.self(), this::received);

@@ -46,7 +46,7 @@ public final class ControlService implements AutoCloseable {
     private final SigningSecrets secrets;
     private final TenantDirectory directory;
     private final EntryCodec codec = new EntryCodec();
-    private final Outcomes outcomes = new Outcomes(UUID.randomUUID().toString());
+    private final AwaitedOutcomes outcomes = new AwaitedOutcomes(UUID.randomUUID().toString());
     private final TaskWaiters waiters = new TaskWaiters(state);
     private final Reconciler reconciler;
     private final SecretUpkeep upkeep;

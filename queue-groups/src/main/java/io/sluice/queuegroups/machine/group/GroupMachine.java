@@ -41,7 +41,7 @@ public final class GroupMachine {
     private final Producers producers;
     private final Consumers consumers;
     private final PullCommands pulls;
-    private final Publisher publisher;
+    private final PublishCommands publisher;
     private final PendingReleases releases;
     private final QueueCommands queueCommands;
     private final Changes.Place place;
@@ -65,7 +65,7 @@ public final class GroupMachine {
         this.producers = new Producers(context, this::isStill);
         this.consumers = new Consumers(context, queues);
         this.pulls = new PullCommands(context, queues);
-        this.publisher = new Publisher(context, queues, producers);
+        this.publisher = new PublishCommands(context, queues, producers);
         this.releases = new PendingReleases(context.ledger());
         this.queueCommands = new QueueCommands(context, queues, consumers, releases);
         this.place = new Changes.Place(context, 0);

@@ -98,7 +98,7 @@ final class Producers implements IdleProducers {
         context.ledger().remember(producer.bytes() - before);
     }
 
-    /** Records what {@link Publisher} refused. A tenant that is over its bound keeps the newest only. */
+    /** Records what {@link PublishCommands} refused. A tenant that is over its bound keeps the newest only. */
     void reject(Producer producer, long first, long last, ErrorCode code) {
         int most = isFull() ? 1 : context.limits().maxRejectedRangesPerProducer();
         resize(producer, () -> producer.reject(first, last, code, most));

@@ -50,7 +50,7 @@ public final class WorkQueue implements Queue, RedriveTarget {
     private final Subscription subscription;
     private final Changes.Place place;
     private final LooseMessages loose;
-    private final Bounds bounds;
+    private final WorkQueueBounds bounds;
     private final Redrive redrive;
 
     private WorkQueue(GroupContext context, Holdings holdings, QueueLog log, DeadLetters deadLetters) {
@@ -62,7 +62,7 @@ public final class WorkQueue implements Queue, RedriveTarget {
         this.subscription.readFrom(log.ready(), log.lanes());
         this.place = new Changes.Place(context, definition().queueId());
         this.loose = new LooseMessages(log, subscription);
-        this.bounds = new Bounds(holdings, loose, subscription);
+        this.bounds = new WorkQueueBounds(holdings, loose, subscription);
         this.redrive = new Redrive(context, holdings, loose, deadLetters);
     }
 

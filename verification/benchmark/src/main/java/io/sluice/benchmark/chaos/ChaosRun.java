@@ -41,11 +41,11 @@ public final class ChaosRun {
         Files.createDirectories(options.folder());
         ChaosReport report;
         try (Journal journal = new Journal(options.folder().resolve("journal"));
-                Ground ground = Ground.prepare(options, progress)) {
+                ChaosCluster ground = ChaosCluster.prepare(options, progress)) {
             long boundUs = options.timed() ? Fault.KILL_NODE.boundUs() : Fault.UNBOUNDED_US;
             Patience patience = new Patience(this::nowUs, boundUs);
             Judge judge = new Judge(journal, this::nowUs, patience);
-            Stage stage = new Stage(ground.cluster(), Watch.of(judge, patience, this::nowUs));
+            Stage stage = new Stage(ground.cluster(), Observations.of(judge, patience, this::nowUs));
             Admin admin = new Admin(ground.cluster());
             try (Workload workload = new Workload(stage, admin, random.split())) {
                 workload.begin(options.perSecond(), options.load());
@@ -69,7 +69,7 @@ public final class ChaosRun {
     }
 
     /** To be called when the nodes are stopped. */
-    static ChaosReport conclude(ChaosOptions options, Watch watch, List<Incident> incidents, NodeLogs logs)
+    static ChaosReport conclude(ChaosOptions options, Observations watch, List<Incident> incidents, NodeLogs logs)
             throws IOException {
         for (String errors : logs.errors()) {
             watch.judge().violation(Kind.ERRORS, errors);
@@ -81,7 +81,7 @@ public final class ChaosRun {
         return (System.nanoTime() - startNs) / 1_000;
     }
 
-    private void suffer(Ground ground, Stage stage, Admin admin, Workload workload) throws InterruptedException {
+    private void suffer(ChaosCluster ground, Stage stage, Admin admin, Workload workload) throws InterruptedException {
         boolean once = options.runMs() == 0;
         Faults faults = new Faults(
                 ground, admin, stage.judge(), random.split(), once ? LONGEST_SHORT_FAULT_MS : LONGEST_FAULT_MS);

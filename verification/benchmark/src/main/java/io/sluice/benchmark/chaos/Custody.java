@@ -24,7 +24,7 @@ final class Custody {
 
     /** Takes what is wrong with a message. */
     interface Reporter {
-        void violation(Kind kind, Lane lane, int number, String text);
+        void violation(Kind kind, ProducerHistory lane, int number, String text);
     }
 
     /** What is out or has to come again of one key of a queue. */
@@ -77,7 +77,7 @@ final class Custody {
 
     /** One delivery of a message to a consumer. */
     static final class Held {
-        private final Lane lane;
+        private final ProducerHistory lane;
         private final int number;
         private final int count;
         private final Hand hand;
@@ -98,7 +98,7 @@ final class Custody {
 
         private String wrongIfAcked = "";
 
-        private Held(Lane lane, int number, int count, Hand hand) {
+        private Held(ProducerHistory lane, int number, int count, Hand hand) {
             this.lane = lane;
             this.number = number;
             this.count = count;
@@ -106,7 +106,7 @@ final class Custody {
             this.order = ++hand.deliveries;
         }
 
-        Lane lane() {
+        ProducerHistory lane() {
             return lane;
         }
 
@@ -128,11 +128,11 @@ final class Custody {
         this.reporter = reporter;
     }
 
-    private static long id(Lane lane, int number) {
+    private static long id(ProducerHistory lane, int number) {
         return (long) lane.id() << 32 | number;
     }
 
-    Held delivered(Hand hand, Lane lane, int number, int count, long nowUs) {
+    Held delivered(Hand hand, ProducerHistory lane, int number, int count, long nowUs) {
         if (lane.isFinished(number)) {
             violation(Kind.ACKED_AGAIN, lane, number, "delivered to " + hand.name + " after its ack was applied");
         }
@@ -161,7 +161,7 @@ final class Custody {
         return held;
     }
 
-    private void violation(Kind kind, Lane lane, int number, String text) {
+    private void violation(Kind kind, ProducerHistory lane, int number, String text) {
         reporter.violation(kind, lane, number, text);
     }
 

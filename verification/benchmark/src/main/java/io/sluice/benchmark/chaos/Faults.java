@@ -20,7 +20,7 @@ final class Faults {
     private static final long MOST_JUMP_S = 48 * 3_600;
     private static final String LITTLE_HEAP = "192m";
 
-    private final Ground ground;
+    private final ChaosCluster ground;
     private final LocalCluster cluster;
     private final Admin admin;
     private final Judge judge;
@@ -30,7 +30,7 @@ final class Faults {
     private int changes;
 
     /** @param longestMs a fault lasts */
-    Faults(Ground ground, Admin admin, Judge judge, SplittableRandom random, int longestMs) {
+    Faults(ChaosCluster ground, Admin admin, Judge judge, SplittableRandom random, int longestMs) {
         this.ground = ground;
         this.cluster = ground.cluster();
         this.admin = admin;
@@ -66,7 +66,7 @@ final class Faults {
             case MOVE_GROUP -> moved();
             case REPLACE_NODE -> replaced(anyNode());
             case GROW -> grown();
-            case DISK_LOW -> diskFilled(Ground.DISK_RESERVE_BYTES / 2);
+            case DISK_LOW -> diskFilled(ChaosCluster.DISK_RESERVE_BYTES / 2);
             case DISK_FULL -> diskFilled(0);
             case DISK_SLOW -> diskSlow(leader("shard-" + random.nextInt(2)));
             case DISK_FAILS -> ended(anyNode(), DiskOrder.FAIL);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A producer that publishes at a steady rate for the whole run, on a thread of its own. When its publisher was ended it
  * goes on with another.
  */
-final class Feeder implements Producer {
+final class Feeder implements ChaosProducer {
     private static final int TURN_MS = 20;
     private static final int BODY_BYTES = 200;
     private static final int OUTCOME_WAIT_MS = 90_000;
@@ -108,7 +108,7 @@ final class Feeder implements Producer {
     @Override
     public void run() {
         for (int publisher = 0; !stopping; publisher++) {
-            Lane lane = stage.judge().lane(where.tenant(), where.sources(), where.byKey());
+            ProducerHistory lane = stage.judge().lane(where.tenant(), where.sources(), where.byKey());
             PublisherOptions options = PublisherOptions.DEFAULT
                     .withProducerName("chaos-" + where.number() + "-" + publisher)
                     .withWindow(4_096, 4 << 20)
@@ -127,7 +127,7 @@ final class Feeder implements Producer {
         }
     }
 
-    private void feed(Publisher publisher, Lane lane) throws InterruptedException {
+    private void feed(Publisher publisher, ProducerHistory lane) throws InterruptedException {
         double due = 0;
         while (!stopping && !refusedForGood && !goingHome) {
             for (due += perTurn; due >= 1 && !refusedForGood; due--) {
@@ -144,15 +144,15 @@ final class Feeder implements Producer {
         }
     }
 
-    private void publish(Publisher publisher, Lane lane) {
+    private void publish(Publisher publisher, ProducerHistory lane) {
         int number = stage.judge().published(lane);
         publisher.publish(
                 where.name(),
-                Body.message(lane.id(), number, BODY_BYTES),
+                ChaosBody.message(lane.id(), number, BODY_BYTES),
                 (sequence, rejection) -> outcome(lane, number, sequence, rejection));
     }
 
-    private void outcome(Lane lane, int number, long sequence, @Nullable PublishRejectedException rejection) {
+    private void outcome(ProducerHistory lane, int number, long sequence, @Nullable PublishRejectedException rejection) {
         if (rejection == null) {
             stage.judge().confirmed(lane, number);
             stage.confirmed(where, role);

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 final class Findings {
     private Findings() {}
 
-    static ChaosReport report(ChaosOptions options, Watch watch, List<Incident> incidents) {
+    static ChaosReport report(ChaosOptions options, Observations watch, List<Incident> incidents) {
         Judge judge = watch.judge();
         Map<Integer, Long> lost = lostByIncident(judge, incidents);
         Judge.Figures figures = judge.figures();

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 /** A consumer that uses the Java client, which goes on by itself when its connection is lost. */
 final class JavaLife implements Life {
     /** The nodes' own, and what another consumer may need to get free. */
-    static final Grace GRACE = Ground.GRACE.and(Decisions.MAX_HOLD_MS);
+    static final Grace GRACE = ChaosCluster.GRACE.and(Decisions.MAX_HOLD_MS);
 
     private static final int PREFETCH = 100;
 

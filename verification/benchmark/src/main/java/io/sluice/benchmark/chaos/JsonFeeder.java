@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * publishes again after a lost connection what has no outcome. One that is not answered goes to the next node. Runs on
  * a thread of its own.
  */
-final class JsonFeeder implements Producer {
+final class JsonFeeder implements ChaosProducer {
     private static final int TURN_MS = 50;
     private static final int BODY_BYTES = 100;
     private static final int MOST_OPEN = 2_000;
@@ -28,7 +28,7 @@ final class JsonFeeder implements Producer {
     private final Vertx vertx;
     private final Feeder.Where where;
     private final double perTurn;
-    private final Lane lane;
+    private final ProducerHistory lane;
     /** Messages without an outcome by their sequences. Guarded by this. */
     private final TreeMap<Long, Integer> open = new TreeMap<>();
 
@@ -148,7 +148,7 @@ final class JsonFeeder implements Producer {
     }
 
     private JsonObject publish(long sequence, int number) {
-        Message message = Body.message(lane.id(), number, BODY_BYTES);
+        Message message = ChaosBody.message(lane.id(), number, BODY_BYTES);
         return new JsonObject()
                 .put("op", "publish")
                 .put("id", sequence)

@@ -37,7 +37,7 @@ final class Judge {
     private final LongSupplier clockUs;
     private final Patience patience;
     private final Custody custody;
-    private final List<Lane> lanes = new ArrayList<>();
+    private final List<ProducerHistory> lanes = new ArrayList<>();
     private final Map<Kind, Long> counts = new EnumMap<>(Kind.class);
     private final List<Violation> kept = new ArrayList<>();
     private boolean majority = true;
@@ -80,10 +80,10 @@ final class Judge {
     }
 
     /** @param sources the queue, or the subscriptions of a topic: each has to give out every message */
-    synchronized Lane lane(String tenant, List<String> sources, boolean byKey) {
-        Lane lane = null;
+    synchronized ProducerHistory lane(String tenant, List<String> sources, boolean byKey) {
+        ProducerHistory lane = null;
         for (String source : sources) {
-            lane = new Lane(lanes.size(), tenant, source, byKey, lane);
+            lane = new ProducerHistory(lanes.size(), tenant, source, byKey, lane);
             lanes.add(lane);
             if (!majority) {
                 lane.majorityIsGone();
@@ -97,7 +97,7 @@ final class Judge {
     }
 
     /** @return the number of the message that is handed to the client next */
-    synchronized int published(Lane lane) {
+    synchronized int published(ProducerHistory lane) {
         int number = lane.publish();
         write(Event.PUBLISHED, 0, lane, number, 0);
         if (lane.copy() != null) {
@@ -106,7 +106,7 @@ final class Judge {
         return number;
     }
 
-    synchronized void confirmed(Lane lane, int number) {
+    synchronized void confirmed(ProducerHistory lane, int number) {
         write(Event.CONFIRMED, 0, lane, number, 0);
         firstOutcome(lane, number, lane.confirm(number));
         confirmed++;
@@ -122,7 +122,7 @@ final class Judge {
     }
 
     /** The message was certainly not stored. */
-    synchronized void refused(Lane lane, int number, int code) {
+    synchronized void refused(ProducerHistory lane, int number, int code) {
         write(Event.REFUSED, 0, lane, number, code);
         firstOutcome(lane, number, lane.refuse(number));
         refused++;
@@ -135,7 +135,7 @@ final class Judge {
     }
 
     /** It is not known whether the message was stored. */
-    synchronized void unknown(Lane lane, int number) {
+    synchronized void unknown(ProducerHistory lane, int number) {
         write(Event.UNKNOWN, 0, lane, number, 0);
         firstOutcome(lane, number, lane.unknown(number));
         unknown++;
@@ -144,7 +144,7 @@ final class Judge {
         }
     }
 
-    private void firstOutcome(Lane lane, int number, boolean first) {
+    private void firstOutcome(ProducerHistory lane, int number, boolean first) {
         if (!first) {
             violation(Kind.SECOND_OUTCOME, lane, number, "");
         }
@@ -153,14 +153,14 @@ final class Judge {
     /** @return what the consumer has to name when it settles the message; null if it was never published */
     synchronized @Nullable Held delivered(Hand hand, ByteBuffer body, String key, int deliveryCount) {
         Seat seat = hand.seat();
-        int laneId = Body.lane(body);
-        int number = Body.number(body);
+        int laneId = ChaosBody.lane(body);
+        int number = ChaosBody.number(body);
         delivered++;
         if (laneId < 0 || laneId >= lanes.size() || !lanes.get(laneId).isPublished(number)) {
             violation(Kind.INVENTED, -1, -1, "a body that nobody published, " + body.remaining() + " bytes");
             return null;
         }
-        Lane lane = lanes.get(laneId).consumedFrom(seat.tenant, seat.queue);
+        ProducerHistory lane = lanes.get(laneId).consumedFrom(seat.tenant, seat.queue);
         write(Event.DELIVERED, seat.actor, lane, number, deliveryCount);
         judgeContent(seat, lane, body, key);
         boolean seenBefore = lane.isSeen(number);
@@ -185,27 +185,27 @@ final class Judge {
         return held;
     }
 
-    private void judgeContent(Seat seat, Lane lane, ByteBuffer body, String key) {
-        int number = Body.number(body);
+    private void judgeContent(Seat seat, ProducerHistory lane, ByteBuffer body, String key) {
+        int number = ChaosBody.number(body);
         if (!lane.belongsTo(seat.tenant, seat.queue)) {
             violation(Kind.WRONG_TENANT, lane, number, "to " + seat.tenant + " " + seat.queue);
         }
         if (lane.isRefused(number)) {
             violation(Kind.INVENTED, lane, number, "refused, then delivered");
         }
-        if (!key.equals(Body.key(number)) || !Body.isWhole(body)) {
+        if (!key.equals(ChaosBody.key(number)) || !ChaosBody.isWhole(body)) {
             violation(Kind.INVENTED, lane, number, "not as it was published");
         }
     }
 
-    private void judgeKey(Lane lane, int number) {
+    private void judgeKey(ProducerHistory lane, int number) {
         int before = lane.firstSight(number);
         if (lane.byKey() && before > number) {
             violation(Kind.REORDERED, lane, number, "seen first after " + before + " of its key");
         }
     }
 
-    private void judgeProducer(Seat seat, Lane lane, int number) {
+    private void judgeProducer(Seat seat, ProducerHistory lane, int number) {
         int before = seat.highest.getOrDefault(lane.id(), -1);
         if (!lane.byKey() && before > number) {
             violation(Kind.REORDERED, lane, number, "first delivered after " + before + " to the same consumer");
@@ -264,12 +264,12 @@ final class Judge {
     synchronized void majorityIsGone() {
         majority = false;
         patience.suspended();
-        lanes.forEach(Lane::majorityIsGone);
+        lanes.forEach(ProducerHistory::majorityIsGone);
     }
 
     synchronized void majorityIsBack() {
         majority = true;
-        lanes.forEach(Lane::majorityIsBack);
+        lanes.forEach(ProducerHistory::majorityIsBack);
     }
 
     /** A majority serves again: from now on everything has to go on. */
@@ -282,7 +282,7 @@ final class Judge {
         violation(kind, -1, -1, text);
     }
 
-    private void violation(Kind kind, Lane lane, int number, String text) {
+    private void violation(Kind kind, ProducerHistory lane, int number, String text) {
         violation(kind, lane.id(), number, lane + " message " + number + (text.isEmpty() ? "" : ": " + text));
     }
 
@@ -292,7 +292,7 @@ final class Judge {
         }
     }
 
-    private void write(Event event, int actor, Lane lane, int number, int detail) {
+    private void write(Event event, int actor, ProducerHistory lane, int number, int detail) {
         journal.write(clockUs.getAsLong(), event, actor, new Place(lane.id(), number), detail);
     }
 
@@ -303,7 +303,7 @@ final class Judge {
 
     /** To be called when the queues are empty: confirmed messages not seen are lost, and each has an outcome. */
     synchronized void judgeEnd() {
-        for (Lane lane : lanes) {
+        for (ProducerHistory lane : lanes) {
             for (int number = 0; number < lane.published(); number++) {
                 if (lane.isConfirmed(number) && !lane.isSeen(number)) {
                     violation(Kind.LOST, lane, number, "");
@@ -317,7 +317,7 @@ final class Judge {
     }
 
     synchronized Figures figures() {
-        long published = lanes.stream().mapToLong(Lane::published).sum();
+        long published = lanes.stream().mapToLong(ProducerHistory::published).sum();
         return new Figures(published, confirmed, delivered, redelivered, refused, unknown);
     }
 

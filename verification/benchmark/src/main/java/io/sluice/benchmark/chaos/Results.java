@@ -16,7 +16,7 @@ final class Results {
     private static final int BODY_BYTES = 50;
 
     private final Judge judge;
-    private final Lane lane;
+    private final ProducerHistory lane;
     /** Numbers of those without an outcome, by the ids of their requests. */
     private final Map<Long, Integer> open = new ConcurrentHashMap<>();
 
@@ -29,7 +29,7 @@ final class Results {
     JsonObject publish(long id, String receipt) {
         int number = judge.published(lane);
         open.put(id, number);
-        var message = Body.message(lane.id(), number, BODY_BYTES);
+        var message = ChaosBody.message(lane.id(), number, BODY_BYTES);
         return new JsonObject()
                 .put("op", "publish")
                 .put("id", id)

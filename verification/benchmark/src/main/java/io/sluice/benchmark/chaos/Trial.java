@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 final class Trial {
     private static final int RECOVERY_MS = 90_000;
 
-    private final Watch watch;
+    private final Observations watch;
     private final Striker striker;
     private final int producers;
     private final boolean timed;
@@ -21,7 +21,7 @@ final class Trial {
     }
 
     /** @param timed whether it is a violation when clients wait for too long */
-    Trial(Watch watch, Striker striker, int producers, boolean timed, LongSupplier clockUs) {
+    Trial(Observations watch, Striker striker, int producers, boolean timed, LongSupplier clockUs) {
         this.watch = watch;
         this.striker = striker;
         this.producers = producers;

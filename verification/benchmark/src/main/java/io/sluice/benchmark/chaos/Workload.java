@@ -28,7 +28,7 @@ final class Workload implements AutoCloseable {
     private final Vertx producing = Stage.vertx();
     private final ScheduledExecutorService later = Executors.newScheduledThreadPool(1);
     private final List<String> tenants = new ArrayList<>();
-    private final List<Producer> producers = new ArrayList<>();
+    private final List<ChaosProducer> producers = new ArrayList<>();
     private final List<Where> backlogs = new ArrayList<>();
     private final List<Thread> feeding = new ArrayList<>();
     private final List<Taker> takers = new CopyOnWriteArrayList<>();
@@ -66,7 +66,7 @@ final class Workload implements AutoCloseable {
             take(new Where(producers.size(), tenant, key, Admin.PLAIN, Admin.DONE, "", 0));
             Where deep = new Where(producers.size(), tenant, key, Admin.PLAIN, Admin.DEEP, "", 0);
             backlogs.add(deep);
-            new Backlog(stage, producing, deep).publish(load.backlog());
+            new InitialBacklog(stage, producing, deep).publish(load.backlog());
         }
         for (int i = 0; i < load.tenants(); i++) {
             String tenant = "small-" + i;
@@ -86,7 +86,7 @@ final class Workload implements AutoCloseable {
 
     /** Some producers reconnect, each to its own node if possible. */
     void goHome(SplittableRandom chosen) {
-        producers.stream().filter(producer -> chosen.nextInt(3) == 0).forEach(Producer::goHome);
+        producers.stream().filter(producer -> chosen.nextInt(3) == 0).forEach(ChaosProducer::goHome);
     }
 
     int producers() {
@@ -125,7 +125,7 @@ final class Workload implements AutoCloseable {
 
     /** Ends publishing and waits until every queue is empty; what does not come to that is a violation. */
     void drain() throws InterruptedException {
-        producers.forEach(Producer::stop);
+        producers.forEach(ChaosProducer::stop);
         for (Thread thread : feeding) {
             thread.join();
         }
@@ -161,7 +161,7 @@ final class Workload implements AutoCloseable {
     @Override
     public void close() throws InterruptedException {
         closing = true;
-        producers.forEach(Producer::stop);
+        producers.forEach(ChaosProducer::stop);
         feeding.forEach(Thread::interrupt);
         unrest.interrupt();
         unrest.join();

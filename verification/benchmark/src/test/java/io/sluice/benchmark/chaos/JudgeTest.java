@@ -29,8 +29,8 @@ final class JudgeTest {
     private final AtomicLong clockUs = new AtomicLong();
     private Journal journal;
     private Judge judge;
-    private Lane plain;
-    private Lane keyed;
+    private ProducerHistory plain;
+    private ProducerHistory keyed;
     private Hand plainHand;
     private Hand keyedHand;
     private Hand otherKeyedHand;
@@ -55,25 +55,25 @@ final class JudgeTest {
         return new Hand(judge.seat(name, tenant, queue));
     }
 
-    private void publish(Lane lane, int count) {
+    private void publish(ProducerHistory lane, int count) {
         for (int i = 0; i < count; i++) {
             judge.confirmed(lane, judge.published(lane));
         }
     }
 
     /** Delivered and acked, and the ack applied. */
-    private void finish(Hand hand, Lane lane, int number, int count) {
+    private void finish(Hand hand, ProducerHistory lane, int number, int count) {
         Held held = take(hand, lane, number, count);
         judge.acked(held);
         judge.applied(held);
     }
 
-    private Held take(Hand hand, Lane lane, int number, int count) {
-        return Objects.requireNonNull(judge.delivered(hand, body(lane, number), Body.key(number), count));
+    private Held take(Hand hand, ProducerHistory lane, int number, int count) {
+        return Objects.requireNonNull(judge.delivered(hand, body(lane, number), ChaosBody.key(number), count));
     }
 
-    private static ByteBuffer body(Lane lane, int number) {
-        return ByteBuffer.wrap(Body.message(lane.id(), number, BODY_BYTES).body());
+    private static ByteBuffer body(ProducerHistory lane, int number) {
+        return ByteBuffer.wrap(ChaosBody.message(lane.id(), number, BODY_BYTES).body());
     }
 
     private void hasOnly(Kind kind, long count) {
@@ -87,7 +87,7 @@ final class JudgeTest {
 
     @Test
     void aTopicOwesEachMessageToEachSubscription() {
-        Lane topic = judge.lane("red", List.of("topic/q first", "topic/q second"), false);
+        ProducerHistory topic = judge.lane("red", List.of("topic/q first", "topic/q second"), false);
         publish(topic, 2);
         Hand first = hand("four", "red", "topic/q first");
         Hand second = hand("five", "red", "topic/q second");
@@ -106,7 +106,7 @@ final class JudgeTest {
         finish(keyedHand, keyed, 0, 2);
         for (int i = 1; i < 40; i++) {
             finish(plainHand, plain, i, 1);
-            finish(i % Lane.KEYS < 8 ? keyedHand : otherKeyedHand, keyed, i, 1);
+            finish(i % ProducerHistory.KEYS < 8 ? keyedHand : otherKeyedHand, keyed, i, 1);
         }
         finish(plainHand, plain, 0, 2);
         judge.judgeEnd();
@@ -145,8 +145,8 @@ final class JudgeTest {
 
     @Test
     void findsAKeyOutOfOrderOverTwoConsumers() {
-        publish(keyed, 2 * Lane.KEYS);
-        finish(keyedHand, keyed, Lane.KEYS, 1);
+        publish(keyed, 2 * ProducerHistory.KEYS);
+        finish(keyedHand, keyed, ProducerHistory.KEYS, 1);
         finish(otherKeyedHand, keyed, 0, 1);
         assertThat(judge.count(Kind.REORDERED)).isEqualTo(1);
     }
@@ -173,10 +173,10 @@ final class JudgeTest {
     @Test
     void findsBodiesThatNobodyPublishedSo() {
         publish(plain, 2);
-        assertThat(judge.delivered(plainHand, body(plain, 2), Body.key(2), 1)).isNull();
+        assertThat(judge.delivered(plainHand, body(plain, 2), ChaosBody.key(2), 1)).isNull();
         ByteBuffer changed = body(plain, 0);
         changed.put(BODY_BYTES - 1, (byte) (changed.get(BODY_BYTES - 1) ^ 1));
-        judge.discarded(Objects.requireNonNull(judge.delivered(plainHand, changed, Body.key(0), 1)));
+        judge.discarded(Objects.requireNonNull(judge.delivered(plainHand, changed, ChaosBody.key(0), 1)));
         judge.discarded(Objects.requireNonNull(judge.delivered(plainHand, body(plain, 1), "another key", 1)));
         assertThat(judge.delivered(plainHand, ByteBuffer.allocate(3), "", 1)).isNull();
         hasOnly(Kind.INVENTED, 4);
@@ -201,7 +201,7 @@ final class JudgeTest {
         assertThat(judge.isClean()).isTrue();
         int without = judge.published(plain);
         int afterwards = judge.published(plain);
-        Lane opened = judge.lane("blue", List.of("plain/q"), false);
+        ProducerHistory opened = judge.lane("blue", List.of("plain/q"), false);
         int first = judge.published(opened);
         judge.confirmed(plain, without);
         judge.confirmed(opened, first);
@@ -271,18 +271,18 @@ final class JudgeTest {
         Patience patience = new Patience(clockUs::get, Fault.KILL_NODE.boundUs());
         patience.calm();
         Judge timed = new Judge(journal, clockUs::get, patience);
-        Lane lane = timed.lane("red", List.of("plain/q"), false);
+        ProducerHistory lane = timed.lane("red", List.of("plain/q"), false);
         Hand heir = new Hand(timed.seat("heir", "red", "plain/q"));
         for (int number = 0; number < 2; number++) {
             timed.confirmed(lane, timed.published(lane));
             clockUs.addAndGet(60_000_000);
             Hand dead = new Hand(timed.seat("dead", "red", "plain/q"));
-            assertThat(timed.delivered(dead, body(lane, number), Body.key(number), 1))
+            assertThat(timed.delivered(dead, body(lane, number), ChaosBody.key(number), 1))
                     .isNotNull();
             timed.gone(dead, JavaLife.GRACE);
             clockUs.addAndGet(10_000_000 + number);
             assertThat(timed.isClean()).isTrue();
-            assertThat(timed.delivered(heir, body(lane, number), Body.key(number), 2))
+            assertThat(timed.delivered(heir, body(lane, number), ChaosBody.key(number), 2))
                     .isNotNull();
         }
         assertThat(timed.count(Kind.LATE)).isEqualTo(1);
@@ -352,10 +352,10 @@ final class JudgeTest {
 
     @Test
     void findsAKeyInTwoHands() {
-        publish(keyed, Lane.KEYS + 1);
+        publish(keyed, ProducerHistory.KEYS + 1);
         Held first = take(keyedHand, keyed, 0, 1);
-        finish(otherKeyedHand, keyed, Lane.KEYS, 1);
-        for (int i = 1; i < Lane.KEYS; i++) {
+        finish(otherKeyedHand, keyed, ProducerHistory.KEYS, 1);
+        for (int i = 1; i < ProducerHistory.KEYS; i++) {
             finish(otherKeyedHand, keyed, i, 1);
         }
         assertThat(judge.isClean()).isTrue();
@@ -366,21 +366,21 @@ final class JudgeTest {
 
     @Test
     void findsALaterMessageOfAKeyDoneBeforeOneThatWasReturned() {
-        publish(keyed, Lane.KEYS + 1);
+        publish(keyed, ProducerHistory.KEYS + 1);
         judge.returned(take(keyedHand, keyed, 0, 1), 0);
-        finish(otherKeyedHand, keyed, Lane.KEYS, 1);
+        finish(otherKeyedHand, keyed, ProducerHistory.KEYS, 1);
         assertThat(judge.count(Kind.REORDERED)).isEqualTo(1);
     }
 
     @Test
     void expectsAgainWhatLayBehindAReturnedMessageOfItsKey() {
-        publish(keyed, 2 * Lane.KEYS);
-        for (int i = 1; i < Lane.KEYS; i++) {
+        publish(keyed, 2 * ProducerHistory.KEYS);
+        for (int i = 1; i < ProducerHistory.KEYS; i++) {
             finish(keyedHand, keyed, i, 1);
-            finish(keyedHand, keyed, i + Lane.KEYS, 1);
+            finish(keyedHand, keyed, i + ProducerHistory.KEYS, 1);
         }
         Held first = take(keyedHand, keyed, 0, 1);
-        Held second = take(keyedHand, keyed, Lane.KEYS, 1);
+        Held second = take(keyedHand, keyed, ProducerHistory.KEYS, 1);
         judge.returned(first, 0);
         judge.acked(second);
         judge.applied(second);
@@ -392,9 +392,9 @@ final class JudgeTest {
 
     @Test
     void findsAMessageThatItsConsumerGetsThoughItReturnedOneBeforeItOfItsKey() {
-        publish(keyed, Lane.KEYS + 1);
+        publish(keyed, ProducerHistory.KEYS + 1);
         judge.returned(take(keyedHand, keyed, 0, 1), 0);
-        take(keyedHand, keyed, Lane.KEYS, 1);
+        take(keyedHand, keyed, ProducerHistory.KEYS, 1);
         assertThat(judge.count(Kind.REORDERED)).isEqualTo(1);
     }
 }

@@ -52,7 +52,7 @@ class NodeLogsTest {
                 new ChaosOptions(0, 1, 3, List.of(Fault.REST), 1, ChaosOptions.Load.NONE, "256m", folder, true, true);
         try (Journal journal = new Journal(folder.resolve("journal"))) {
             Patience patience = new Patience(() -> 0, 0);
-            Watch watch = Watch.of(new Judge(journal, () -> 0, patience), patience, () -> 0);
+            Observations watch = Observations.of(new Judge(journal, () -> 0, patience), patience, () -> 0);
             return ChaosRun.conclude(options, watch, List.of(), new NodeLogs(folder));
         }
     }

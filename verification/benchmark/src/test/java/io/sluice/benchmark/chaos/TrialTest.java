@@ -21,13 +21,13 @@ class TrialTest {
 
     private final AtomicLong clockUs = new AtomicLong(1_000_000);
     private Journal journal;
-    private Watch watch;
+    private Observations watch;
 
     @BeforeEach
     void begin() throws Exception {
         journal = new Journal(folder.resolve("journal"));
         Patience patience = new Patience(clockUs::get, Fault.KILL_NODE.boundUs());
-        watch = Watch.of(new Judge(journal, clockUs::get, patience), patience, clockUs::get);
+        watch = Observations.of(new Judge(journal, clockUs::get, patience), patience, clockUs::get);
         watch.confirms().went("producer");
         watch.deliveries().went("queue");
     }

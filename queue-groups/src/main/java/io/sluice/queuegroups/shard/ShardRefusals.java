@@ -8,8 +8,8 @@ import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.SkipSequencesCommand;
 
 /** What a shard answers to commands that it does not take as they are. */
-final class Refusals {
-    private Refusals() {}
+final class ShardRefusals {
+    private ShardRefusals() {}
 
     /**
      * Uses up the sequences of a PUBLISH that is refused, through the log, so that the producer's numbering goes on

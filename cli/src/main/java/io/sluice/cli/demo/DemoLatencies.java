@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /** Latencies of a stretch of time, in ns. Safe for any thread. */
-final class Latencies {
+final class DemoLatencies {
     private long[] values = new long[1024];
     private int count;
 

@@ -6,13 +6,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Which of the outcomes that the control shard reports this node asked for. Safe for any thread. */
-final class Outcomes {
+final class AwaitedOutcomes {
     private final String prefix;
     private final AtomicLong next = new AtomicLong();
     private final ConcurrentHashMap<String, CompletableFuture<ControlResult>> waiting = new ConcurrentHashMap<>();
 
     /** @param prefix unique for this start of this node */
-    Outcomes(String prefix) {
+    AwaitedOutcomes(String prefix) {
         this.prefix = prefix;
     }
 

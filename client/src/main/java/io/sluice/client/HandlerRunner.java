@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><em>Confined to:</em> the consumer's serial executor, {@link #stop} excepted.
  */
-final class Dispatcher {
+final class HandlerRunner {
     private final Consumer consumer;
     private final Handlers handlers;
     private final Callbacks callbacks;
@@ -36,7 +36,7 @@ final class Dispatcher {
         }
     }
 
-    Dispatcher(Consumer consumer, Handlers handlers, Callbacks callbacks, boolean autoAck, int maxMessageBytes) {
+    HandlerRunner(Consumer consumer, Handlers handlers, Callbacks callbacks, boolean autoAck, int maxMessageBytes) {
         this.consumer = consumer;
         this.handlers = handlers;
         this.callbacks = callbacks;

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class WatchTest {
+class EventDetectorTest {
     private final Events events = new Events(() -> 0);
-    private final Watch watch = new Watch(events);
+    private final EventDetector watch = new EventDetector(events);
 
     private record Cluster(boolean alive, String leader) implements ClusterView {
         @Override

@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  *
  * <p>*Confined to:* any thread (synchronized; does not wait inside).
  */
-final class CopyPace implements SnapshotThrottle, WritePace {
+final class SnapshotPace implements SnapshotThrottle, WritePace {
     private static final double NS_PER_SECOND = 1e9;
     private static final int WAITER_BURSTS_PER_SECOND = 10;
     /** What consensus asks for at a time. */
@@ -26,7 +26,7 @@ final class CopyPace implements SnapshotThrottle, WritePace {
     private double allowed;
     private long atNs;
 
-    CopyPace(long bytesPerSecond, LongSupplier clockNs) {
+    SnapshotPace(long bytesPerSecond, LongSupplier clockNs) {
         this.bytesPerSecond = bytesPerSecond;
         this.clockNs = clockNs;
         this.allowed = bytesPerSecond;

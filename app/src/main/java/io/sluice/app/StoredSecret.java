@@ -7,10 +7,10 @@ import java.security.SecureRandom;
 import java.util.Base64;
 
 /** A file of one random secret, which only its owner may read. */
-final class SecretFile {
+final class StoredSecret {
     private static final int RANDOM_BYTES = 32;
 
-    private SecretFile() {}
+    private StoredSecret() {}
 
     /** Makes the file if there is none. @param prefix by which people and scanners know the kind of secret */
     static void provide(Path file, String prefix) throws IOException {

@@ -4,8 +4,8 @@ import io.sluice.protocol.ErrorCode;
 import java.net.ConnectException;
 
 /** Turns a failure into the one line that a person reads. */
-final class Failures {
-    private Failures() {}
+final class FailureText {
+    private FailureText() {}
 
     static String describe(Throwable failure) {
         Throwable cause = failure;

@@ -1,7 +1,7 @@
 package io.sluice.benchmark.chaos;
 
 /** Publishes to one queue for the whole run. */
-interface Producer extends Runnable {
+interface ChaosProducer extends Runnable {
     /** No more messages; those under way get their outcomes. */
     void stop();
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class BackoffTest {
+class JitteredBackoffTest {
     @Test
     void doublesUpToItsBoundAndStartsOverWhenReset() {
-        Backoff backoff = new Backoff(10, 50, () -> 1.0);
+        JitteredBackoff backoff = new JitteredBackoff(10, 50, () -> 1.0);
         assertThat(new long[] {backoff.nextMs(), backoff.nextMs(), backoff.nextMs(), backoff.nextMs()})
                 .containsExactly(10, 20, 40, 50);
         backoff.reset();
@@ -16,6 +16,6 @@ class BackoffTest {
 
     @Test
     void drawsFromTheUpperHalf() {
-        assertThat(new Backoff(100, 100, () -> 0.0).nextMs()).isEqualTo(50);
+        assertThat(new JitteredBackoff(100, 100, () -> 0.0).nextMs()).isEqualTo(50);
     }
 }

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.concurrent.TimeUnit;
 
 /** Has the server send dead letters back, and shows how far it is. */
-final class Redrive {
+final class RedriveRunner {
     private static final long LOOK_MS = 200;
     private static final long TELL_NS = TimeUnit.SECONDS.toNanos(2);
 
@@ -15,7 +15,7 @@ final class Redrive {
     private final String queue;
 
     /** @param queue its path in the admin interface */
-    Redrive(AdminOptions admin, String name, String queue) {
+    RedriveRunner(AdminOptions admin, String name, String queue) {
         this.admin = admin;
         this.api = admin.api();
         this.name = name;

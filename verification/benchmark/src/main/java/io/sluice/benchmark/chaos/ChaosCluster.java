@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Where the nodes live: as much of networks and disks of their own as can be made here. */
-final class Ground implements AutoCloseable {
+final class ChaosCluster implements AutoCloseable {
     private static final Duration READY = Duration.ofSeconds(150);
     private static final int DISK_MEGABYTES = 768;
     static final long DISK_RESERVE_BYTES = 64 << 20;
@@ -39,7 +39,7 @@ final class Ground implements AutoCloseable {
 
     private final List<Fault> possible = new ArrayList<>();
 
-    private Ground(ChaosOptions options, Means means, Thread cleaner) throws IOException {
+    private ChaosCluster(ChaosOptions options, Means means, Thread cleaner) throws IOException {
         this.means = means;
         this.cleaner = cleaner;
         this.diskNode = options.nodes() - 1;
@@ -68,7 +68,7 @@ final class Ground implements AutoCloseable {
 
     /** Where this code is, which a node needs for its disk. */
     private static String ownClasses() {
-        return Path.of(URI.create(Ground.class
+        return Path.of(URI.create(ChaosCluster.class
                         .getProtectionDomain()
                         .getCodeSource()
                         .getLocation()
@@ -116,7 +116,7 @@ final class Ground implements AutoCloseable {
     }
 
     /** Starts the nodes; tells what has to be left out, and why. */
-    static Ground prepare(ChaosOptions options, Consumer<String> progress) throws IOException {
+    static ChaosCluster prepare(ChaosOptions options, Consumer<String> progress) throws IOException {
         Files.createDirectories(data(options));
         Namespaces network = options.loopback() || options.faults().stream().noneMatch(Fault::needsNetwork)
                 ? null
@@ -129,7 +129,7 @@ final class Ground implements AutoCloseable {
         Thread cleaner = new Thread(means::close, "chaos-clean-up");
         Runtime.getRuntime().addShutdownHook(cleaner);
         try {
-            return new Ground(options, means, cleaner);
+            return new ChaosCluster(options, means, cleaner);
         } catch (IOException | RuntimeException e) {
             Runtime.getRuntime().removeShutdownHook(cleaner);
             means.close();

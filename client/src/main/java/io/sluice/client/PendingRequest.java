@@ -5,4 +5,4 @@ import io.sluice.protocol.frame.Frame;
 import java.util.function.Consumer;
 
 /** What to do with the answer to a request. Dropped, without being told, with its connection. */
-record Request(Consumer<Frame> answered, Consumer<Failure> refused) {}
+record PendingRequest(Consumer<Frame> answered, Consumer<Failure> refused) {}

@@ -10,7 +10,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** How a client of a tenant connects. */
-final class ClientConnection {
+final class TenantConnection {
     private static final String DEFAULT_TCP = "127.0.0.1:7610";
 
     @Option(

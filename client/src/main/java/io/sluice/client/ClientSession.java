@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><em>Confined to:</em> the client's event loop, except where a method says otherwise.
  */
-final class Session {
+final class ClientSession {
     /** Half heartbeat intervals of silence after which the server is given up. */
     private static final int MAX_SILENT_TICKS = 5;
 
@@ -39,18 +39,18 @@ final class Session {
     private final Context loop;
     private final Callbacks callbacks;
     private final Dialer dialer;
-    private final Endpoints endpoints;
-    private final Backoff backoff;
+    private final NodeRotation endpoints;
+    private final JitteredBackoff backoff;
     private final Router router = new Router();
     private final Set<Channel> channels = new LinkedHashSet<>();
-    private final Map<Integer, Request> requests = new HashMap<>();
+    private final Map<Integer, PendingRequest> requests = new HashMap<>();
     private final Promise<Void> firstConnection = Promise.promise();
     private int lastRequestId;
     private long heartbeatTimer = -1;
     private String key;
     private byte[] resumeToken = new byte[0];
     private @Nullable Link link;
-    private @Nullable Endpoint endpoint;
+    private @Nullable NodeAddress endpoint;
     /** The connection that another one is sought for. */
     private @Nullable Link leaving;
 
@@ -58,15 +58,15 @@ final class Session {
     private @Nullable Promise<Void> closing;
     private volatile int maxMessageBytes = Integer.MAX_VALUE;
 
-    Session(ClientOptions options, Vertx vertx, Context loop, Callbacks callbacks) {
+    ClientSession(ClientOptions options, Vertx vertx, Context loop, Callbacks callbacks) {
         this.options = options;
         this.vertx = vertx;
         this.loop = loop;
         this.callbacks = callbacks;
         this.dialer = new Dialer(vertx, loop, options);
         this.key = options.key();
-        this.endpoints = new Endpoints(options.seeds());
-        this.backoff = new Backoff(
+        this.endpoints = new NodeRotation(options.seeds());
+        this.backoff = new JitteredBackoff(
                 options.minBackoffMs(),
                 options.maxBackoffMs(),
                 () -> ThreadLocalRandom.current().nextDouble());
@@ -125,7 +125,7 @@ final class Session {
     }
 
     /** Sends a request that its number is put into; the answer is dropped if the connection ends first. */
-    void request(Link on, Request request, Function<Integer, Frame> frame) {
+    void request(Link on, PendingRequest request, Function<Integer, Frame> frame) {
         if (on == link) {
             int id = ++lastRequestId;
             requests.put(id, request);
@@ -239,7 +239,7 @@ final class Session {
                 return;
             }
             Link from = link;
-            Endpoint target = endpoint == null ? endpoints.next() : endpoint;
+            NodeAddress target = endpoint == null ? endpoints.next() : endpoint;
             dialer.dial(target, newKey, resumeToken)
                     .onSuccess(dialed -> {
                         key = newKey;
@@ -272,14 +272,14 @@ final class Session {
     }
 
     private void answered(int requestId, Frame frame) {
-        Request request = requests.remove(requestId);
+        PendingRequest request = requests.remove(requestId);
         if (request != null) {
             request.answered().accept(frame);
         }
     }
 
     private void refused(Failure failure) {
-        Request request = requests.remove(failure.requestId());
+        PendingRequest request = requests.remove(failure.requestId());
         if (request != null) {
             request.refused().accept(failure);
         } else {

@@ -9,7 +9,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** Messages that are published before the first fault, and consumed after the last one. */
-final class Backlog {
+final class InitialBacklog {
     private static final int BODY_BYTES = 200;
     private static final int WAIT_MS = 300_000;
 
@@ -17,7 +17,7 @@ final class Backlog {
     private final Vertx vertx;
     private final Feeder.Where where;
 
-    Backlog(Stage stage, Vertx vertx, Feeder.Where where) {
+    InitialBacklog(Stage stage, Vertx vertx, Feeder.Where where) {
         this.stage = stage;
         this.vertx = vertx;
         this.where = where;
@@ -28,14 +28,14 @@ final class Backlog {
         if (count == 0) {
             return;
         }
-        Lane lane = stage.judge().lane(where.tenant(), where.sources(), where.byKey());
+        ProducerHistory lane = stage.judge().lane(where.tenant(), where.sources(), where.byKey());
         try (SluiceClient client = stage.connect(vertx, where.tenant(), where.key(), where.node());
                 Publisher publisher = client.publisher(where.group(), PublisherOptions.DEFAULT)) {
             for (int i = 0; i < count; i++) {
                 int number = stage.judge().published(lane);
                 publisher.publish(
                         where.name(),
-                        Body.message(lane.id(), number, BODY_BYTES),
+                        ChaosBody.message(lane.id(), number, BODY_BYTES),
                         (sequence, rejection) -> outcome(lane, number, rejection));
             }
             if (!publisher.awaitOutcomes(WAIT_MS)) {
@@ -48,7 +48,7 @@ final class Backlog {
         }
     }
 
-    private void outcome(Lane lane, int number, @Nullable PublishRejectedException rejection) {
+    private void outcome(ProducerHistory lane, int number, @Nullable PublishRejectedException rejection) {
         if (rejection == null) {
             stage.judge().confirmed(lane, number);
             stage.watch().turnout().count(Turnout.Role.BACKLOG);

@@ -5,10 +5,10 @@ import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 
 /** Message bodies that say who published them, and whose every byte follows from that. */
-final class Body {
+final class ChaosBody {
     static final int HEAD_BYTES = 8;
 
-    private Body() {}
+    private ChaosBody() {}
 
     static Message message(int lane, int number, int sizeBytes) {
         byte[] bytes = filling(lane, number, Math.max(HEAD_BYTES, sizeBytes));
@@ -17,7 +17,7 @@ final class Body {
     }
 
     static String key(int number) {
-        return "k" + number % Lane.KEYS;
+        return "k" + number % ProducerHistory.KEYS;
     }
 
     private static byte[] filling(int lane, int number, int sizeBytes) {

@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class OutcomesTest {
+class DueCallbacksTest {
     @Test
     void tellsEveryCallbackAlsoWhenOneFailsWithAnError() {
         List<Long> told = new ArrayList<>();
-        Outcomes outcomes = new Outcomes(null);
+        DueCallbacks outcomes = new DueCallbacks(null);
         outcomes.add(
                 (sequence, rejection) -> {
                     throw new AssertionError("no");

@@ -8,9 +8,9 @@ import java.util.function.LongSupplier;
  * @param confirms of producers
  * @param deliveries of queues without order by key
  */
-record Watch(Judge judge, Patience patience, Availability confirms, Availability deliveries, Turnout turnout) {
-    static Watch of(Judge judge, Patience patience, LongSupplier clockUs) {
-        return new Watch(
+record Observations(Judge judge, Patience patience, Availability confirms, Availability deliveries, Turnout turnout) {
+    static Observations of(Judge judge, Patience patience, LongSupplier clockUs) {
+        return new Observations(
                 judge,
                 patience,
                 new Availability(clockUs, patience),

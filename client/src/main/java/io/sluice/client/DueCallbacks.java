@@ -4,14 +4,14 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Callbacks taken out of the window with their outcome, to be run outside its lock. */
-final class Outcomes implements Runnable {
+final class DueCallbacks implements Runnable {
     private PublishCallback[] callbacks = new PublishCallback[64];
     private long[] sequences = new long[64];
     private int count;
     private final @Nullable PublishRejectedException rejection;
 
     /** @param rejection outcome of all of them, null: confirmed */
-    Outcomes(@Nullable PublishRejectedException rejection) {
+    DueCallbacks(@Nullable PublishRejectedException rejection) {
         this.rejection = rejection;
     }
 

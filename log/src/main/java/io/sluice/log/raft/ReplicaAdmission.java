@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * nodes that are members already, under an older incarnation, or that are {@linkplain RaftMembership#expect expected}
  * are let in. Safe for any thread.
  */
-final class Admission {
-    private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
+final class ReplicaAdmission {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaAdmission.class);
     private static final LogConfiguration UNKNOWN = new LogConfiguration(List.of(), List.of());
     /** So few entries that consensus brings them over while it changes the members. */
     private static final long NEAR_ENTRIES = 1000;
@@ -36,7 +36,7 @@ final class Admission {
     /** Was seen in its place while no change was under way. */
     private volatile @Nullable LogMember settled;
 
-    Admission(RaftMembership membership, LongSupplier lastIndex) {
+    ReplicaAdmission(RaftMembership membership, LongSupplier lastIndex) {
         this.membership = membership;
         this.lastIndex = lastIndex;
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><em>Confined to:</em> the lock of its {@link Judge}.
  */
-final class Lane {
+final class ProducerHistory {
     static final int KEYS = 16;
     static final int COUNTS_TOLD_APART = 15;
 
@@ -24,7 +24,7 @@ final class Lane {
     private final String queue;
     private final boolean byKey;
     /** The same messages as another subscription gets them. */
-    private final @Nullable Lane copy;
+    private final @Nullable ProducerHistory copy;
 
     private final int[] highestOfKey = new int[KEYS];
     private byte[] outcomes = new byte[1 << 10];
@@ -32,7 +32,7 @@ final class Lane {
     private int published;
     private int publishedWithMajority = Integer.MAX_VALUE;
 
-    Lane(int id, String tenant, String queue, boolean byKey, @Nullable Lane copy) {
+    ProducerHistory(int id, String tenant, String queue, boolean byKey, @Nullable ProducerHistory copy) {
         this.id = id;
         this.tenant = tenant;
         this.queue = queue;
@@ -50,13 +50,13 @@ final class Lane {
     }
 
     @Nullable
-    Lane copy() {
+    ProducerHistory copy() {
         return copy;
     }
 
     /** The one that is consumed there; this one if none is. */
-    Lane consumedFrom(String otherTenant, String otherQueue) {
-        for (Lane each = this; each != null; each = each.copy) {
+    ProducerHistory consumedFrom(String otherTenant, String otherQueue) {
+        for (ProducerHistory each = this; each != null; each = each.copy) {
             if (each.belongsTo(otherTenant, otherQueue)) {
                 return each;
             }
@@ -140,7 +140,7 @@ final class Lane {
 
     /** The key of a message, as all lanes of its queue share it. */
     String queueKey(int number) {
-        return tenant + " " + queue + " " + Body.key(number);
+        return tenant + " " + queue + " " + ChaosBody.key(number);
     }
 
     boolean isSeen(int number) {

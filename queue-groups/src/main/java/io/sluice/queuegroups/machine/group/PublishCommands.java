@@ -25,12 +25,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Takes what producers of one group send: each sequence once, in order, or refuses it with a reason. */
-final class Publisher {
+final class PublishCommands {
     private final GroupContext context;
     private final Queues queues;
     private final Producers producers;
 
-    Publisher(GroupContext context, Queues queues, Producers producers) {
+    PublishCommands(GroupContext context, Queues queues, Producers producers) {
         this.context = context;
         this.queues = queues;
         this.producers = producers;

@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
  * Which node to try next: where the last one sent us first, then all that are known in turn, seeds before what servers
  * named.
  */
-final class Endpoints {
-    private final Deque<Endpoint> preferred = new ArrayDeque<>();
-    private final List<Endpoint> seeds;
-    private final List<Endpoint> known = new ArrayList<>();
+final class NodeRotation {
+    private final Deque<NodeAddress> preferred = new ArrayDeque<>();
+    private final List<NodeAddress> seeds;
+    private final List<NodeAddress> known = new ArrayList<>();
     private int turn;
 
-    Endpoints(List<String> seeds) {
-        this.seeds = seeds.stream().map(Endpoint::parse).toList();
+    NodeRotation(List<String> seeds) {
+        this.seeds = seeds.stream().map(NodeAddress::parse).toList();
         known.addAll(this.seeds);
     }
 
@@ -25,14 +25,14 @@ final class Endpoints {
         return known.size();
     }
 
-    Endpoint next() {
-        Endpoint named = preferred.poll();
+    NodeAddress next() {
+        NodeAddress named = preferred.poll();
         return named != null ? named : known.get(Math.floorMod(turn++, known.size()));
     }
 
     /** The next one that is not {@code current}, unless no other is known. */
-    Endpoint nextBut(@Nullable Endpoint current) {
-        Endpoint named = next();
+    NodeAddress nextBut(@Nullable NodeAddress current) {
+        NodeAddress named = next();
         for (int i = 0; i < known.size() && named.equals(current); i++) {
             named = next();
         }
@@ -52,11 +52,11 @@ final class Endpoints {
         preferred.addAll(parsed(named));
     }
 
-    private static List<Endpoint> parsed(List<String> named) {
-        List<Endpoint> endpoints = new ArrayList<>();
+    private static List<NodeAddress> parsed(List<String> named) {
+        List<NodeAddress> endpoints = new ArrayList<>();
         for (String text : named) {
             try {
-                endpoints.add(Endpoint.parse(text));
+                endpoints.add(NodeAddress.parse(text));
             } catch (IllegalArgumentException e) {
                 // A server's odd address is no reason to fail: the seeds remain.
                 continue;

@@ -11,12 +11,12 @@ import io.sluice.queuegroups.machine.subscription.Subscription;
 import java.nio.ByteBuffer;
 
 /** How much a work queue may hold, and which messages leave it for others that would not fit. */
-final class Bounds {
+final class WorkQueueBounds {
     private final Holdings holdings;
     private final LooseMessages loose;
     private final Subscription subscription;
 
-    Bounds(Holdings holdings, LooseMessages loose, Subscription subscription) {
+    WorkQueueBounds(Holdings holdings, LooseMessages loose, Subscription subscription) {
         this.holdings = holdings;
         this.loose = loose;
         this.subscription = subscription;

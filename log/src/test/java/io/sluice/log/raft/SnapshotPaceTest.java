@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-final class CopyPaceTest {
+final class SnapshotPaceTest {
     @Test
     void grantsAtMostASecondsWorthAtOnceAndRefillsWithTime() {
         AtomicLong clockNs = new AtomicLong();
-        CopyPace pace = new CopyPace(1000, clockNs::get);
+        SnapshotPace pace = new SnapshotPace(1000, clockNs::get);
         assertThat(pace.throttledByThroughput(600)).isEqualTo(600);
         assertThat(pace.throttledByThroughput(600)).isEqualTo(400);
         assertThat(pace.throttledByThroughput(600)).isZero();
@@ -22,7 +22,7 @@ final class CopyPaceTest {
     @Test
     void whoReceivesIsGrantedAChunkHoweverMuchItAsksFor() {
         AtomicLong clockNs = new AtomicLong();
-        CopyPace pace = new CopyPace(10 << 20, clockNs::get);
+        SnapshotPace pace = new SnapshotPace(10 << 20, clockNs::get);
         assertThat(pace.waiting().throttledByThroughput(1000)).isEqualTo(1000);
         assertThat(pace.waiting().throttledByThroughput(Integer.MAX_VALUE)).isEqualTo(128 << 10);
     }

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
  * Makes events of what the samples and the reports of the nodes show: limits that are reached, nodes that are silent,
  * leaders that change. <i>Confined to:</i> one caller at a time.
  */
-final class Watch {
-    private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
+final class EventDetector {
+    private static final Logger LOG = LoggerFactory.getLogger(EventDetector.class);
 
     /** Looks after the start until all nodes must have been heard of. */
     private static final int FIRST_LOOKS = 10;
@@ -26,7 +26,7 @@ final class Watch {
     private final Map<String, String> leaders = new HashMap<>();
     private int looks;
 
-    Watch(Events events) {
+    EventDetector(Events events) {
         this.events = events;
     }
 

@@ -6,14 +6,14 @@ import java.util.function.DoubleSupplier;
  * Waits between attempts: they double up to a bound, and each is drawn from its upper half, so that many clients don't
  * come back at once.
  */
-final class Backoff {
+final class JitteredBackoff {
     private final long minMs;
     private final long maxMs;
     private final DoubleSupplier random;
     private long nextMs;
 
     /** @param random draws from 0 to 1 */
-    Backoff(long minMs, long maxMs, DoubleSupplier random) {
+    JitteredBackoff(long minMs, long maxMs, DoubleSupplier random) {
         this.minMs = minMs;
         this.maxMs = maxMs;
         this.random = random;

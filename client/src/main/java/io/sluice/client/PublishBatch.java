@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><em>Confined to:</em> the publisher's lock while it is filled; unchanged afterwards.
  */
-final class Batch {
+final class PublishBatch {
     private final long firstSequence;
     private final ByteBuf body;
     private final List<Publish.Section> sections;
@@ -25,16 +25,16 @@ final class Batch {
     private int count;
     private int lastSectionStart;
 
-    Batch(long firstSequence, int expectedBytes) {
+    PublishBatch(long firstSequence, int expectedBytes) {
         this(firstSequence, Unpooled.buffer(expectedBytes), new ArrayList<>(), 0, null);
     }
 
     /** Stored together or not at all, and acks these receipts with it. */
-    Batch(long firstSequence, int expectedBytes, List<byte[]> receipts) {
+    PublishBatch(long firstSequence, int expectedBytes, List<byte[]> receipts) {
         this(firstSequence, Unpooled.buffer(expectedBytes), new ArrayList<>(), 0, receipts);
     }
 
-    private Batch(
+    private PublishBatch(
             long firstSequence,
             ByteBuf body,
             List<Publish.Section> sections,
@@ -134,7 +134,7 @@ final class Batch {
     }
 
     /** The messages {@code first … last} alone; they share the bytes. */
-    Batch slice(long first, long last) {
+    PublishBatch slice(long first, long last) {
         int from = offsetOf(first);
         int at = from;
         List<Publish.Section> parts = new ArrayList<>();
@@ -151,7 +151,7 @@ final class Batch {
                 parts.add(new Publish.Section(section.queue(), (int) (to - partFirst + 1), at - start));
             }
         }
-        return new Batch(first, body.slice(from, at - from), parts, (int) (last - first + 1), null);
+        return new PublishBatch(first, body.slice(from, at - from), parts, (int) (last - first + 1), null);
     }
 
     /** The wire form of one message. */
