@@ -100,8 +100,7 @@ final class NodeStarter {
         reports.members(() -> tenants.clusterMap().members().size());
         reports.own().holds(() -> List.of(controlStatus(tenants.controlLog())));
         ClusterMap map = enterCluster(vertx, tenants, cluster);
-        TenantLink link = new TenantLink(meters);
-        link.connect(tenants.directory(), tenants.admission());
+        TenantLink link = new TenantLink(meters, tenants.directory(), tenants.admission());
         MemberDriver.tell(logs, map);
         Placement placement = MemberDriver.placement(map);
         NodeIdentity identity =
