@@ -36,8 +36,8 @@ clientTls:
 clusterTls:
   secretName: ""
 
-# The secret that the nodes share: a secret with the key cluster.secret. Empty to have one made. Keep a copy: without it,
-# signing keys must be made anew.
+# The secret that the nodes share: a secret with the key cluster.secret. Empty to have one made. Keep a copy: without
+# it, signing keys must be made anew.
 clusterSecretName: ""
 
 # The operators' token: a secret with the key token. Empty to have one made.

@@ -1,4 +1,7 @@
-"""Handles the messages of a queue until Ctrl-C:  SLUICE_TENANT=acme SLUICE_KEY=slk_… python3 worker.py orders/created"""
+"""Handles the messages of a queue until Ctrl-C:
+
+SLUICE_TENANT=acme SLUICE_KEY=slk_… python3 worker.py orders/created
+"""
 
 import asyncio
 import os

@@ -18,8 +18,8 @@ import picocli.CommandLine.Spec;
         name = "settle",
         description = {
             "Settle messages that `sluice receive` took, by their receipts.",
-            "ack: done. fail: deliver it again, and count a failure. discard: to the dead-letter queue. release: back to"
-                    + " the queue, without a failure. extend: keep it for the time of --lease from now on.",
+            "ack: done. fail: deliver it again, and count a failure. discard: to the dead-letter queue. release:"
+                    + " back to the queue, without a failure. extend: keep it for the time of --lease from now on.",
             "The exit code is 1 if the lease of a message was over."
         },
         mixinStandardHelpOptions = true)

@@ -98,7 +98,8 @@ class KeyCommandTest {
                 "group move acme orders 1               | POST /v1/tenants/acme/groups/orders/move {\"shard\":1}",
                 "limits set acme storageBytes=none      | PATCH /v1/tenants/acme {\"limits\":{\"storageBytes\":null}}",
                 "tenant put acme --queue jobs/mail:delayMs=5,orderByKey=true | PUT"
-                        + " /v1/tenants/acme?replace=false&dryRun=false {\"groups\":[{\"name\":\"jobs\",\"form\":\"work\","
+                        + " /v1/tenants/acme?replace=false&dryRun=false"
+ + " {\"groups\":[{\"name\":\"jobs\",\"form\":\"work\","
                         + "\"queues\":[{\"name\":\"mail\",\"delayMs\":5,\"orderByKey\":true}]}]}"
             })
     void asksForWhatItWasTold(String line, String request) {

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Amazon SQS at the gateway's HTTP port: JSON and Query protocol, with the errors, checksums and defaults that SDKs rely
- * on. {@code docs/SQS.md} lists the differences.
+ * Amazon SQS at the gateway's HTTP port: JSON and Query protocol, with the errors, checksums and defaults that SDKs
+ * rely on. {@code docs/SQS.md} lists the differences.
  */
 public final class SqsProtocol implements GatewayProtocol {
     /** Python escapes every character that is not ASCII, so a message of 1 MiB may take three times that. */

@@ -20,8 +20,8 @@ public final class JsonBody {
     }
 
     /**
-     * For people. A body with control characters is no text then: they steer terminals, and take six times their size in
-     * JSON.
+     * For people. A body with control characters is no text then: they steer terminals, and take six times their size
+     * in JSON.
      */
     public static void writeReadable(byte[] body, BiConsumer<String, String> field) {
         String text = text(body);

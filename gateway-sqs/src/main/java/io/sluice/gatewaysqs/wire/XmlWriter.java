@@ -5,7 +5,9 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Map;
 
-/** Writes answers of the JSON protocol's shape as those of the Query protocol: maps and lists become repeated elements. */
+/**
+ * Writes answers of the JSON protocol's shape as those of the Query protocol: maps and lists become repeated elements.
+ */
 final class XmlWriter {
     /** Element and its key for each map. */
     private static final Map<String, String[]> MAPS = Map.of(

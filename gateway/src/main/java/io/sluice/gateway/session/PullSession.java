@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The pull receives of one session, and what it settles by receipt. Leases do not belong to it: they go on when it ends.
+ * The pull receives of one session, and what it settles by receipt. Leases do not belong to it: they go on when it
+ * ends.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */

@@ -6,8 +6,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Charges requests to the control shard to their tenant, and bounds how many of them are open at once: all tenants share
- * what serves them. Safe for any thread.
+ * Charges requests to the control shard to their tenant, and bounds how many of them are open at once: all tenants
+ * share what serves them. Safe for any thread.
  */
 public final class OpenOperations {
     private static final int MOST_AT_ONCE = 8;

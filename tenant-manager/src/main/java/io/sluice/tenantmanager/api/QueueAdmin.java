@@ -7,11 +7,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes queues for clients of other protocols, as {@code /v1} does for its own: with the permissions, quotas and audit
- * records of the key that they use. Which queues there are, and how they are set, the {@link Directory} tells.
+ * Changes queues for clients of other protocols, as {@code /v1} does for its own: with the permissions, quotas and
+ * audit records of the key that they use. Which queues there are, and how they are set, the {@link Directory} tells.
  *
- * <p>Each call counts as one operation of the tenant. It answers {@link Verdict#ADMITTED} once the change is in force on
- * all nodes, else why it is not. Safe for any thread; futures complete on the caller's context.
+ * <p>Each call counts as one operation of the tenant. It answers {@link Verdict#ADMITTED} once the change is in force
+ * on all nodes, else why it is not. Safe for any thread; futures complete on the caller's context.
  */
 public interface QueueAdmin {
     /** Who asks. @param from remote address, for the audit log */

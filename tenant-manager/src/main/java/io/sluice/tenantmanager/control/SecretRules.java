@@ -26,8 +26,8 @@ final class SecretRules {
                         FIELD,
                         "the cluster's secret of node " + enter.node() + " lacks the key that "
                                 + (self ? "it had before" : "node " + member.id() + " uses")
-                                + ": bring back the file of cluster.secretKey, or copy it from another node; if it is lost on"
-                                + " all nodes, start with --new-secret");
+                                + ": bring back the file of cluster.secretKey, or copy it from another node;"
+                                + " if it is lost on all nodes, start with --new-secret");
             }
             if (!self && !member.secretIds().contains(enter.secretIds().get(0))) {
                 return Refused.conflict(

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
  * Several nodes that form a cluster, as child processes of this one, on loopback unless told otherwise: each can be
  * killed, frozen and started again on its data.
  *
- * <p>Nodes are counted from 0 here; node 0 is {@code n1}. Ports stay the same over restarts, and all have one admin token
- * and one secret. Safe for any thread, but for two calls about the same node at a time.
+ * <p>Nodes are counted from 0 here; node 0 is {@code n1}. Ports stay the same over restarts, and all have one admin
+ * token and one secret. Safe for any thread, but for two calls about the same node at a time.
  */
 public final class LocalCluster implements AutoCloseable {
     /** Stands for each node's own id in the flags that all have in common. */

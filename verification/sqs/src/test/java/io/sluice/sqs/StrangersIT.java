@@ -70,7 +70,8 @@ final class StrangersIT {
         assertThat(
                         untilClosed(
                                 send(
-                                        "POST / HTTP/1.1\r\nHost: x\r\nX-Amz-Target: AmazonSQS.ListQueues\r\nContent-Length: 0\r\n\r\n")))
+                                        "POST / HTTP/1.1\r\nHost: x\r\nX-Amz-Target: AmazonSQS.ListQueues\r\n"
+ + "Content-Length: 0\r\n\r\n")))
                 .contains("\"__type\":\"com.amazonaws.sqs#MissingAuthenticationToken\"");
     }
 
