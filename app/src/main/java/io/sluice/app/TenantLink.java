@@ -45,10 +45,9 @@ final class TenantLink implements TenantLookup, UsageListener {
     @Override
     public void usage(int shard, List<TenantUse> tenants) {
         admission.reportUsage(new ShardUsage(
-                    shard,
-                    tenants.stream()
-                            .map(use ->
-                                    new ShardUsage.Tenant(use.tenantId(), use.storageBytes(), use.unackedMessages()))
-                            .toList()));
+                shard,
+                tenants.stream()
+                        .map(use -> new ShardUsage.Tenant(use.tenantId(), use.storageBytes(), use.unackedMessages()))
+                        .toList()));
     }
 }

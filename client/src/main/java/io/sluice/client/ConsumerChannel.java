@@ -242,7 +242,8 @@ final class ConsumerChannel implements Channel {
         int seenCount = (int) Math.max(0, lastTag + 1 - frame.firstTag());
         ByteBuffer messages = frame.messages().slice();
         if (seenCount > 0) {
-            messages = messages.position(HandlerRunner.skip(messages, seenCount)).slice();
+            messages =
+                    messages.position(HandlerRunner.skip(messages, seenCount)).slice();
         }
         lastTag = last;
         long nowNs = System.nanoTime();

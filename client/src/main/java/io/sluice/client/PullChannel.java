@@ -88,7 +88,8 @@ final class PullChannel implements Channel {
         if (on == null) {
             watch();
         } else if (asked.contains(one) && one.requestId == 0) {
-            PendingRequest request = new PendingRequest(frame -> received(one, (Received) frame), refusal -> refused(one, refusal));
+            PendingRequest request =
+                    new PendingRequest(frame -> received(one, (Received) frame), refusal -> refused(one, refusal));
             session.request(on, request, id -> {
                 one.requestId = id;
                 return new Receive(

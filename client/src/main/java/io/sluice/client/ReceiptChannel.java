@@ -115,7 +115,8 @@ final class ReceiptChannel implements Channel {
                     batch.decisions.stream().map(Decision::receipt).toList();
             session.request(
                     link,
-                    new PendingRequest(frame -> answered(batch, (ReceiptsSettled) frame), refusal -> refused(batch, refusal)),
+                    new PendingRequest(
+                            frame -> answered(batch, (ReceiptsSettled) frame), refusal -> refused(batch, refusal)),
                     id -> new SettleReceipts(id, first.action(), first.delayMs(), receipts));
         }
     }

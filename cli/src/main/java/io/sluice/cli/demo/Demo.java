@@ -112,7 +112,8 @@ public final class Demo {
     }
 
     /** Prints acme's latency each second. */
-    private DemoLatencies.Summary watch(SteadyTraffic steady, @Nullable FloodTraffic flood) throws InterruptedException {
+    private DemoLatencies.Summary watch(SteadyTraffic steady, @Nullable FloodTraffic flood)
+            throws InterruptedException {
         double worst = 0;
         double middle = 0;
         for (int second = 0; second < seconds; second++) {

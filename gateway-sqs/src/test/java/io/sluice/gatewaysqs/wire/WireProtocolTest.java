@@ -90,7 +90,7 @@ final class WireProtocolTest {
                         FORM,
                         "/123456789012/jobs?Action=SetQueueAttributes",
                         "Attribute.1.Name=DelaySeconds&Attribute.1.Value=5&AttributeName.1=All"
- + "&Tag.1.Key=k&Tag.1.Value=")
+                                + "&Tag.1.Key=k&Tag.1.Value=")
                 .get()
                 .parameters();
         assertThat(parameters.getJsonObject("Attributes")).isEqualTo(new JsonObject().put("DelaySeconds", "5"));
@@ -125,7 +125,7 @@ final class WireProtocolTest {
                         + "<ReceiveMessageResult><Message><Body>&lt;a&gt;&#13;\n</Body>"
                         + "<Attribute><Name>SenderId</Name><Value>me</Value></Attribute>"
                         + "<MessageAttribute><Name>n</Name><Value><StringValue>1</StringValue>"
- + "<DataType>Number</DataType>"
+                        + "<DataType>Number</DataType>"
                         + "</Value></MessageAttribute></Message></ReceiveMessageResult>"
                         + "<ResponseMetadata><RequestId>id</RequestId></ResponseMetadata></ReceiveMessageResponse>");
     }

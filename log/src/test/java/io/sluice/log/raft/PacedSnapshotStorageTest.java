@@ -21,8 +21,8 @@ final class PacedSnapshotStorageTest {
      */
     @Test
     void filesOfABrokenOffCopyCanBeTakenAwayWhileTheyAreWalkedThrough() throws IOException {
-        PacedSnapshotStorage storage =
-                new PacedSnapshotStorage(folder.toString(), new RaftOptions(), new SnapshotPace(1 << 20, System::nanoTime));
+        PacedSnapshotStorage storage = new PacedSnapshotStorage(
+                folder.toString(), new RaftOptions(), new SnapshotPace(1 << 20, System::nanoTime));
         assertThat(storage.init(null)).isTrue();
         LocalSnapshotWriter brokenOff = (LocalSnapshotWriter) storage.create(true);
         for (String name : new String[] {"a", "b", "c"}) {

@@ -46,7 +46,8 @@ public final class ControlService implements AutoCloseable {
     private final SigningSecrets secrets;
     private final TenantDirectory directory;
     private final EntryCodec codec = new EntryCodec();
-    private final AwaitedOutcomes outcomes = new AwaitedOutcomes(UUID.randomUUID().toString());
+    private final AwaitedOutcomes outcomes =
+            new AwaitedOutcomes(UUID.randomUUID().toString());
     private final TaskWaiters waiters = new TaskWaiters(state);
     private final Reconciler reconciler;
     private final SecretUpkeep upkeep;

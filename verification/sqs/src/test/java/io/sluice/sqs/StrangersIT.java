@@ -67,11 +67,8 @@ final class StrangersIT {
         assertThat(untilClosed(send("GET /?Action=ListQueues HTTP/1.1\r\nHost: x\r\n\r\n")))
                 .startsWith("HTTP/1.1 403")
                 .contains("<Code>MissingAuthenticationToken</Code>");
-        assertThat(
-                        untilClosed(
-                                send(
-                                        "POST / HTTP/1.1\r\nHost: x\r\nX-Amz-Target: AmazonSQS.ListQueues\r\n"
- + "Content-Length: 0\r\n\r\n")))
+        assertThat(untilClosed(send("POST / HTTP/1.1\r\nHost: x\r\nX-Amz-Target: AmazonSQS.ListQueues\r\n"
+                        + "Content-Length: 0\r\n\r\n")))
                 .contains("\"__type\":\"com.amazonaws.sqs#MissingAuthenticationToken\"");
     }
 

@@ -152,7 +152,8 @@ final class Feeder implements ChaosProducer {
                 (sequence, rejection) -> outcome(lane, number, sequence, rejection));
     }
 
-    private void outcome(ProducerHistory lane, int number, long sequence, @Nullable PublishRejectedException rejection) {
+    private void outcome(
+            ProducerHistory lane, int number, long sequence, @Nullable PublishRejectedException rejection) {
         if (rejection == null) {
             stage.judge().confirmed(lane, number);
             stage.confirmed(where, role);

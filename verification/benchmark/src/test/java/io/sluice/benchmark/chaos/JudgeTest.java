@@ -173,7 +173,8 @@ final class JudgeTest {
     @Test
     void findsBodiesThatNobodyPublishedSo() {
         publish(plain, 2);
-        assertThat(judge.delivered(plainHand, body(plain, 2), ChaosBody.key(2), 1)).isNull();
+        assertThat(judge.delivered(plainHand, body(plain, 2), ChaosBody.key(2), 1))
+                .isNull();
         ByteBuffer changed = body(plain, 0);
         changed.put(BODY_BYTES - 1, (byte) (changed.get(BODY_BYTES - 1) ^ 1));
         judge.discarded(Objects.requireNonNull(judge.delivered(plainHand, changed, ChaosBody.key(0), 1)));
