@@ -24,6 +24,9 @@ final class ContextOption {
     /** A setting as the command line, the environment or the context says it, or null. */
     @Nullable
     String find(Setting setting, @Nullable String option) {
+        MisspeltVariables.find(System.getenv().keySet()).ifPresent(mistake -> {
+            throw CliException.usage(mistake);
+        });
         String given = setting.given(option);
         return given != null ? given : saved().get(setting);
     }

@@ -34,13 +34,25 @@ public final class Main {
                 .setParameterExceptionHandler((mistake, words) -> {
                     CommandLine line = mistake.getCommandLine();
                     line.getErr().println("sluice: " + mistake.getMessage());
-                    CommandLine.UnmatchedArgumentException.printSuggestions(mistake, line.getErr());
+                    suggest(mistake);
                     line.getErr().println("`" + line.getCommandSpec().qualifiedName() + " --help` shows what there is");
                     return CommandLine.ExitCode.USAGE;
                 })
                 // A message may start with an @.
                 .setExpandAtFiles(false)
                 .setCaseInsensitiveEnumValuesAllowed(true);
+    }
+
+    /** Picocli goes by spelling, and would suggest "resume" for "create". */
+    private static void suggest(CommandLine.ParameterException mistake) {
+        CommandLine line = mistake.getCommandLine();
+        if (mistake instanceof CommandLine.UnmatchedArgumentException unknown
+                && unknown.getUnmatched().stream().limit(1).anyMatch(word -> word.matches("create|add|new|update"))
+                && line.getSubcommands().containsKey("put")) {
+            line.getErr().println("Did you mean: " + line.getCommandName() + " put?");
+        } else {
+            CommandLine.UnmatchedArgumentException.printSuggestions(mistake, line.getErr());
+        }
     }
 
     /** Whatever the locale says. */
