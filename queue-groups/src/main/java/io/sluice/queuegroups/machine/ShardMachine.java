@@ -179,7 +179,7 @@ public final class ShardMachine {
         return scope.limits();
     }
 
-    /** Takes references and copies small state; a few milliseconds. */
+    /** Takes references and copies small state; the time grows with the number of queues. */
     public Snapshot capture() {
         StateWriter out = new StateWriter();
         Snapshot.begin(out);
