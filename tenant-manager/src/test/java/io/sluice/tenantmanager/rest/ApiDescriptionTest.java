@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
-import io.vertx.junit5.Checkpoint;
 import io.vertx.junit5.VertxTest;
 import io.vertx.junit5.VertxTestContext;
 import io.vertx.openapi.contract.OpenAPIContract;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 @VertxTest
@@ -20,10 +18,9 @@ class ApiDescriptionTest {
     @Test
     void isValidWithAndWithoutResponses(Vertx vertx, VertxTestContext test) {
         JsonObject whole = whole(vertx);
-        Checkpoint valid = test.checkpoint(2);
-        for (JsonObject description : List.of(whole, ApiDescription.requestsOf(whole))) {
-            OpenAPIContract.from(vertx, description).onComplete(test.succeeding(contract -> valid.flag()));
-        }
+        OpenAPIContract.from(vertx, ApiDescription.requestsOf(whole))
+                .compose(requests -> OpenAPIContract.from(vertx, whole))
+                .onComplete(test.succeedingThenComplete());
     }
 
     @Test

@@ -25,7 +25,6 @@ final class JudgeTest {
 
     @TempDir
     Path folder;
-
     private final AtomicLong clockUs = new AtomicLong();
     private Journal journal;
     private Judge judge;
