@@ -5,10 +5,10 @@ import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 
 /** Message bodies that say who published them, and whose every byte follows from that. */
-final class ChaosBody {
+final class Body {
     static final int HEAD_BYTES = 8;
 
-    private ChaosBody() {}
+    private Body() {}
 
     static Message message(int lane, int number, int sizeBytes) {
         byte[] bytes = filling(lane, number, Math.max(HEAD_BYTES, sizeBytes));
