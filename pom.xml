@@ -181,11 +181,10 @@
     <!-- A fixed heap: touching fresh memory is slow, and a test that needs more should say so. -->
     <test.heap>512m</test.heap>
     <!-- A test's JVM lives for seconds: the optimising compiler takes more CPU time than it saves. Huge pages
-         exist on Linux only. Byte code is verified by the nodes that system tests start. -->
+         exist on Linux only. -->
     <test.jvm.brief>
       -XX:TieredStopAtLevel=1 -XX:+UseSerialGC
       -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages
-      -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
     </test.jvm.brief>
     <test.jvm.args />
     <!-- JVMs that run the tests of a module beside each other. -->

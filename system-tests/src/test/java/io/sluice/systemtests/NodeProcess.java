@@ -31,7 +31,6 @@ final class NodeProcess {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-Xmx" + heap, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-        command.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"));
         command.addAll(LocalNodeSpec.sharedClasses());
         String classPath = System.getProperty("sluice.node.classpath", System.getProperty("java.class.path"));
         command.addAll(List.of("-cp", classPath));

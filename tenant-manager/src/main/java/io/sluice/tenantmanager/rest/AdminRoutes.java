@@ -30,6 +30,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** The routes of the admin interface: token, charge, body, check against the OpenAPI description, handler. */
 public final class AdminRoutes {
@@ -88,10 +90,9 @@ public final class AdminRoutes {
         Consumer<Request> age = request -> request.age(control.staleMs());
         handlers.replaceAll((operation, handler) -> age.andThen(handler));
         return vertx.fileSystem().readFile(DESCRIPTION).compose(text -> {
-            JsonObject description = ApiDescription.read(text);
+            JsonObject description = checked(text);
             Failures failures = new Failures(maxBodyBytes, new SchemaProblems(fields(description)));
-            JsonObject checked = ApiDescription.requestsOf(description);
-            return OpenAPIContract.from(vertx, checked).map(contract -> {
+            return OpenAPIContract.from(vertx, description).map(contract -> {
                 Router routes = contractRouter(vertx, contract, handlers);
                 return router(vertx, text, routes, failures, beforeBody, maxBodyBytes);
             });
@@ -108,6 +109,22 @@ public final class AdminRoutes {
                     .fieldNames());
         }
         return names;
+    }
+
+    /**
+     * The description as the library takes it: it knows no problem details as a response, and responses are not checked
+     * by it here. Its security is left out, because {@link Access} has let the request pass already.
+     */
+    private static JsonObject checked(Buffer description) {
+        String text = description.toString().replace("application/problem+json", "application/json");
+        Object loaded = new Load(LoadSettings.builder().build()).loadFromString(text);
+        if (loaded instanceof Map<?, ?> map) {
+            JsonObject contract = new JsonObject();
+            map.forEach((key, value) -> contract.put(String.valueOf(key), value));
+            contract.remove("security");
+            return new JsonObject(contract.toBuffer());
+        }
+        throw new IllegalStateException(DESCRIPTION + " is not a map");
     }
 
     private static void addTenants(Map<String, Consumer<Request>> handlers, TenantHandlers tenants) {
