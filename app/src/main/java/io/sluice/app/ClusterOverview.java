@@ -61,6 +61,13 @@ final class ClusterOverview implements ClusterView {
         return shards;
     }
 
+    /** A node that never reported is taken to be like this one. */
+    @Override
+    public int mostShards(String node) {
+        NodeReport report = reports.last().of(node);
+        return (report == null ? reports.own().now() : report).mostShards();
+    }
+
     private static Shard shard(String name, LastReports last) {
         LastReports.Leader leader = last.leaderOf(name);
         List<Replica> replicas = new ArrayList<>();

@@ -5,14 +5,11 @@ import io.sluice.log.api.LogMember;
 import io.sluice.log.api.LogMembers;
 import io.sluice.log.api.LogMembership;
 import io.sluice.log.api.LogNode;
-import io.sluice.queuegroups.api.Placement;
 import io.sluice.queuegroups.api.QueueGroups;
 import io.sluice.tenantmanager.TenantManager;
 import io.sluice.tenantmanager.api.ClusterMap;
 import io.vertx.core.Vertx;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -21,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings about what the control shard decided on nodes that come and go: on each node the shards that it is to hold are
+ * Brings about what the control shard decided on nodes and shards: on each node the shards that it is to hold are
  * opened and the others given up; where a log is led, its members become those that it shall have, and the control
  * shard is told. A new leader goes on where the last one stopped. <em>Confined to:</em> one event loop, which waits for
  * nothing.
@@ -37,51 +34,26 @@ final class MemberDriver implements AutoCloseable {
     private final LogNode logs;
     private final TenantManager tenants;
     private final QueueGroups groups;
-    private final Placement placement;
+    private final ShardFollower shards;
     private final long timer;
     private ClusterMap followed = ClusterMap.EMPTY;
+    private boolean following;
     private boolean stepping;
 
     MemberDriver(
-            Vertx vertx, String self, LogNode logs, TenantManager tenants, QueueGroups groups, Placement placement) {
+            Vertx vertx, String self, LogNode logs, TenantManager tenants, QueueGroups groups, ShardFollower shards) {
         this.vertx = vertx;
         this.self = self;
         this.logs = logs;
         this.tenants = tenants;
         this.groups = groups;
-        this.placement = placement;
+        this.shards = shards;
         this.timer = vertx.setPeriodic(1, EVERY_MS, tick -> look());
-    }
-
-    /** Where the nodes are reached that were added since the cluster was formed. */
-    static void tell(LogNode logs, ClusterMap map) {
-        for (ClusterMap.Member member : map.members()) {
-            if (!member.host().isEmpty()) {
-                logs.know(member.id(), member.host(), member.raftPort());
-            }
-        }
-    }
-
-    static Placement placement(ClusterMap map) {
-        Placement placement = new Placement(map.replicas());
-        placement.update(map.replicas(), changing(map));
-        return placement;
-    }
-
-    /** Shards whose holders change. */
-    private static Set<Integer> changing(ClusterMap map) {
-        Set<Integer> changing = new HashSet<>();
-        for (int shard = 0; shard < map.replicas().size(); shard++) {
-            if (map.unsettled().contains(ClusterMap.log(shard))) {
-                changing.add(shard);
-            }
-        }
-        return changing;
     }
 
     private void look() {
         ClusterMap map = tenants.clusterMap();
-        if (!map.equals(followed)) {
+        if (!following && !map.equals(followed)) {
             follow(map);
         }
         if (!stepping && !map.unsettled().isEmpty()) {
@@ -100,12 +72,19 @@ final class MemberDriver implements AutoCloseable {
 
     private void follow(ClusterMap map) {
         followed = map;
-        tell(logs, map);
-        placement.update(map.replicas(), changing(map));
-        groups.placed().onFailure(failure -> {
-            LOG.error("the shards of this node are not as placed yet, and will be tried again", failure);
-            followed = ClusterMap.EMPTY;
-        });
+        following = true;
+        vertx.executeBlocking(
+                        () -> {
+                            shards.follow(map);
+                            return true;
+                        },
+                        false)
+                .onComplete(done -> following = false)
+                .compose(done -> groups.placed())
+                .onFailure(failure -> {
+                    LOG.error("the shards of this node are not as placed yet, and will be tried again", failure);
+                    followed = ClusterMap.EMPTY;
+                });
     }
 
     private void step(ClusterMap map, String log) throws InterruptedException {
@@ -123,7 +102,7 @@ final class MemberDriver implements AutoCloseable {
         membership.expect(new LogMembers(voters, learners));
         try {
             LogConfiguration now = await(membership.configuration());
-            MemberRule.Step step = MemberRule.next(now, voters, learners, self);
+            MemberRule.Step step = MemberRule.next(now, voters, learners, self, membership.answering());
             if (step.kind() == MemberRule.Kind.SETTLED) {
                 membership.expect(NOBODY);
                 tenants.settle(log, map)

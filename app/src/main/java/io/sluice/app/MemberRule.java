@@ -15,7 +15,7 @@ final class MemberRule {
     enum Kind {
         /** Nothing is left to do. */
         SETTLED,
-        /** A replica is still on its way in, which it asks for itself. */
+        /** A replica is still on its way in, which it asks for itself, or none can take the leadership. */
         WAIT,
         /** A replica that follows gets its vote. */
         PROMOTE,
@@ -33,8 +33,10 @@ final class MemberRule {
      * What the leader does next. A node that may follow keeps a vote that it has.
      *
      * @param self the leader
+     * @param answering nodes that answer it
      */
-    static Step next(LogConfiguration now, List<String> voters, List<String> learners, String self) {
+    static Step next(
+            LogConfiguration now, List<String> voters, List<String> learners, String self, List<String> answering) {
         for (String voter : voters) {
             if (!now.hasVoter(voter)) {
                 return new Step(follows(now, voter) ? Kind.PROMOTE : Kind.WAIT, voter);
@@ -49,8 +51,17 @@ final class MemberRule {
                 .map(LogMember::node)
                 .filter(node -> !voters.contains(node) && !learners.contains(node))
                 .findFirst()
-                .map(gone -> gone.equals(self) ? new Step(Kind.HAND_OVER, voters.get(0)) : new Step(Kind.REMOVE, gone))
+                .map(gone -> gone.equals(self) ? handOver(voters, answering) : new Step(Kind.REMOVE, gone))
                 .orElse(Step.SETTLED);
+    }
+
+    /** Never to a node that is down: the log takes no entries during each attempt. */
+    private static Step handOver(List<String> voters, List<String> answering) {
+        return voters.stream()
+                .filter(answering::contains)
+                .findFirst()
+                .map(next -> new Step(Kind.HAND_OVER, next))
+                .orElse(new Step(Kind.WAIT, ""));
     }
 
     private static boolean follows(LogConfiguration now, String node) {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param freeDiskBytes where its data is, -1 while that is not known
  * @param diskShort whether that is below its reserve
  * @param gridAnswers whether it can settle rate limits with the grid
+ * @param mostShards data shards that fit its heap
  * @param tcp where clients reach it, as the other addresses empty while it takes none
  */
 record NodeReport(
@@ -23,6 +24,7 @@ record NodeReport(
         long freeDiskBytes,
         boolean diskShort,
         boolean gridAnswers,
+        int mostShards,
         List<Replica> replicas) {
     NodeReport {
         replicas = List.copyOf(replicas);
@@ -113,6 +115,7 @@ record NodeReport(
                 .put("freeDisk", freeDiskBytes)
                 .put("diskShort", diskShort)
                 .put("gridAnswers", gridAnswers)
+                .put("mostShards", mostShards)
                 .put("replicas", array);
     }
 
@@ -127,6 +130,7 @@ record NodeReport(
                 json.getLong("freeDisk", -1L),
                 json.getBoolean("diskShort", false),
                 json.getBoolean("gridAnswers", true),
+                json.getInteger("mostShards", 0),
                 array.stream().map(JsonObject.class::cast).map(Replica::of).toList());
     }
 }

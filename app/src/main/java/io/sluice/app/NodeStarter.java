@@ -33,6 +33,7 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -101,14 +102,15 @@ final class NodeStarter {
         reports.own().holds(() -> List.of(controlStatus(tenants.controlLog())));
         ClusterMap map = enterCluster(vertx, tenants, cluster);
         TenantLink link = new TenantLink(meters, tenants.directory(), tenants.admission());
-        MemberDriver.tell(logs, map);
-        Placement placement = MemberDriver.placement(map);
+        ShardFollower placed = new ShardFollower(data.path(), config.node().id(), logs);
+        placed.follow(map);
         NodeIdentity identity =
                 new NodeIdentity(config.node().id(), map.number(config.node().id()), data.boot());
-        QueueGroups groups = startGroups(vertx, logs, meters, link, identity, placement);
+        QueueGroups groups = startGroups(vertx, logs, meters, link, identity, placed.placement());
+        readiness.require("a shard has no leader", () -> haveLeaders(groups, tenants.clusterMap()));
         reports.own().holds(groups::shards);
         reports.inform(groups);
-        shards.connect(groups.router(), map.replicas().size());
+        shards.connect(groups.router(), () -> tenants.clusterMap().usableShards());
         Handler<HttpServerRequest> admin = StartStep.await("the admin interface", tenants.adminRoutes())::handle;
         OperatorRoutes routes = new OperatorRoutes(vertx, readiness, registry, token, tenants::admits, admin);
         startOperatorListener(vertx, routes);
@@ -120,13 +122,10 @@ final class NodeStarter {
         if (!membership.isAlone()) {
             watchForIsolation(vertx, tenants, groups, cluster, gateway, meters.events());
             parts.add("balance", new LeaderBalance(vertx, logs, config.node().id(), cluster::balance));
-            parts.add("members", new MemberDriver(vertx, config.node().id(), logs, tenants, groups, placement));
         }
-        LOG.info(
-                "node {} serves, start {} on {}",
-                config.node().id(),
-                data.boot(),
-                data.path().toAbsolutePath());
+        parts.add("members", new MemberDriver(vertx, config.node().id(), logs, tenants, groups, placed));
+        Path folder = data.path().toAbsolutePath();
+        LOG.info("node {} serves, start {} on {}", config.node().id(), data.boot(), folder);
         return new Node(endpoints, data.path(), readiness, reports, gateway, parts);
     }
 
@@ -136,13 +135,15 @@ final class NodeStarter {
     }
 
     private ClusterReports reports(Vertx vertx, LogNode logs) {
-        return new ClusterReports(
+        ClusterReports reports = new ClusterReports(
                 vertx,
                 config.node().id(),
                 nodes(vertx),
                 clock,
                 logs,
                 config.log().reserveBytes());
+        reports.own().fits(config.mostShards(Runtime.getRuntime().maxMemory()));
+        return reports;
     }
 
     private ClusterMap enterCluster(Vertx vertx, TenantManager tenants, ClusterOverview cluster)
@@ -274,10 +275,14 @@ final class NodeStarter {
                 .withResumeGrace(config.gateway().resumeGraceMs());
         QueueGroups groups = StartStep.await("opening the shards", QueueGroupsFactory.start(environment, link));
         parts.add("shards", () -> StartStep.await("closing the shards", groups.close()));
-        readiness.require(
-                "a shard has no leader",
-                () -> groups.shards().stream().noneMatch(shard -> shard.leader().isEmpty()));
         return groups;
+    }
+
+    /** No client needs a shard that is forming. */
+    private static boolean haveLeaders(QueueGroups groups, ClusterMap map) {
+        String forming = ClusterMap.log(map.usableShards());
+        return groups.shards().stream()
+                .allMatch(shard -> !shard.leader().isEmpty() || shard.name().equals(forming));
     }
 
     private TenantManager startTenants(TenantManagerEnvironment needed, AdminToken token) throws IOException {

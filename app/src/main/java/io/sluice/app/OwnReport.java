@@ -23,6 +23,7 @@ final class OwnReport {
     private volatile @Nullable Endpoints endpoints;
     private volatile boolean draining;
     private volatile boolean gridAnswers = true;
+    private volatile int mostShards;
 
     /** @param reserveBytes free disk below which this node says that it is short of it */
     OwnReport(String self, ClusterClock clock, LogNode logs, LedMembers members, long reserveBytes) {
@@ -36,6 +37,10 @@ final class OwnReport {
     /** @param held replicas of logs that are open now, as they are when asked */
     void holds(Supplier<List<ShardStatus>> held) {
         replicas.add(held);
+    }
+
+    void fits(int shardCount) {
+        mostShards = shardCount;
     }
 
     void serves(Endpoints bound) {
@@ -77,6 +82,7 @@ final class OwnReport {
                 freeDiskBytes,
                 diskShort,
                 gridAnswers,
+                mostShards,
                 all);
     }
 

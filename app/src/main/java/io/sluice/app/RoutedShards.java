@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,10 +41,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class RoutedShards implements DataShards {
     private volatile @Nullable ShardRouter router;
-    private volatile int count;
+    private volatile IntSupplier count = () -> 0;
 
     /** The shards are up from now on. */
-    void connect(ShardRouter opened, int shardCount) {
+    void connect(ShardRouter opened, IntSupplier shardCount) {
         count = shardCount;
         router = opened;
     }
@@ -57,7 +58,7 @@ final class RoutedShards implements DataShards {
 
     @Override
     public int count() {
-        return count;
+        return count.getAsInt();
     }
 
     @Override
@@ -167,6 +168,7 @@ final class RoutedShards implements DataShards {
                 stats.name(),
                 stats.filter(),
                 stats.durable(),
+                stats.paused(),
                 stats.consumers(),
                 stats.lag(),
                 stats.lagBytes(),
@@ -181,6 +183,14 @@ final class RoutedShards implements DataShards {
         ShardCommand command = new ChangeSubscriptionCommand(
                         queueId, delete ? Change.DELETE : Change.PURGE, subscription)
                 .forGroup(tenantId, groupId);
+        return ask(router -> router.tell(shard, command)).map(true).recover(RoutedShards::unknown);
+    }
+
+    @Override
+    public Future<Boolean> pauseSubscription(
+            int shard, long tenantId, long groupId, long queueId, String subscription, boolean paused) {
+        Change change = paused ? Change.PAUSE : Change.RESUME;
+        ShardCommand command = new ChangeSubscriptionCommand(queueId, change, subscription).forGroup(tenantId, groupId);
         return ask(router -> router.tell(shard, command)).map(true).recover(RoutedShards::unknown);
     }
 

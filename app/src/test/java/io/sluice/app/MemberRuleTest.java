@@ -10,6 +10,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class MemberRuleTest {
+    private static final List<String> ALL = List.of("n1", "n2", "n3", "n4");
+
     private static LogConfiguration members(List<String> voters, List<String> learners) {
         return new LogConfiguration(
                 voters.stream().map(id -> new LogMember(id, 1)).toList(),
@@ -19,13 +21,13 @@ class MemberRuleTest {
     @Test
     void waitsForTheOneThatComesBeforeTheOneThatGoesIsTakenOut() {
         LogConfiguration now = members(List.of("n1", "n2", "n3"), List.of());
-        assertThat(MemberRule.next(now, List.of("n2", "n3", "n4"), List.of(), "n2"))
+        assertThat(MemberRule.next(now, List.of("n2", "n3", "n4"), List.of(), "n2", ALL))
                 .isEqualTo(new Step(Kind.WAIT, "n4"));
         LogConfiguration grown = members(List.of("n1", "n2", "n3", "n4"), List.of());
-        assertThat(MemberRule.next(grown, List.of("n2", "n3", "n4"), List.of(), "n2"))
+        assertThat(MemberRule.next(grown, List.of("n2", "n3", "n4"), List.of(), "n2", ALL))
                 .isEqualTo(new Step(Kind.REMOVE, "n1"));
         LogConfiguration done = members(List.of("n2", "n3", "n4"), List.of());
-        assertThat(MemberRule.next(done, List.of("n2", "n3", "n4"), List.of(), "n2")
+        assertThat(MemberRule.next(done, List.of("n2", "n3", "n4"), List.of(), "n2", ALL)
                         .kind())
                 .isEqualTo(Kind.SETTLED);
     }
@@ -33,21 +35,28 @@ class MemberRuleTest {
     @Test
     void aLeaderThatGoesHandsOverFirst() {
         LogConfiguration now = members(List.of("n1", "n2", "n3", "n4"), List.of());
-        assertThat(MemberRule.next(now, List.of("n2", "n3", "n4"), List.of(), "n1"))
+        assertThat(MemberRule.next(now, List.of("n2", "n3", "n4"), List.of(), "n1", ALL))
                 .isEqualTo(new Step(Kind.HAND_OVER, "n2"));
     }
 
     @Test
     void aNodeThatFollowsAlreadyGetsItsVoteFromTheLeader() {
         LogConfiguration now = members(List.of("n1", "n2", "n3"), List.of("n4"));
-        assertThat(MemberRule.next(now, List.of("n2", "n3", "n4"), List.of(), "n2"))
+        assertThat(MemberRule.next(now, List.of("n2", "n3", "n4"), List.of(), "n2", ALL))
                 .isEqualTo(new Step(Kind.PROMOTE, "n4"));
     }
 
     @Test
     void waitsForLearnersToo() {
         LogConfiguration now = members(List.of("n1", "n2", "n3"), List.of());
-        assertThat(MemberRule.next(now, List.of("n1", "n2", "n3"), List.of("n4"), "n1"))
+        assertThat(MemberRule.next(now, List.of("n1", "n2", "n3"), List.of("n4"), "n1", ALL))
                 .isEqualTo(new Step(Kind.WAIT, "n4"));
+    }
+
+    @Test
+    void aLeaderDoesNotHandOverToANodeThatIsDown() {
+        assertThat(MemberRule.next(
+                        members(ALL, List.of()), List.of("n2", "n3", "n4"), List.of(), "n1", List.of("n1", "n3", "n4")))
+                .isEqualTo(new Step(Kind.HAND_OVER, "n3"));
     }
 }

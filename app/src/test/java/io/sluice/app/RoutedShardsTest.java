@@ -32,7 +32,7 @@ class RoutedShardsTest {
     private static RoutedShards refusing(ErrorCode code) {
         RoutedShards shards = new RoutedShards();
         ReplyException refusal = new ReplyException(ReplyFailure.RECIPIENT_FAILURE, code.wire(), "refused");
-        shards.connect(router(Future.failedFuture(refusal)), 1);
+        shards.connect(router(Future.failedFuture(refusal)), () -> 1);
         return shards;
     }
 
@@ -56,7 +56,7 @@ class RoutedShardsTest {
         QueueDetails details =
                 new QueueDetails(stats, lanes, new RedriveStatus("paid", 20, 21, 22, 23, RedriveState.STOPPED));
         QueueReports.Report report = new QueueReports.Report(details, 1.5, 2.5, true);
-        shards.connect(router(Future.succeededFuture(new QueueReports(Map.of(7L, report)))), 1);
+        shards.connect(router(Future.succeededFuture(new QueueReports(Map.of(7L, report)))), () -> 1);
         Map<String, Long> dropped =
                 Map.of("expired", 10L, "overflow", 11L, "purged", 12L, "discarded", 13L, "unrouted", 14L);
         DataShards.Stats expected = new DataShards.Stats(

@@ -8,8 +8,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The nodes and what was done to them. */
-@Command(name = "node", description = "Show nodes and shards, and the audit log.", mixinStandardHelpOptions = true)
+@Command(
+        name = "node",
+        description = "Show and add nodes and shards; show the audit log.",
+        mixinStandardHelpOptions = true)
 final class NodeCommand extends CommandGroup {
+    private static final int POLLS = 120;
+    private static final long POLL_MS = 500;
+
     @Command(description = "Nodes, shards, leaders, replicas.", mixinStandardHelpOptions = true)
     void status(@Mixin AdminOptions admin) {
         admin.printer().print(admin.api().get("/v1/cluster"));
@@ -39,6 +45,37 @@ final class NodeCommand extends CommandGroup {
             @Parameters(paramLabel = "NODE") String node,
             @Option(names = "--yes", required = true, description = "say that you mean it") boolean yes) {
         admin.printer().print(admin.api().delete(AdminApi.path("cluster", "nodes", node)));
+    }
+
+    @Command(
+            name = "add-shard",
+            description = "Add a data shard for good, and wait until it takes groups.",
+            mixinStandardHelpOptions = true)
+    void addShard(
+            @Mixin AdminOptions admin,
+            @Parameters(paramLabel = "NUMBER", description = "the next free one: 2 after shard-0 and shard-1")
+                    int shard)
+            throws InterruptedException {
+        AdminApi api = admin.api();
+        JsonNode added = api.post(
+                "/v1/cluster/shards", JsonNodeFactory.instance.objectNode().put("shard", shard));
+        String name = "shard-" + shard;
+        for (int poll = 0; isChanging(api, name); poll++) {
+            if (poll == POLLS) {
+                throw new CliException(name + " was added, but has no leader yet: see `node status`");
+            }
+            Thread.sleep(POLL_MS);
+        }
+        admin.done(added, name + " takes groups");
+    }
+
+    private static boolean isChanging(AdminApi api, String log) {
+        for (JsonNode each : api.get("/v1/cluster").path("changing")) {
+            if (each.asText().equals(log)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Command(description = "Who did what, when, from where; newest first.", mixinStandardHelpOptions = true)

@@ -158,7 +158,8 @@ final class QueueCommand extends CommandGroup {
                                 Column.of("UNACKED", "unacked"),
                                 Column.age("OLDEST", "oldestAgeMs"),
                                 Column.of("MISSED", "missed"),
-                                Column.of("DURABLE", "durable")));
+                                Column.of("DURABLE", "durable"),
+                                Column.of("PAUSED", "paused")));
     }
 
     /** Part of a queue that is shown. */
@@ -259,22 +260,26 @@ final class QueueCommand extends CommandGroup {
             mixinStandardHelpOptions = true)
     void pause(
             @Mixin AdminOptions admin,
-            @Parameters(index = "0..1", arity = "1..2", paramLabel = QUEUE, hideParamSyntax = true)
-                    List<String> queue) {
-        pause(admin, admin.queue(queue), true);
+            @Parameters(index = "0..1", arity = "1..2", paramLabel = QUEUE, hideParamSyntax = true) List<String> queue,
+            @Option(names = "--subscription", paramLabel = "NAME", description = SUBSCRIPTION) @Nullable
+                    String subscription) {
+        pause(admin, admin.queue(queue), subscription, true);
     }
 
     @Command(description = "Have a paused queue give out messages again.", mixinStandardHelpOptions = true)
     void resume(
             @Mixin AdminOptions admin,
-            @Parameters(index = "0..1", arity = "1..2", paramLabel = QUEUE, hideParamSyntax = true)
-                    List<String> queue) {
-        pause(admin, admin.queue(queue), false);
+            @Parameters(index = "0..1", arity = "1..2", paramLabel = QUEUE, hideParamSyntax = true) List<String> queue,
+            @Option(names = "--subscription", paramLabel = "NAME", description = SUBSCRIPTION) @Nullable
+                    String subscription) {
+        pause(admin, admin.queue(queue), subscription, false);
     }
 
-    private static void pause(AdminOptions admin, TenantItem queue, boolean paused) {
+    private static void pause(AdminOptions admin, TenantItem queue, @Nullable String subscription, boolean paused) {
         ObjectNode change = AdminApi.JSON.createObjectNode().put("paused", paused);
-        admin.done(admin.api().patch(path(queue), change), (paused ? "paused " : "resumed ") + queue);
+        admin.done(
+                admin.api().patch(path(queue, subscription), change),
+                (paused ? "paused " : "resumed ") + name(queue, subscription));
     }
 
     @Command(description = "Drop single messages that no consumer has.", mixinStandardHelpOptions = true)

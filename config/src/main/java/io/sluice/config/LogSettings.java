@@ -2,7 +2,11 @@ package io.sluice.config;
 
 /** The replicated log. */
 public record LogSettings(
-        @Setting(value = "2", min = "1", max = "64", doc = "data shards made when the cluster is formed")
+        @Setting(
+                value = "2",
+                min = "1",
+                max = "" + LogSettings.MAX_SHARDS,
+                doc = "data shards made when the cluster is formed")
         int shards,
 
         @Setting(value = "32MB", min = "1MB", max = "1GB", doc = "size of a preallocated segment file")
@@ -106,4 +110,7 @@ public record LogSettings(
                 reserveBytes,
                 USUAL_REPLICAS);
     }
+
+    /** Most data shards of a cluster. */
+    public static final int MAX_SHARDS = 64;
 }

@@ -244,6 +244,16 @@ final class Relations {
         }
     }
 
+    /** The greatest {@code log.shards} that {@link #checkHeap} accepts. */
+    static int mostShards(SluiceConfig config, long heapBytes) {
+        LogSettings log = config.log();
+        long logBytes = log.tailCacheBytes() + (long) log.inFlightEntries() * log.maxEntryBytes();
+        long freeBytes =
+                heapBytes / 100 * BOUNDED_SHARE_PERCENT - config.gateway().clientMemoryBytes(heapBytes) - logBytes;
+        return (int) Math.min(
+                LogSettings.MAX_SHARDS, freeBytes / (logBytes + config.groups().maxPendingBytesPerTenant()));
+    }
+
     /** Everything that is bounded in bytes, together. */
     private void checkHeap() {
         LogSettings log = config.log();

@@ -15,6 +15,11 @@ public record SluiceConfig(
         MetricsSettings metrics,
         LoggingSettings logging) {
 
+    /** How many data shards fit such a heap with these settings. */
+    public int mostShards(long heapBytes) {
+        return Relations.mostShards(this, heapBytes);
+    }
+
     /** This process. */
     public record NodeSettings(
             @Setting(value = "n1", pattern = "[a-z0-9][a-z0-9._-]{0,63}", doc = "name of the node in its cluster")

@@ -1,16 +1,22 @@
 package io.sluice.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.client.Consumer;
 import io.sluice.client.ConsumerOptions;
+import io.sluice.client.ManagedQueue;
+import io.sluice.client.PeekedMessage;
 import io.sluice.client.Publisher;
 import io.sluice.client.PublisherOptions;
+import io.sluice.client.RedriveOptions;
 import io.sluice.client.SluiceClient;
 import io.sluice.protocol.Message;
 import io.sluice.testkit.SluiceExtension;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.net.URI;
+import java.net.http.HttpClient;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
@@ -124,5 +130,57 @@ class TopicsIT {
         return subscriptions("dropped").stream()
                 .map(subscription -> ((JsonObject) subscription).getLong("lag"))
                 .toList();
+    }
+
+    private static ManagedQueue managed(String key, String queue) {
+        return new ManagedQueue(
+                HttpClient.newHttpClient(), URI.create(node.local().http()), "managed", key, queue);
+    }
+
+    @Test
+    void theJavaClientPeeksAtDeadLettersAndSendsThemBackToAPausedSubscription() throws Exception {
+        onboard("managed");
+        node.define("managed", TOPIC, new JsonObject().put("deadLetterQueue", "jobs"));
+        JsonObject wanted = new JsonObject()
+                .put("name", "ops")
+                .put("permissions", JsonArray.of("manage:*/*", "consume:*/*", "publish:*/*"));
+        String key = new JsonObject(node.local().admin("POST", "/v1/tenants/managed/keys", wanted.encode()))
+                .getString("key");
+        ManagedQueue dead = managed(key, "orders/jobs");
+        ManagedQueue topic = managed(key, TOPIC);
+        try (SluiceClient client = node.connect("managed", key);
+                Publisher publisher = client.publisher("orders")) {
+            client.consumer(
+                    TOPIC, ConsumerOptions.DEFAULT.withSubscription("archive"), delivery -> delivery.nack(false, 0));
+            for (int i = 0; i < 4; i++) {
+                publisher.publish("events", message(i).withHeader("n", "v" + i)).join();
+            }
+            node.awaitHeld("managed", "orders/jobs", 4);
+            List<PeekedMessage> found =
+                    dead.peek(ManagedQueue.State.READY, 0, 10).messages();
+            assertThat(found.get(1).body()).isEqualTo(message(1).body());
+            assertThat(found.get(1).headers()).containsEntry("n", "v1");
+            assertThat(found.get(1).deadLetter().subscription()).isEqualTo("archive");
+
+            topic.setPaused("archive", true);
+            assertThat(dead.redrive(List.of(), "")).isZero();
+            assertThat(dead.discard(List.of(found.get(0).position()))).isEqualTo(1);
+            assertThat(dead.redrive(List.of(found.get(1).position()), "")).isEqualTo(1);
+            assertThat(dead.redrive(RedriveOptions.DEFAULT.withPerSecond(1_000)))
+                    .isEqualTo(2);
+            Eventually.holds(() -> dead.redriveProgress().moved() == 2, () -> "the redrive does not end");
+            dead.stopRedrive();
+            assertThat(subscriptions("managed").getJsonObject(0).getMap())
+                    .containsEntry("lag", 3)
+                    .containsEntry("paused", true);
+            topic.setPaused("archive", false);
+            node.awaitHeld("managed", "orders/jobs", 3);
+        }
+        dead.setPaused(true);
+        dead.purge();
+        node.awaitEmpty("managed", "orders/jobs");
+        assertThatThrownBy(() -> topic.purge("nobody")).hasMessageStartingWith("NOT_FOUND");
+        assertThatThrownBy(() -> topic.purge("..")).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> topic.redrive(RedriveOptions.DEFAULT)).hasMessageContaining("is a topic");
     }
 }

@@ -675,6 +675,27 @@ paths:
         default:
           $ref: "#/components/responses/Problem"
   /v1/tenants/{tenant}/groups/{group}/queues/{queue}/subscriptions/{subscription}:
+    patch:
+      operationId: patchSubscription
+      x-permission: manage
+      summary: Pause or resume a subscription
+      description: A paused one keeps its messages, within the bounds of its topic, and delivers none.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Queue"
+        - $ref: "#/components/parameters/Subscription"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/SubscriptionPatch"
+      responses:
+        "200":
+          $ref: "#/components/responses/SubscriptionPatched"
+        default:
+          $ref: "#/components/responses/Problem"
     delete:
       operationId: deleteSubscription
       x-permission: manage
@@ -856,6 +877,27 @@ paths:
       responses:
         "200":
           $ref: "#/components/responses/NodesAnswer"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/cluster/shards:
+    post:
+      operationId: addShard
+      x-permission: operator
+      summary: Add a data shard, on the nodes that hold the fewest
+      description: It takes groups once `changing` of the cluster no longer names it. A shard cannot be removed.
+      parameters:
+        - $ref: "#/components/parameters/DryRun"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/NewShard"
+      responses:
+        "200":
+          $ref: "#/components/responses/NodesAnswer"
+        "201":
+          $ref: "#/components/responses/NodesChanged"
         default:
           $ref: "#/components/responses/Problem"
   /v1/audit:
@@ -1201,6 +1243,12 @@ components:
         application/json:
           schema:
             $ref: "#/components/schemas/SubscriptionDeleted"
+    SubscriptionPatched:
+      description: It is paused or resumed.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/SubscriptionPatched"
     SubscriptionPurged:
       description: It is purged.
       content:
@@ -1318,6 +1366,16 @@ components:
     QueueName:
       type: string
       pattern: "^[A-Za-z0-9_-][A-Za-z0-9._-]{0,79}$"
+    NewShard:
+      type: object
+      additionalProperties: false
+      required: [shard]
+      properties:
+        shard:
+          type: integer
+          minimum: 0
+          maximum: 63
+          description: The next free number. The number of a shard that exists changes nothing.
     NewNode:
       type: object
       additionalProperties: false
@@ -2631,7 +2689,7 @@ components:
           $ref: "#/components/schemas/NextName"
     SubscriptionView:
       type: object
-      required: [name, filter, durable, consumers, lag, lagBytes, oldestAgeMs, unacked, missed]
+      required: [name, filter, durable, paused, consumers, lag, lagBytes, oldestAgeMs, unacked, missed]
       properties:
         name:
           $ref: "#/components/schemas/Name"
@@ -2640,6 +2698,9 @@ components:
         durable:
           type: boolean
           description: Whether it stays when its last consumer goes.
+        paused:
+          type: boolean
+          description: Whether it was paused by itself, and not with its topic.
         consumers:
           type: integer
         lag:
@@ -2655,7 +2716,7 @@ components:
           type: integer
         missed:
           type: integer
-          description: Messages that were dropped before it got them, since it exists.
+          description: Messages that were dropped before it got them, or expired before a redelivery, since it exists.
     SubscriptionDeleted:
       type: object
       required: [queue, subscription, deleted]
@@ -2667,6 +2728,24 @@ components:
           $ref: "#/components/schemas/Name"
         deleted:
           const: true
+    SubscriptionPatch:
+      type: object
+      additionalProperties: false
+      required: [paused]
+      properties:
+        paused:
+          type: boolean
+    SubscriptionPatched:
+      type: object
+      required: [queue, subscription, paused]
+      properties:
+        queue:
+          type: string
+          description: As `group/queue`.
+        subscription:
+          $ref: "#/components/schemas/Name"
+        paused:
+          type: boolean
     SubscriptionPurged:
       type: object
       required: [queue, subscription, purged]
@@ -2902,7 +2981,7 @@ components:
           items:
             $ref: "#/components/schemas/Shard"
         changing:
-          description: Names of the logs that are moved to other nodes.
+          description: Names of the logs that are being formed, or moved to other nodes.
           type: array
           items:
             type: string
@@ -2963,7 +3042,7 @@ components:
           required: [changing]
           properties:
             changing:
-              description: Names of the logs that are moved to other nodes.
+              description: Names of the logs that are being formed, or moved to other nodes.
               type: array
               items:
                 type: string

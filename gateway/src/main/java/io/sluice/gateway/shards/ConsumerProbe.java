@@ -4,6 +4,8 @@ import io.sluice.queuegroups.api.ConsumerAsk;
 import it.unimi.dsi.fastutil.objects.ObjectLinkedOpenHashSet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,27 +57,22 @@ public final class ConsumerProbe {
         return targets.size();
     }
 
-    /** @param shards number of shards */
-    void sweep(int shards) {
+    void sweep() {
         if (++sweeps < EVERY_SWEEPS) {
             return;
         }
         sweeps = 0;
-        List<List<ConsumerAsk>> byShard = new ArrayList<>();
-        for (int i = 0; i < shards; i++) {
-            byShard.add(new ArrayList<>());
-        }
+        Map<Integer, List<ConsumerAsk>> byShard = new TreeMap<>();
         for (int left = Math.min(targets.size(), MOST_AT_ONCE); left > 0; left--) {
             Target target = targets.first();
             targets.addAndMoveToLast(target);
             ConsumerAsk presence = target.presence();
             if (presence != null) {
-                byShard.get(target.route().shard()).add(presence);
+                byShard.computeIfAbsent(target.route().shard(), shard -> new ArrayList<>())
+                        .add(presence);
             }
         }
-        for (int i = 0; i < shards; i++) {
-            send(i, byShard.get(i));
-        }
+        byShard.forEach(this::send);
     }
 
     /** Asks for all consumers of the shard. */

@@ -61,7 +61,7 @@ public final class ShardLink {
     private void sweep() {
         timers.after(RetransmissionQueue.SWEEP_MS, this::sweep);
         retransmissions.sweep();
-        consumerProbe.sweep(port.shards());
+        consumerProbe.sweep();
     }
 
     public void send(int shard, ShardCommand command) {

@@ -274,11 +274,6 @@ public final class FakeShards implements ShardRouter {
         }
 
         @Override
-        public int shards() {
-            return 2;
-        }
-
-        @Override
         public void ask(int shard, List<ConsumerAsk> questions) {
             synchronized (FakeShards.this) {
                 asks++;

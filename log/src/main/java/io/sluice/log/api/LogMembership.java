@@ -1,5 +1,6 @@
 package io.sluice.log.api;
 
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -22,6 +23,9 @@ public interface LogMembership {
      * @throws MembershipException where the log is not led
      */
     LogConfiguration newest();
+
+    /** Nodes whose voters have answered the leader lately; empty where this node does not lead. Not on an event loop. */
+    List<String> answering();
 
     /** Lets a replica follow without a vote. */
     CompletionStage<Void> addLearner(LogMember learner);

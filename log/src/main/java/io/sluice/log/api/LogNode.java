@@ -27,6 +27,15 @@ public interface LogNode extends AutoCloseable {
         return open(name, machine);
     }
 
+    /**
+     * Makes an empty replica that votes as soon as it is opened, without asking its peers. A replica that exists stays as it is.
+     *
+     * <p>The caller must be certain that this node never had a replica of the log that it has lost.
+     */
+    default void create(String name) throws java.io.IOException {
+        throw new UnsupportedOperationException("this node takes no further logs");
+    }
+
     /** The members of a log that is open here, or null. */
     default @Nullable LogMembership membership(String name) {
         return null;

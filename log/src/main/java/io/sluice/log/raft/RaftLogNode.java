@@ -39,6 +39,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -183,6 +184,11 @@ public final class RaftLogNode implements LogNode {
         return log;
     }
 
+    @Override
+    public void create(String name) throws IOException {
+        replicaFile(name).createMember();
+    }
+
     private ReplicaFile replicaFile(String log) {
         if (!log.matches("[A-Za-z0-9_-]{1,64}")) {
             throw new IllegalArgumentException("'" + log + "' is no name of a log");
@@ -321,10 +327,7 @@ public final class RaftLogNode implements LogNode {
     @Override
     public synchronized void drop(String name) throws IOException {
         Path folder = options.dataFolder().resolve(name);
-        Joining joiner = joining.remove(name);
-        if (joiner != null) {
-            joiner.close();
-        }
+        Optional.ofNullable(joining.remove(name)).ifPresent(Joining::close);
         desk.closed(name);
         List<ReplicatedLog> dropped =
                 logs.stream().filter(log -> log.name().equals(name)).toList();

@@ -97,6 +97,15 @@ final class RaftMembership implements LogMembership {
         }
     }
 
+    @Override
+    public List<String> answering() {
+        try {
+            return node.listAlivePeers().stream().map(PeerId::getIp).toList();
+        } catch (IllegalStateException notLeader) {
+            return List.of();
+        }
+    }
+
     private static List<LogMember> members(Collection<PeerId> peers) {
         return peers.stream()
                 .map(peer -> new LogMember(peer.getIp(), peer.getPort()))

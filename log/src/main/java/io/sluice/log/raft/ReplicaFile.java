@@ -98,6 +98,13 @@ final class ReplicaFile {
                 + ": it must not vote again under its old identity. Move the folder away and start with --replace");
     }
 
+    /** Makes an empty folder a member under the first incarnation. */
+    synchronized void createMember() throws IOException {
+        if (read().stage() == Stage.NONE) {
+            write(Stage.MEMBER, FIRST_INCARNATION);
+        }
+    }
+
     synchronized Replica write(Stage stage, int incarnation) throws IOException {
         files.createDirectories(folder);
         if (stage != Stage.FORMING && !files.exists(vote())) {

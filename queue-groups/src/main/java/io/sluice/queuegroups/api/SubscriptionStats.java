@@ -5,17 +5,19 @@ package io.sluice.queuegroups.api;
  *
  * @param name empty where a consumer has it for itself
  * @param durable whether it stays when its last consumer goes
+ * @param paused whether it was paused by itself, and not with its topic
  * @param consumers that share it
  * @param lag messages that it still has to deliver
  * @param lagBytes of these, about
  * @param oldestAgeMs age of the oldest message that it is not done with, 0 where it has none
  * @param unacked messages that its consumers have
- * @param missed messages that were dropped before it got them, since it exists
+ * @param missed messages that were dropped before it got them, or expired while they waited for redelivery, since it exists
  */
 public record SubscriptionStats(
         String name,
         String filter,
         boolean durable,
+        boolean paused,
         int consumers,
         long lag,
         long lagBytes,

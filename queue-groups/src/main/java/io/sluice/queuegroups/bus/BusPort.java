@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.bus;
 
+import io.sluice.config.LogSettings;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.Origin;
@@ -17,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.IntSupplier;
 
 /**
  * One gateway loop's way to the shards: gathers what the loop sends in a turn into one bus message per shard.
@@ -32,7 +34,8 @@ final class BusPort implements ShardPort {
     private final Consumer<List<ShardEvent>> events;
     private final DeliveryOptions options = BusCodecs.forCommands();
     private final DeliveryOptions reportOptions = BusCodecs.forReport();
-    private final List<List<ShardCommand>> gathered;
+    private final List<List<ShardCommand>> gathered = new ArrayList<>();
+    private final IntSupplier shardCount;
     /** Format version in force in each shard, as far as it was heard of. */
     private final int[] versions;
 
@@ -54,15 +57,12 @@ final class BusPort implements ShardPort {
         this.packedOrigin = origin.pack();
         this.addressOfShard = addressOfShard;
         this.events = events;
-        int shards = around.shards();
+        this.shardCount = around.shards();
+        int shards = LogSettings.MAX_SHARDS;
         this.sharing = new Sharing[shards];
         Arrays.fill(sharing, Sharing.UNKNOWN);
         this.versions = new int[shards];
         Arrays.fill(versions, 1);
-        this.gathered = new ArrayList<>(shards);
-        for (int i = 0; i < shards; i++) {
-            gathered.add(new ArrayList<>());
-        }
         this.keepAlives = new KeepAlives(shards, around.keepAliveMs(), around.steadyMs());
         this.timerId = vertx.setPeriodic(around.keepAliveMs(), fired -> keepAlive());
         this.consumer = vertx.eventBus().consumer(origin.address(), this::received);
@@ -71,11 +71,6 @@ final class BusPort implements ShardPort {
     @Override
     public Origin origin() {
         return origin;
-    }
-
-    @Override
-    public int shards() {
-        return gathered.size();
     }
 
     @Override
@@ -89,6 +84,9 @@ final class BusPort implements ShardPort {
             // The leader may be of a release that cannot even refuse it.
             context.runOnContext(now -> refuse(List.of(command), ShardCommand.TOO_NEW));
             return;
+        }
+        while (gathered.size() <= shard) {
+            gathered.add(new ArrayList<>());
         }
         gathered.get(shard).add(command);
         if (!flushing) {
@@ -153,7 +151,7 @@ final class BusPort implements ShardPort {
 
     private void keepAlive() {
         keepAlives.tick();
-        for (int shard = 0; shard < gathered.size(); shard++) {
+        for (int shard = 0; shard < shardCount.getAsInt(); shard++) {
             ask(shard, List.of());
         }
     }

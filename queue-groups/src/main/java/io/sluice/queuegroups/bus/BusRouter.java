@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /** Reaches the shards over the event bus at the address of the node that leads them now. Safe for any thread. */
@@ -44,11 +45,11 @@ public final class BusRouter implements ShardRouter {
     /**
      * What the ports of a router are told.
      *
-     * @param shards of the cluster
+     * @param shards of the cluster, as far as this node knows them now
      * @param keepAliveMs pause between two reports of each gateway loop
      * @param steadyMs a clock that never jumps
      */
-    public record Surroundings(int shards, long keepAliveMs, LongSupplier steadyMs) {}
+    public record Surroundings(IntSupplier shards, long keepAliveMs, LongSupplier steadyMs) {}
 
     /** @param addressOfShard the event-bus address of the shard's leader as known now */
     public BusRouter(Vertx vertx, NodeIdentity node, Surroundings around, IntFunction<String> addressOfShard) {

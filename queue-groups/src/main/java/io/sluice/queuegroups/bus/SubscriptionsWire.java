@@ -9,10 +9,12 @@ import java.util.List;
 
 /**
  * Figures of subscriptions between nodes: {@code u8 version, u32 count}, then of each what the record has, in order; a
- * string has its length before it, as u16.
+ * string has its length before it, as u16, and the booleans share a byte.
  */
 final class SubscriptionsWire implements LocalCodec.WireForm<SubscriptionList> {
     private static final byte VERSION = 1;
+    private static final int DURABLE = 1;
+    private static final int PAUSED = 2;
     /** Of one subscription, without its strings. */
     private static final int NUMBERS_BYTES = 45;
 
@@ -22,7 +24,8 @@ final class SubscriptionsWire implements LocalCodec.WireForm<SubscriptionList> {
         for (SubscriptionStats stats : list.subscriptions()) {
             text(target, stats.name());
             text(target, stats.filter());
-            target.appendByte((byte) (stats.durable() ? 1 : 0)).appendInt(stats.consumers());
+            target.appendByte((byte) ((stats.durable() ? DURABLE : 0) | (stats.paused() ? PAUSED : 0)))
+                    .appendInt(stats.consumers());
             target.appendLong(stats.lag()).appendLong(stats.lagBytes()).appendLong(stats.oldestAgeMs());
             target.appendLong(stats.unacked()).appendLong(stats.missed());
         }
@@ -44,7 +47,8 @@ final class SubscriptionsWire implements LocalCodec.WireForm<SubscriptionList> {
             subscriptions.add(new SubscriptionStats(
                     source.getString(at + 2, filterAt),
                     source.getString(filterAt + 2, numbersAt),
-                    source.getByte(numbersAt) != 0,
+                    (source.getByte(numbersAt) & DURABLE) != 0,
+                    (source.getByte(numbersAt) & PAUSED) != 0,
                     source.getInt(numbersAt + 1),
                     source.getLong(numbersAt + 5),
                     source.getLong(numbersAt + 13),

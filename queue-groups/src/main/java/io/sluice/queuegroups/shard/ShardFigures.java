@@ -123,7 +123,8 @@ final class ShardFigures implements ChangeVisitor {
         if (named.isEmpty()) {
             topics.remove(queueId);
         } else {
-            topics.put(queueId, new SubscriptionLags.Topic(place(tenantId, groupId, queueId), named));
+            topics.put(
+                    queueId, new SubscriptionLags.Topic(place(tenantId, groupId, queueId), named, System.nanoTime()));
         }
         List<Held> held = new ArrayList<>();
         machine().forEachConsumer(groupId, queueId, (state, origin) -> held.add(new Held(origin, state)));

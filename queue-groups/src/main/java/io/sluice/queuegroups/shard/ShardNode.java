@@ -51,7 +51,7 @@ public final class ShardNode implements QueueGroups {
                 env.vertx(),
                 env.node(),
                 new BusRouter.Surroundings(
-                        env.placement().shardCount(),
+                        env.placement()::shardCount,
                         env.groups().gatewayLostMs() / KEEP_ALIVES_PER_LOSS,
                         env.clocks().steadyMs()),
                 this::addressOfLeader);
@@ -175,6 +175,11 @@ public final class ShardNode implements QueueGroups {
 
     /** While no leader is known, a replica that says so: this node's own, if it has one. */
     private String addressOfLeader(int shard) {
+        if (shard >= env.placement().shardCount()) {
+            // It was added a moment ago. What is sent to this node fails, and is sent again.
+            return BusRouter.shardAddress(
+                    shard, leadersElsewhere.getOrDefault(shard, env.node().id()));
+        }
         ShardParts parts = shards.get(shard);
         if (parts == null || !env.placement().of(shard).contains(env.node().id())) {
             String first = env.placement().of(shard).get(0);

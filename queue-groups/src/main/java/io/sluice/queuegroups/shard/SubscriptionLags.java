@@ -19,22 +19,28 @@ final class SubscriptionLags {
     private static final List<Meters.Column> COLUMNS = List.of(
             new Meters.Column("sluice_subscription_lag", "Messages that a subscription has still to deliver"),
             new Meters.Column(
-                    "sluice_subscription_missed_total", "Messages that were dropped before the subscription got them"));
+                    "sluice_subscription_missed_total", "Messages that were dropped before the subscription got them"),
+            new Meters.Column("sluice_subscription_lag_bytes", "Bytes that a subscription has still to deliver"),
+            new Meters.Column(
+                    "sluice_subscription_oldest_age_seconds", "Age of the oldest message that it is not done with"));
 
     private final Map<Integer, Map<Long, Topic>> byShard = new ConcurrentHashMap<>();
 
-    /** Its first subscriptions, by name. */
-    record Topic(QueueTraffic.Place place, List<SubscriptionStats> subscriptions) {
+    /** Its first subscriptions, by name. @param seenNs when: messages grow older while nothing changes */
+    record Topic(QueueTraffic.Place place, List<SubscriptionStats> subscriptions, long seenNs) {
         Stream<Entry> entries() {
-            return subscriptions.stream().map(stats -> new Entry(place, stats));
+            return subscriptions.stream().map(stats -> new Entry(place, stats, seenNs));
         }
     }
 
-    private record Entry(QueueTraffic.Place place, SubscriptionStats stats) {
+    private record Entry(QueueTraffic.Place place, SubscriptionStats stats, long seenNs) {
         Meters.Row row() {
+            double oldestS = stats.lag() + stats.unacked() == 0
+                    ? 0
+                    : stats.oldestAgeMs() / 1e3 + (System.nanoTime() - seenNs) / 1e9;
             return new Meters.Row(
                     List.of("tenant", place.tenant(), "queue", place.address(), "subscription", stats.name()),
-                    List.of((double) stats.lag(), (double) stats.missed()));
+                    List.of((double) stats.lag(), (double) stats.missed(), (double) stats.lagBytes(), oldestS));
         }
     }
 

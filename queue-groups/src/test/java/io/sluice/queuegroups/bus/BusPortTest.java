@@ -31,7 +31,7 @@ class BusPortTest {
     void open(Vertx ofThisTest) {
         vertx = ofThisTest;
         BusCodecs.register(vertx.eventBus());
-        BusRouter.Surroundings around = new BusRouter.Surroundings(2, 60_000, () -> 0);
+        BusRouter.Surroundings around = new BusRouter.Surroundings(() -> 2, 60_000, () -> 0);
         port = new BusPort(vertx, ORIGIN, around, shard -> "shard." + shard, events::addAll);
     }
 

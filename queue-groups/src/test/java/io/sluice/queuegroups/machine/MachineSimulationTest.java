@@ -29,7 +29,7 @@ class MachineSimulationTest {
         }
     }
 
-    private static void run(long seed) {
+    static void run(long seed) {
         Simulation simulation = new Simulation(seed);
         try {
             simulate(simulation, Integer.getInteger("sluice.simulation.steps", 300));
@@ -95,7 +95,7 @@ class MachineSimulationTest {
         } else if (dice < 550) {
             return clients.settle();
         } else if (dice < 650) {
-            return clients.tick();
+            return dice < 580 ? topics.change() : clients.tick();
         } else if (dice < 730) {
             return s.random.nextInt(3) == 0 ? topics.subscribe() : more.subscribe();
         } else if (dice < 760) {

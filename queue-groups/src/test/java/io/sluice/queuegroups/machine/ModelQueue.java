@@ -36,6 +36,8 @@ final class ModelQueue {
     @Nullable
     SubscriptionSpec subscription;
 
+    boolean pausedAlone;
+
     /** Messages of such a subscription; those of work queues are in the model. */
     final Map<Long, Message> copies = new HashMap<>();
     /** Messages that went to the dead-letter queue, and times that they could not. */
@@ -180,7 +182,7 @@ final class ModelQueue {
     }
 
     boolean paused() {
-        return options.get(QueueOption.PAUSED);
+        return pausedAlone || options.get(QueueOption.PAUSED);
     }
 
     long expiryMs(long nowMs, long ttlMs) {

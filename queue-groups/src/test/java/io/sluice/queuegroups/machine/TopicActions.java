@@ -9,12 +9,15 @@ import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand;
+import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand.Change;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.PurgeQueueCommand;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
 import io.sluice.queuegroups.machine.ModelQueue.ModelConsumer;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 
 /** Makes random commands about topics for a {@link Simulation}. */
@@ -98,11 +101,34 @@ final class TopicActions {
         return action;
     }
 
+    /** Pauses, resumes or purges one subscription, which may not exist. */
+    Action change() {
+        Change[] changes = {Change.PAUSE, Change.RESUME, Change.RESUME, Change.PURGE};
+        return change(anyTopic(), pick(changes, random), pick(NAMES, random));
+    }
+
+    private Action change(long topicId, Change change, String name) {
+        Action action = new Action(
+                new ChangeSubscriptionCommand(topicId, change, name).forGroup(Simulation.TENANT, Simulation.GROUP));
+        Map<String, ModelQueue> known = model.topics.get(topicId).subscriptions;
+        action.effect = (origin, refusal) -> assertThat(known).doesNotContainKey(name);
+        action.before = () -> {
+            ModelQueue changed = known.get(name);
+            if (changed != null && change == Change.PURGE) {
+                model.purge(changed);
+            } else if (changed != null) {
+                changed.pausedAlone = change == Change.PAUSE;
+            }
+        };
+        return action;
+    }
+
     /** A consumer for each durable subscription, so that all messages are acked in the end. */
     void consumeAll() {
         for (long topicId : TOPICS) {
             for (String name : model.topics.get(topicId).subscriptions.keySet().toArray(String[]::new)) {
                 ClientKey client = new ClientKey(new Origin(3, 1, 0).pack(), 10 * topicId + name.charAt(0));
+                s.step(List.of(change(topicId, Change.RESUME, name)));
                 s.step(List.of(subscribe(client, topicId, new SubscriptionSpec(name, "", false), 1000)));
             }
         }

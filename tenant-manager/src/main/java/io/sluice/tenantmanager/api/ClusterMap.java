@@ -1,11 +1,13 @@
 package io.sluice.tenantmanager.api;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 
 /**
  * Which nodes the cluster has, and which of them hold which data shard: decided when the cluster is formed and when a
- * node is added or removed, and kept by the control shard. Immutable.
+ * node is added or removed or a shard added, and kept by the control shard. Immutable.
  *
  * <p><i>Invariants:</i> numbers are from 1 to 65,535 and never given twice, not even after a node is gone;
  * {@code replicas} is empty until the cluster is formed; {@code leaving} is empty or a member that holds no shard any
@@ -19,6 +21,7 @@ import java.util.List;
  * @param unsettled logs that are not held by exactly these yet
  * @param leaving id of the node that is being removed, or empty
  * @param removed ids of nodes that were removed
+ * @param forming whether the last shard was added and has had no leader yet; then it alone is unsettled
  */
 public record ClusterMap(
         int version,
@@ -27,8 +30,9 @@ public record ClusterMap(
         List<List<String>> replicas,
         List<String> unsettled,
         String leaving,
-        List<String> removed) {
-    public static final ClusterMap EMPTY = new ClusterMap(0, 0, List.of(), List.of(), List.of(), "", List.of());
+        List<String> removed,
+        boolean forming) {
+    public static final ClusterMap EMPTY = new ClusterMap(0, 0, List.of(), List.of(), List.of(), "", List.of(), false);
     /** Name of the control shard's log. */
     public static final String CONTROL = "control";
 
@@ -121,7 +125,7 @@ public record ClusterMap(
             }
             placed.add(holders);
         }
-        ClusterMap map = new ClusterMap(version, lastNumber, members, placed, unsettled, leaving, removed);
+        ClusterMap map = new ClusterMap(version, lastNumber, members, placed, unsettled, leaving, removed, forming);
         for (String node : nodes) {
             map = map.with(node);
         }
@@ -145,7 +149,7 @@ public record ClusterMap(
         more.add(new Member(id, lastNumber + 1, host, raftPort, 0, List.of()));
         List<String> stillRemoved =
                 removed.stream().filter(gone -> !gone.equals(id)).toList();
-        return new ClusterMap(version, lastNumber + 1, more, replicas, unsettled, leaving, stillRemoved);
+        return new ClusterMap(version, lastNumber + 1, more, replicas, unsettled, leaving, stillRemoved, forming);
     }
 
     /** That member started with a release that reads format versions up to {@code newest}, and with that secret. */
@@ -155,7 +159,7 @@ public record ClusterMap(
                         ? new Member(id, member.number(), member.host(), member.raftPort(), newest, secretIds)
                         : member)
                 .toList();
-        return new ClusterMap(version, lastNumber, known, replicas, unsettled, leaving, removed);
+        return new ClusterMap(version, lastNumber, known, replicas, unsettled, leaving, removed, forming);
     }
 
     /** The secret that all nodes had is lost: none of them is held to it any more. */
@@ -176,19 +180,46 @@ public record ClusterMap(
                 changing.add(log(shard));
             }
         }
-        return new ClusterMap(version, lastNumber, members, holders, changing, leavingNode, removed);
+        return new ClusterMap(version, lastNumber, members, holders, changing, leavingNode, removed, false);
+    }
+
+    /** Number of data shards that take groups: all but one that is forming. */
+    public int usableShards() {
+        return replicas.size() - (forming ? 1 : 0);
+    }
+
+    /** Number of data shards that a node is to hold. */
+    public long heldBy(String node) {
+        return replicas.stream().filter(holders -> holders.contains(node)).count();
+    }
+
+    /** The holders of one more shard: the nodes that hold the fewest. The first one leads the fewest, and is to lead it. */
+    public List<String> nextHolders() {
+        List<String> leaders = replicas.stream().map(holders -> holders.get(0)).toList();
+        return staying().stream()
+                .sorted(Comparator.comparingLong(this::heldBy))
+                .limit(replicas.stream().mapToInt(List::size).max().orElse(0))
+                .sorted(Comparator.comparingInt(node -> Collections.frequency(leaders, node)))
+                .toList();
+    }
+
+    /** With one more shard, which is forming. No other change may be under way. */
+    public ClusterMap withShard() {
+        List<List<String>> more = new ArrayList<>(replicas);
+        more.add(nextHolders());
+        return new ClusterMap(version, lastNumber, members, more, List.of(log(replicas.size())), "", removed, true);
     }
 
     /** That log is held as it should be; with the last one, a node that leaves is gone. */
     public ClusterMap settled(String log) {
         List<String> left = unsettled.stream().filter(name -> !name.equals(log)).toList();
         if (!left.isEmpty() || leaving.isEmpty()) {
-            return new ClusterMap(version, lastNumber, members, replicas, left, leaving, removed);
+            return new ClusterMap(version, lastNumber, members, replicas, left, leaving, removed, false);
         }
         List<Member> rest =
                 members.stream().filter(member -> !member.id().equals(leaving)).toList();
         List<String> gone = new ArrayList<>(removed);
         gone.add(leaving);
-        return new ClusterMap(version, lastNumber, rest, replicas, left, "", gone);
+        return new ClusterMap(version, lastNumber, rest, replicas, left, "", gone, false);
     }
 }

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.control;
 
+import io.sluice.config.LogSettings;
 import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.control.ControlResult.Change;
 import io.sluice.tenantmanager.control.ControlResult.Refused;
@@ -8,8 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /** How the cluster is formed and nodes get their numbers. */
 final class ClusterRules {
-    private static final int MAX_SHARDS = 64;
-
     private ClusterRules() {}
 
     /**
@@ -36,10 +35,10 @@ final class ClusterRules {
         if (!before.isFormed()) {
             boolean senseless = enter.nodes().isEmpty()
                     || enter.shardCount() < 1
-                    || enter.shardCount() > MAX_SHARDS
+                    || enter.shardCount() > LogSettings.MAX_SHARDS
                     || enter.replicaCount() < 1;
             if (senseless) {
-                return Refused.invalid("nodes", "a cluster has nodes, and 1 to " + MAX_SHARDS + " shards");
+                return Refused.invalid("nodes", "a cluster has nodes, and 1 to " + LogSettings.MAX_SHARDS + " shards");
             }
             after = before.formed(enter.nodes(), enter.shardCount(), enter.replicaCount());
             pending.changes.add(

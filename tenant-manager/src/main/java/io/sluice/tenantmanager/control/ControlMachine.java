@@ -123,6 +123,8 @@ public final class ControlMachine {
             return NodeRules.add(pending, add);
         } else if (command instanceof NodeCommand.RemoveNode remove) {
             return NodeRules.remove(pending, remove);
+        } else if (command instanceof NodeCommand.AddShard add) {
+            return NodeRules.addShard(pending, add);
         } else if (command instanceof NodeCommand.SettleLog settle) {
             return NodeRules.settle(pending, settle);
         } else if (command instanceof ControlCommand.Note) {

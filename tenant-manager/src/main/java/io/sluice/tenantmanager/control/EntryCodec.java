@@ -53,6 +53,7 @@ public final class EntryCodec {
         CALL_OFF_MOVE(ControlCommand.CallOffMove.class),
         ADD_NODE(NodeCommand.AddNode.class),
         REMOVE_NODE(NodeCommand.RemoveNode.class),
+        ADD_SHARD(NodeCommand.AddShard.class),
         SETTLE_LOG(NodeCommand.SettleLog.class),
         NOTE(ControlCommand.Note.class);
 

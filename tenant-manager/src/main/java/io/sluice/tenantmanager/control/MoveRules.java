@@ -37,6 +37,11 @@ final class MoveRules {
         if (shard < 0 || shard >= shards) {
             return Refused.invalid("shard", "there is no shard " + shard + ": shards are 0 to " + (shards - 1));
         }
+        if (shard == shards - 1 && pending.state().cluster().forming()) {
+            return Refused.conflict(
+                    "shard",
+                    "shard " + shard + " has no leader yet: wait until GET /v1/cluster shows nothing under 'changing'");
+        }
         if (!group.ready()) {
             return Refused.conflict(
                     "", "group '" + group.name() + "' is not made yet: GET /v1/pending says what it waits for");

@@ -1,8 +1,9 @@
 package io.sluice.tenantmanager.control;
 
+import io.sluice.tenantmanager.api.ClusterMap;
 import java.util.List;
 
-/** Everything that changes which nodes the cluster has. */
+/** Everything that changes which nodes and shards the cluster has. */
 public sealed interface NodeCommand extends ControlCommand {
     /**
      * A node begins to serve: forms the cluster if there is none yet, and gives the node its number if it has none.
@@ -45,6 +46,19 @@ public sealed interface NodeCommand extends ControlCommand {
         @Override
         public String target() {
             return node;
+        }
+    }
+
+    /** The cluster gets one more data shard. @param shard its number, so that a repeated request adds no other */
+    record AddShard(int shard) implements NodeCommand {
+        @Override
+        public String action() {
+            return "add shard";
+        }
+
+        @Override
+        public String target() {
+            return ClusterMap.log(shard);
         }
     }
 

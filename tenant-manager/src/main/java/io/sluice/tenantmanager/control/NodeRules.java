@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.control;
 
+import io.sluice.config.LogSettings;
 import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.control.ControlResult.Change;
 import io.sluice.tenantmanager.control.ControlResult.Refused;
@@ -8,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How nodes are added to the cluster and removed from it: here it is decided who shall hold what; the leaders of the
+ * How nodes are added to the cluster and removed from it, and how shards are added: here it is decided who shall hold what; the leaders of the
  * logs bring it about and say so.
  */
 final class NodeRules {
@@ -73,6 +74,32 @@ final class NodeRules {
         return null;
     }
 
+    static @Nullable Refused addShard(ChangeSet pending, NodeCommand.AddShard add) {
+        ClusterMap before = pending.state().cluster();
+        int next = before.replicas().size();
+        if (add.shard() < 0 || add.shard() > next) {
+            return Refused.invalid("shard", "must be " + next + ", the next free number, is " + add.shard());
+        }
+        if (add.shard() < next) {
+            return null;
+        }
+        if (next == LogSettings.MAX_SHARDS) {
+            return Refused.conflict("shard", "a cluster has " + next + " shards at most");
+        }
+        Refused busy = busy(before);
+        if (busy != null) {
+            return busy;
+        }
+        // A data folder that is newer than the shard could not tell that it has lost nothing of it.
+        if (!before.isFormed() || before.members().stream().anyMatch(member -> member.version() == 0)) {
+            return Refused.conflict("", "a node of the cluster has never served: start it first");
+        }
+        pending.cluster = before.withShard();
+        pending.created = true;
+        pending.changes.add(Change.create(add.target() + " on " + before.nextHolders()));
+        return null;
+    }
+
     static @Nullable Refused settle(ChangeSet pending, NodeCommand.SettleLog settle) {
         ClusterMap before = pending.state().cluster();
         // A leader that stood still may speak of a change that others have brought to its end, when the next one is
@@ -90,7 +117,7 @@ final class NodeRules {
                 ? null
                 : Refused.conflict(
                         "",
-                        "a node is being added or removed, and " + map.unsettled()
+                        "nodes or shards are being changed, and " + map.unsettled()
                                 + " are not held as they should be yet: wait until GET /v1/cluster shows nothing under"
                                 + " 'changing'");
     }

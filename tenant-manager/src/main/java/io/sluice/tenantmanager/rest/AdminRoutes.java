@@ -71,6 +71,7 @@ public final class AdminRoutes {
         SubscriptionHandlers subscriptions = new SubscriptionHandlers(control.state(), changes, shards);
         handlers.put("listSubscriptions", subscriptions::list);
         handlers.put("deleteSubscription", subscriptions::delete);
+        handlers.put("patchSubscription", subscriptions::patch);
         handlers.put("purgeSubscription", subscriptions::purge);
         RedriveHandlers redrives = new RedriveHandlers(control.state(), new Redrives(requests, shards));
         handlers.put("redrive", redrives::redrive);
@@ -175,6 +176,7 @@ public final class AdminRoutes {
         handlers.put("listPending", operator::pending);
         handlers.put("getCluster", operator::cluster);
         handlers.put("addNode", nodes::add);
+        handlers.put("addShard", nodes::addShard);
         handlers.put("removeNode", nodes::remove);
         handlers.put("listAudit", operator::audit);
     }

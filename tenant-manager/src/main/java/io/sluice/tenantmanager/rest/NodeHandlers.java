@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.rest;
 
+import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.control.ControlCommand;
 import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.control.NodeCommand;
@@ -11,7 +12,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Nodes that come and go; answered once it is decided: {@code GET /v1/cluster} tells when everything is where it should
+ * Nodes that come and go, and new shards; answered once it is decided: {@code GET /v1/cluster} tells when everything is where it should
  * be.
  */
 final class NodeHandlers {
@@ -36,15 +37,40 @@ final class NodeHandlers {
         String node = request.path("node");
         String log = logWithoutMajority(node);
         if (!log.isEmpty()) {
-            request.refuse(new Problem(
-                    409,
-                    "CONFLICT",
-                    "It does not go with what exists",
-                    "",
+            request.refuse(conflict(
                     log + " would lose its majority: of its other replicas too few answer. Start those nodes first"));
             return;
         }
         changes.run(request, new NodeCommand.RemoveNode(node), done -> view());
+    }
+
+    void addShard(Request request) {
+        int shard = request.body().getInteger("shard");
+        ClusterMap map = state.cluster();
+        String obstacle = map.isFormed() && shard == map.replicas().size() ? obstacleToShard(map) : "";
+        if (obstacle.isEmpty()) {
+            changes.run(request, new NodeCommand.AddShard(shard), done -> view());
+        } else {
+            request.refuse(conflict(obstacle));
+        }
+    }
+
+    /** Why the nodes cannot take one more shard now, or empty. */
+    private String obstacleToShard(ClusterMap map) {
+        List<String> holders = map.nextHolders();
+        if (holders.stream().filter(alive()::contains).count() <= holders.size() / 2) {
+            return "the shard would be held by " + holders + ", of which no majority answers: start those nodes first";
+        }
+        return holders.stream()
+                .filter(node -> map.heldBy(node) >= cluster.mostShards(node))
+                .map(node -> "the heap of node " + node + " is too small for more than " + cluster.mostShards(node)
+                        + " shards: raise its SLUICE_HEAP, or lower its log.tailCacheBytes")
+                .findFirst()
+                .orElse("");
+    }
+
+    private static Problem conflict(String why) {
+        return new Problem(409, "CONFLICT", "It does not go with what exists", "", why);
     }
 
     private JsonObject view() {
@@ -54,10 +80,7 @@ final class NodeHandlers {
     }
 
     private String logWithoutMajority(String gone) {
-        Set<String> alive = cluster.nodes().stream()
-                .filter(ClusterView.Node::alive)
-                .map(ClusterView.Node::id)
-                .collect(Collectors.toSet());
+        Set<String> alive = alive();
         for (ClusterView.Shard shard : cluster.shards()) {
             List<String> voters = shard.replicas().stream()
                     .filter(replica -> replica.role().equals("voter"))
@@ -71,5 +94,12 @@ final class NodeHandlers {
             }
         }
         return "";
+    }
+
+    private Set<String> alive() {
+        return cluster.nodes().stream()
+                .filter(ClusterView.Node::alive)
+                .map(ClusterView.Node::id)
+                .collect(Collectors.toSet());
     }
 }

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.rest;
 
 import io.sluice.tenantmanager.control.ControlCommand;
+import io.sluice.tenantmanager.control.ControlResult.Refused;
 import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.sluice.tenantmanager.spi.DataShards.Subscription;
@@ -48,12 +49,52 @@ final class SubscriptionHandlers {
                 .put("name", subscription.name())
                 .put("filter", subscription.filter())
                 .put("durable", subscription.durable())
+                .put("paused", subscription.paused())
                 .put("consumers", subscription.consumers())
                 .put("lag", subscription.lag())
                 .put("lagBytes", subscription.lagBytes())
                 .put("oldestAgeMs", subscription.oldestAgeMs())
                 .put("unacked", subscription.unacked())
                 .put("missed", subscription.missed());
+    }
+
+    void patch(Request request) {
+        Refused refused = request.requester().refuse(request.path("group"), request.path("queue"));
+        if (refused != null) {
+            request.refuse(Problem.of(refused));
+            return;
+        }
+        QueuePath at = QueuePath.find(state, request);
+        if (at != null) {
+            pause(request, at, request.path("subscription"), request.body().getBoolean("paused"));
+        }
+    }
+
+    private void pause(Request request, QueuePath at, String name, boolean paused) {
+        shards.pauseSubscription(
+                        at.group().shard(),
+                        at.tenant().id(),
+                        at.group().id(),
+                        at.queue().id(),
+                        name,
+                        paused)
+                .timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                .onFailure(failure -> at.shardFailed(request, failure))
+                .onSuccess(known -> {
+                    if (!known) {
+                        request.refuse(
+                                Problem.notFound("queue " + at.address() + " has no subscription '" + name + "'"));
+                        return;
+                    }
+                    String target = at.tenant().name() + ":" + at.address() + "/" + name;
+                    changes.note(request, paused ? "pause subscription" : "resume subscription", target, "");
+                    request.answer(
+                            200,
+                            new JsonObject()
+                                    .put("queue", at.address())
+                                    .put("subscription", name)
+                                    .put("paused", paused));
+                });
     }
 
     void purge(Request request) {

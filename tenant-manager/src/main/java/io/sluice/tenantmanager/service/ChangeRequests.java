@@ -24,10 +24,12 @@ public final class ChangeRequests {
 
     private final ControlService control;
     private final DataShards shards;
+    private final DeclaredFilters filters;
 
     public ChangeRequests(ControlService control, DataShards shards) {
         this.control = control;
         this.shards = shards;
+        this.filters = new DeclaredFilters(control, shards);
     }
 
     /** @param inForce whether all data shards have confirmed it, and the other nodes know it */
@@ -54,9 +56,13 @@ public final class ChangeRequests {
 
     private Future<ControlResult> propose(ControlCommand command, Requester requester) {
         Refused refused = requester.refuse(command);
-        return refused != null
-                ? Future.succeededFuture(refused)
-                : control.propose(command, requester.who(), requester.from());
+        if (refused != null) {
+            return Future.succeededFuture(refused);
+        }
+        return filters.check(command, requester)
+                .compose(conflict -> conflict.isPresent()
+                        ? Future.succeededFuture(conflict.get())
+                        : control.propose(command, requester.who(), requester.from()));
     }
 
     /** Drops the messages of a queue. @param anew see {@link DataShards#purgeQueue} */

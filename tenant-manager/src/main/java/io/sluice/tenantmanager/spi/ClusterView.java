@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.spi;
 
+import io.sluice.config.LogSettings;
 import java.util.List;
 
 /** What `GET /v1/cluster` and the endpoints of CONNECTED and onboarding answers show; `app` implements it. */
@@ -12,6 +13,11 @@ public interface ClusterView {
     }
 
     List<Shard> shards();
+
+    /** How many data shards fit the heap of a node. */
+    default int mostShards(String node) {
+        return LogSettings.MAX_SHARDS;
+    }
 
     /**
      * The cluster's time in ms since 1970: unlike a node's wall clock it does not jump. Whatever is decided by time

@@ -106,6 +106,10 @@ public interface DataShards {
     Future<Boolean> dropSubscription(
             int shard, long tenantId, long groupId, long queueId, String subscription, boolean delete);
 
+    /** Pauses or resumes a subscription. Completes with false if it is unknown. */
+    Future<Boolean> pauseSubscription(
+            int shard, long tenantId, long groupId, long queueId, String subscription, boolean paused);
+
     /** Messages of a queue for somebody who only looks: nothing is given out, counted or changed. */
     Future<Peeked> peek(int shard, Peek peek);
 
@@ -155,6 +159,7 @@ public interface DataShards {
             String name,
             String filter,
             boolean durable,
+            boolean paused,
             int consumers,
             long lag,
             long lagBytes,

@@ -117,4 +117,39 @@ class NodeRulesTest {
                         Refused.class,
                         refused -> assertThat(refused.reason()).isEqualTo(ControlResult.Reason.NOT_FOUND));
     }
+
+    private void start(String... nodes) {
+        for (String node : nodes) {
+            apply(new NodeCommand.EnterNode(node, 1, List.of("n1", "n2", "n3"), 4, 3, List.of("k1"), false));
+        }
+    }
+
+    @Test
+    void aShardIsAddedOnceAndKeepsItsHoldersUntilItHasALeader() {
+        start("n2", "n3");
+        apply(new NodeCommand.AddShard(4));
+        assertThat(apply(new NodeCommand.AddShard(4))).isNotInstanceOf(Refused.class);
+        start("n1");
+        assertThat(state.cluster().replicas()).hasSize(5).last().isEqualTo(List.of("n2", "n3", "n1"));
+        assertThat(state.cluster().usableShards()).isEqualTo(4);
+        assertThat(apply(new NodeCommand.AddNode("n4", "10.0.0.4", 7601))).isInstanceOf(Refused.class);
+        assertThat(apply(new NodeCommand.AddShard(5))).isInstanceOf(Refused.class);
+        settleAll();
+        assertThat(state.cluster().usableShards()).isEqualTo(5);
+    }
+
+    @Test
+    void shardsAreSpreadEvenlyUpToTheirLimit() {
+        apply(new NodeCommand.AddNode("n4", "10.0.0.4", 7601));
+        settleAll();
+        assertThat(apply(new NodeCommand.AddShard(4))).asString().contains("never served");
+        start("n2", "n3", "n4");
+        assertThat(apply(new NodeCommand.AddShard(5))).asString().contains("must be 4");
+        for (int shard = 4; shard < 64; shard++) {
+            apply(new NodeCommand.AddShard(shard));
+            settleAll();
+        }
+        assertThat(state.cluster().staying()).allMatch(node -> load(node) == 48);
+        assertThat(apply(new NodeCommand.AddShard(64))).isInstanceOf(Refused.class);
+    }
 }

@@ -220,8 +220,8 @@ public final class RecordingShards implements DataShards {
     @Override
     public Future<List<Subscription>> subscriptions(int shard, long groupId, long queueId, String after, int most) {
         List<Subscription> all = List.of(
-                new Subscription("audit", "#", true, 0, 9, 900, 80, 0, 4),
-                new Subscription("billing", "orders.#", true, 2, 1, 100, 70, 3, 0));
+                new Subscription("audit", "#", true, false, 0, 9, 900, 80, 0, 4),
+                new Subscription("billing", "orders.#", true, false, 2, 1, 100, 70, 3, 0));
         return Future.succeededFuture(all.stream()
                 .filter(subscription -> subscription.name().compareTo(after) > 0)
                 .limit(most)
@@ -232,6 +232,14 @@ public final class RecordingShards implements DataShards {
     public Future<Boolean> dropSubscription(
             int shard, long tenantId, long groupId, long queueId, String subscription, boolean delete) {
         String what = delete ? "deleteSubscription" : "purgeSubscription";
+        return call(new Call(what, shard, tenantId, groupId, 0, queueId, subscription, QueueOptions.DEFAULT, 0))
+                .map(subscription.equals("billing"));
+    }
+
+    @Override
+    public Future<Boolean> pauseSubscription(
+            int shard, long tenantId, long groupId, long queueId, String subscription, boolean paused) {
+        String what = paused ? "pauseSubscription" : "resumeSubscription";
         return call(new Call(what, shard, tenantId, groupId, 0, queueId, subscription, QueueOptions.DEFAULT, 0))
                 .map(subscription.equals("billing"));
     }

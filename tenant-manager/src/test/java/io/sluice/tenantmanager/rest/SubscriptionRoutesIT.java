@@ -73,4 +73,25 @@ class SubscriptionRoutesIT {
                 .isEqualTo(403);
         assertThat(server.shards.calls("purgeSubscription")).isEmpty();
     }
+
+    @Test
+    void oneThatAConsumerMadeIsDeclaredWithItsOwnFilterOnly() throws Exception {
+        Answer refused = server.put(TOPIC, "{'subscriptions':{'audit':'#','billing':'#'}}");
+        assertThat(refused.status()).isEqualTo(409);
+        assertThat(refused.json().getString("detail")).contains("'billing'", "'orders.#'");
+        assertThat(server.put(TOPIC, "{'subscriptions':{'bill':'#','billing':'orders.#'}}")
+                        .status())
+                .isEqualTo(200);
+    }
+
+    @Test
+    void pausingNeedsThePermissionToManageAndASubscription() throws Exception {
+        String pause = "{'paused':true}";
+        assertThat(server.send("PATCH", SUBSCRIPTIONS + "/billing", pause, reader)
+                        .status())
+                .isEqualTo(403);
+        assertThat(server.send("PATCH", SUBSCRIPTIONS + "/nobody", pause, "Bearer " + AdminServer.TOKEN)
+                        .status())
+                .isEqualTo(404);
+    }
 }

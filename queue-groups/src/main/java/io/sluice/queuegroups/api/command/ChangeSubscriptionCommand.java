@@ -15,7 +15,10 @@ public record ChangeSubscriptionCommand(long queueId, Change change, String name
         /** Drops what its consumers do not have. */
         PURGE,
         /** Closes its consumers, and drops everything. */
-        DELETE
+        DELETE,
+        /** It keeps its messages and delivers none. */
+        PAUSE,
+        RESUME
     }
 
     @Override

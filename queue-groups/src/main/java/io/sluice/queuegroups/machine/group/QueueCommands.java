@@ -5,7 +5,6 @@ import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand;
-import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand.Change;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.MessageRange;
@@ -134,9 +133,15 @@ final class QueueCommands {
     }
 
     private boolean change(TopicQueue topic, ChangeSubscriptionCommand wanted) {
-        if (wanted.change() == Change.PURGE) {
-            return topic.purge(wanted.name());
-        }
+        return switch (wanted.change()) {
+            case PURGE -> topic.purge(wanted.name());
+            case PAUSE -> topic.pause(wanted.name(), true);
+            case RESUME -> topic.pause(wanted.name(), false);
+            case DELETE -> deleteSubscription(topic, wanted);
+        };
+    }
+
+    private boolean deleteSubscription(TopicQueue topic, ChangeSubscriptionCommand wanted) {
         Subscription deleted = topic.delete(wanted.name());
         if (deleted != null) {
             consumers.forget(wanted.queueId(), deleted.id());

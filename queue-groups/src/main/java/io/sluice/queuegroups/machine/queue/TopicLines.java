@@ -66,7 +66,7 @@ final class TopicLines {
             if (byKey) {
                 route(newRun, entry, routed);
             } else {
-                routed.add(new Routed(newRun, List.copyOf(byFilter.values())));
+                routed.add(new Routed(newRun, subscribed(new ArrayList<>(byFilter.values()))));
             }
         }
         return routed;
@@ -98,7 +98,13 @@ final class TopicLines {
         boolean hasKey = (MessageFormat.flags(entry, message) & MessageFormat.HAS_KEY) != 0 && key <= end;
         int keyEnd = hasKey ? Math.min(end, key + (entry.getShort(key - 2) & 0xFFFF)) : key;
         index.match(entry, key, keyEnd, found);
-        return found;
+        return subscribed(found);
+    }
+
+    /** A line outlives its last subscription while it has delayed messages. It neither takes nor refuses new ones. */
+    private static List<TopicLine> subscribed(List<TopicLine> lines) {
+        lines.removeIf(line -> !line.ready.hasReaders());
+        return lines;
     }
 
     void write(StateWriter out) {

@@ -346,6 +346,16 @@ public final class TopicQueue implements Queue {
         return purged != null;
     }
 
+    /** @return false where there is no such subscription */
+    public boolean pause(String name, boolean paused) {
+        TopicSubscription found = subscriptions.find(name);
+        if (found != null) {
+            found.consumers.dispatcher().pauseAlone(paused);
+            subscriptions.touch(found);
+        }
+        return found != null;
+    }
+
     /** Its consumers must be forgotten then. @return null where there is no such subscription */
     public @Nullable Subscription delete(String name) {
         TopicSubscription deleted = subscriptions.find(name);

@@ -26,6 +26,9 @@ final class TopicSubscription implements RedriveTarget {
     /** Messages that came back take more memory than those in the line. */
     private static final int MOST_RETURNED = 1_000;
 
+    private static final int DURABLE = 1;
+    private static final int PAUSED = 2;
+
     final String name;
     final TopicLine line;
     final Subscription consumers;
@@ -116,12 +119,13 @@ final class TopicSubscription implements RedriveTarget {
                 name,
                 line.filter,
                 durable,
+                consumers.dispatcher().isPausedAlone(),
                 consumers.subscribers().size(),
                 reader.messages() + consumers.redeliveries().messages(),
                 reader.bytes() + consumers.redeliveries().bytes(),
                 oldestMs == Run.NEVER ? 0 : context.nowMs() - oldestMs,
                 consumers.unacked(),
-                reader.missed());
+                reader.missed() + holdings.counters().dropped(DropReason.EXPIRED));
     }
 
     /** Drops everything that no consumer has. */
@@ -140,7 +144,7 @@ final class TopicSubscription implements RedriveTarget {
     void write(StateWriter out) {
         out.varint(id());
         out.string(name);
-        out.bool(durable);
+        out.varint((durable ? DURABLE : 0) | (consumers.dispatcher().isPausedAlone() ? PAUSED : 0));
         out.varint(line.id);
         reader.write(out);
         holdings.write(out);
@@ -149,11 +153,14 @@ final class TopicSubscription implements RedriveTarget {
 
     static TopicSubscription read(StateReader in, TopicLines lines, Shared shared) {
         long id = in.varint();
-        Options options = new Options(in.string(), in.bool(), lines.get(in.varint()));
+        String name = in.string();
+        long flags = in.varint();
+        Options options = new Options(name, (flags & DURABLE) != 0, lines.get(in.varint()));
         TopicSubscription subscription = new TopicSubscription(
                 id, options, shared, holdings -> LineReader.read(in, options.line().ready, holdings::restore));
         subscription.holdings.read(in);
         subscription.consumers.read(in);
+        subscription.consumers.dispatcher().pauseAlone((flags & PAUSED) != 0);
         return subscription;
     }
 }

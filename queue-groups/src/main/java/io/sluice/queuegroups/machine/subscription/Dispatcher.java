@@ -46,6 +46,7 @@ public final class Dispatcher {
 
     private int stepsLeft;
     private boolean pending;
+    private boolean pausedAlone;
 
     Dispatcher(
             GroupContext context,
@@ -96,7 +97,16 @@ public final class Dispatcher {
     }
 
     private boolean paused() {
-        return holdings.definition().paused();
+        return pausedAlone || holdings.definition().paused();
+    }
+
+    /** Whether this subscription of a topic is paused, whatever the topic's definition says. */
+    public boolean isPausedAlone() {
+        return pausedAlone;
+    }
+
+    public void pauseAlone(boolean paused) {
+        pausedAlone = paused;
     }
 
     /** Whether so many runs are checked out or wait that nothing fresh is given out. */

@@ -1,0 +1,115 @@
+package io.sluice.queuegroups.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.File;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compiles one class of the machine with a fault in it: the simulation must fail within its first seeds. */
+@Tag("long")
+class PlantedMachineFaultsTest {
+    private static final Path SOURCES = Path.of("src/main/java/io/sluice/queuegroups/machine");
+    private static final int SEEDS = 15;
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void findsNothingWithoutAFault() throws Exception {
+        simulate(1);
+    }
+
+    @Test
+    void findsAFloorThatIsOneTooHigh() throws Exception {
+        finds("store/Line", "end : places.firstLongKey()", "end : Math.min(end, places.firstLongKey() + 1)");
+    }
+
+    @Test
+    void findsASubscriptionThatIsNotWoken() throws Exception {
+        finds("queue/TopicSubscriptions", "while (!line.idle.isEmpty())", "while (line.idle.size() > 1)");
+    }
+
+    @Test
+    void findsAPinThatIsMissingAfterRelocation() throws Exception {
+        finds("store/Relocation", "ledger.hold(stored);", "ledger.hold(run);");
+    }
+
+    @Test
+    void findsATransactionThatDoesNotAck() throws Exception {
+        finds("group/Publisher", "ack(client, acks);", "");
+    }
+
+    @Test
+    void findsATransactionThatPublishesWithAStaleReceipt() throws Exception {
+        finds("group/Publisher", "acks.firstGone()", "0");
+    }
+
+    @Test
+    void findsAPauseThatASnapshotForgets() throws Exception {
+        finds("queue/TopicSubscription", "(flags & PAUSED) != 0", "false");
+    }
+
+    @Test
+    void findsPrioritiesThatAreReversed() throws Exception {
+        finds("store/LaneSource", "- ageMs * lane.priority()", "+ ageMs * lane.priority()");
+    }
+
+    @Test
+    void findsTurnsThatFavourTheBusiestLane() throws Exception {
+        finds("store/LaneSource", "return lane.out;", "return -lane.out;");
+    }
+
+    private void finds(String type, String right, String wrong) throws Exception {
+        Path source = SOURCES.resolve(type + ".java");
+        String text = Files.readString(source);
+        assertThat(text).contains(right);
+        Path planted = Files.writeString(folder.resolve(source.getFileName()), text.replace(right, wrong));
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(
+                                null,
+                                null,
+                                null,
+                                "-proc:none",
+                                "-encoding",
+                                "UTF-8",
+                                "-d",
+                                folder.toString(),
+                                planted.toString()))
+                .isZero();
+        assertThatThrownBy(() -> simulate(SEEDS))
+                .cause()
+                .isInstanceOf(AssertionError.class)
+                .hasMessageStartingWith("seed ");
+    }
+
+    /** With classes of its own, those in the folder first. */
+    private void simulate(int seeds) throws Exception {
+        List<URL> path = new ArrayList<>(List.of(folder.toUri().toURL()));
+        for (String part : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+            path.add(Path.of(part).toUri().toURL());
+        }
+        Thread thread = Thread.currentThread();
+        ClassLoader before = thread.getContextClassLoader();
+        try (URLClassLoader own = new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+            thread.setContextClassLoader(own);
+            Method run = own.loadClass(MachineSimulationTest.class.getName()).getDeclaredMethod("run", long.class);
+            run.setAccessible(true);
+            for (long seed = 1; seed <= seeds; seed++) {
+                run.invoke(null, seed);
+            }
+        } finally {
+            thread.setContextClassLoader(before);
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.sluice.systemtests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sluice.client.Publisher;
+import io.sluice.client.SluiceClient;
+import io.sluice.local.LocalNode;
+import io.sluice.protocol.Message;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Shards are added to nodes that run, and a group moves there while its clients use it. */
+@Tag("long")
+@Timeout(300)
+class AddShardIT {
+    private static final String GROUP = "/v1/tenants/acme/groups/orders";
+
+    @TempDir
+    Path dir;
+
+    @Test
+    void aNodeAloneTakesShardsWhileTheyFitItsHeapAndKeepsThem() throws Exception {
+        try (TestNode node = TestNode.start(dir.resolve("data"))) {
+            String key = node.onboard("acme", new JsonObject(), "orders/created");
+            Cli cli = new Cli(dir, node, "acme", key);
+            assertThat(cli.run(Cli.command("node add-shard 2")).exitCode()).isZero();
+            try (SluiceClient client = node.connect("acme", key);
+                    Publisher publisher = client.publisher("orders")) {
+                publisher.publish("created", Message.of("before")).join();
+                move(node.local(), 2);
+                publisher.publish("created", Message.of("after")).join();
+            }
+            assertThatThrownBy(() -> addShard(node.local(), 3)).hasMessageContaining("SLUICE_HEAP");
+            node.killAndRestart();
+            try (SluiceClient client = node.connect("acme", key);
+                    Inbox inbox = Inbox.of(client, "orders/created")) {
+                assertThat(inbox.take(2)).containsExactly("before", "after");
+            }
+        }
+    }
+
+    @Test
+    void aShardFormsWithoutANodeThatComesBackAndWithoutOneThatIsLost() throws Exception {
+        try (TestCluster cluster = TestCluster.start(dir, "--log-shards", "1");
+                Load load = Load.of(cluster, "acme")) {
+            LocalNode through = cluster.node(0);
+            load.produceOn(0).consumeOn(0).passes(200);
+            cluster.local().kill(2);
+            awaitLeaders(cluster, 2);
+            addShard(through, 1);
+            move(through, 1);
+            load.passes(200);
+
+            // The node that was away needs no --replace, and its vote makes the majority from here on.
+            cluster.local().start(2);
+            cluster.awaitReplicas(2);
+            cluster.local().kill(1);
+            load.passes(200);
+            awaitLeaders(cluster, 1);
+            addShard(through, 2);
+            move(through, 2);
+
+            int added = cluster.local().add();
+            JsonObject node = new JsonObject()
+                    .put("id", "n4")
+                    .put("host", "127.0.0.1")
+                    .put("raftPort", cluster.local().raftPort(added));
+            through.admin("POST", "/v1/cluster/nodes", node.encode());
+            cluster.local().start(added);
+            awaitSettled(through);
+            Eventually.holds(() -> removes(through, "n2"), () -> "the lost node cannot be removed");
+            awaitSettled(through);
+            load.passes(200);
+            load.finish("two shards added");
+        }
+    }
+
+    private static void awaitLeaders(TestCluster cluster, int dead) {
+        Eventually.holds(() -> cluster.leader(0, "control") != dead, () -> "the control shard has no new leader");
+        cluster.awaitServing(0);
+    }
+
+    /** It is refused until the nodes have reported their new votes. */
+    private static boolean removes(LocalNode through, String node) {
+        try {
+            through.admin("DELETE", "/v1/cluster/nodes/" + node, "");
+            return true;
+        } catch (IOException refused) {
+            assertThat(refused).hasMessageContaining("majority");
+            return false;
+        }
+    }
+
+    private static void addShard(LocalNode through, int shard) throws IOException {
+        through.admin(
+                "POST",
+                "/v1/cluster/shards",
+                new JsonObject().put("shard", shard).encode());
+        awaitSettled(through);
+    }
+
+    private static void awaitSettled(LocalNode through) {
+        Eventually.holds(
+                () -> get(through, "/v1/cluster").getJsonArray("changing").isEmpty(), () -> "does not settle");
+    }
+
+    private static void move(LocalNode through, int shard) throws IOException {
+        through.admin(
+                "POST", GROUP + "/move", new JsonObject().put("shard", shard).encode());
+        Eventually.holds(
+                () -> get(through, GROUP).getInteger("shard") == shard
+                        && get(through, "/v1/pending").getInteger("count") == 0,
+                () -> "the group does not get to shard " + shard);
+    }
+
+    private static JsonObject get(LocalNode through, String path) throws IOException {
+        return new JsonObject(through.admin("GET", path, ""));
+    }
+}

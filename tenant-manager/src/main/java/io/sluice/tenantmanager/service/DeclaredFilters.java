@@ -1,0 +1,116 @@
+package io.sluice.tenantmanager.service;
+
+import io.sluice.protocol.KeyFilter;
+import io.sluice.protocol.QueueOption;
+import io.sluice.tenantmanager.control.ControlCommand;
+import io.sluice.tenantmanager.control.ControlCommand.QueueSpec;
+import io.sluice.tenantmanager.control.ControlResult.Done;
+import io.sluice.tenantmanager.control.ControlResult.Reason;
+import io.sluice.tenantmanager.control.ControlResult.Refused;
+import io.sluice.tenantmanager.control.Group;
+import io.sluice.tenantmanager.control.Queue;
+import io.sluice.tenantmanager.control.Tenant;
+import io.sluice.tenantmanager.spi.DataShards;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Refuses to declare a subscription that exists with another filter. It would keep that filter, and miss the messages that
+ * the declaration asks for. The control shard cannot tell, since consumers make subscriptions in the data shard.
+ *
+ * <p>Safe for any thread.
+ */
+final class DeclaredFilters {
+    private final ControlService control;
+    private final DataShards shards;
+
+    DeclaredFilters(ControlService control, DataShards shards) {
+        this.control = control;
+        this.shards = shards;
+    }
+
+    /** Completes with the first refusal, if there is one. */
+    Future<Optional<Refused>> check(ControlCommand command, Requester requester) {
+        boolean declares =
+                specs(command).anyMatch(spec -> spec.options().containsKey(QueueOption.SUBSCRIPTIONS.label()));
+        Tenant after = declares && control.preview(command) instanceof Done done ? done.tenant() : null;
+        Tenant before = after == null ? null : control.state().tenant(after.name());
+        if (after == null || before == null) {
+            return Future.succeededFuture(Optional.empty());
+        }
+        List<Declared> added = new ArrayList<>();
+        for (Group group : before.groups().values()) {
+            Map<String, Queue> changed =
+                    after.groups().getOrDefault(group.name(), group).queues();
+            for (Queue queue : group.queues().values()) {
+                changed.getOrDefault(queue.name(), queue)
+                        .declaredSubscriptions()
+                        .forEach((name, filter) -> {
+                            if (!queue.declaredSubscriptions().containsKey(name)) {
+                                added.add(new Declared(group, queue, name, filter.isEmpty() ? KeyFilter.ALL : filter));
+                            }
+                        });
+            }
+        }
+        Promise<Optional<Refused>> outcome = Promise.promise();
+        checkNext(added.iterator(), requester, outcome);
+        return outcome.future();
+    }
+
+    private static Stream<QueueSpec> specs(ControlCommand command) {
+        if (command instanceof ControlCommand.PutTenant put) {
+            return put.groups().stream().flatMap(group -> group.queues().stream());
+        }
+        if (command instanceof ControlCommand.PutGroup put) {
+            return put.group().queues().stream();
+        }
+        return command instanceof ControlCommand.PutQueue put ? Stream.of(put.queue()) : Stream.empty();
+    }
+
+    /** One question at a time: entries of the shard wait for each. */
+    private void checkNext(Iterator<Declared> left, Requester requester, Promise<Optional<Refused>> outcome) {
+        if (!left.hasNext()) {
+            outcome.complete(Optional.empty());
+            return;
+        }
+        Declared next = left.next();
+        shards.subscriptions(next.group.shard(), next.group.id(), next.queue.id(), next.nameBefore(), 1)
+                .map(found ->
+                        found.stream().filter(next::differsFrom).findFirst().map(next::refusal))
+                .otherwise(failure -> Optional.of(requester.unanswered(next.group, failure)))
+                .onSuccess(refused -> {
+                    if (refused.isPresent()) {
+                        outcome.complete(refused);
+                    } else {
+                        checkNext(left, requester, outcome);
+                    }
+                });
+    }
+
+    private record Declared(Group group, Queue queue, String name, String filter) {
+        /** No name sorts between this text and the name: all characters of names come before the tilde. */
+        String nameBefore() {
+            int last = name.length() - 1;
+            return name.substring(0, last) + (char) (name.charAt(last) - 1) + '~';
+        }
+
+        boolean differsFrom(DataShards.Subscription found) {
+            return found.name().equals(name) && !found.filter().equals(filter);
+        }
+
+        Refused refusal(DataShards.Subscription found) {
+            return new Refused(
+                    Reason.CONFLICT,
+                    "subscriptions",
+                    "subscription '" + name + "' of queue " + group.name() + "/" + queue.name()
+                            + " exists with the filter '" + found.filter()
+                            + "', which cannot change: delete it first, or take another name");
+        }
+    }
+}
