@@ -91,7 +91,7 @@ final class MachineBenchmark {
         return (double) nanos / entries / BATCH;
     }
 
-    private static long usedHeap() throws InterruptedException {
+    static long usedHeap() throws InterruptedException {
         for (int i = 0; i < 3; i++) {
             System.gc();
             Thread.sleep(100);

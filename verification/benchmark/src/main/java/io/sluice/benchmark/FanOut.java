@@ -1,74 +1,87 @@
 package io.sluice.benchmark;
 
 import io.sluice.client.ConsumerOptions;
+import io.sluice.client.Delivery;
 import io.sluice.client.Publisher;
 import io.sluice.client.PublisherOptions;
 import io.sluice.client.SluiceClient;
 import io.sluice.protocol.Message;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
 
-/** A topic that gives each message to ten subscriptions, as fast as it goes, beside a tenant at a steady rate. */
+/** A topic that gives each message to all its subscriptions, as fast as it goes, beside a tenant at a steady rate. */
 final class FanOut implements Scenario.Measurement {
     private static final int SIZE_BYTES = 256;
-    private static final int SUBSCRIPTIONS = 10;
+    private static final int CONSUMERS_PER_CLIENT = 1_000;
     private static final int ALONE_SECONDS = 3;
-    /** Messages that are published and not yet delivered to all. */
-    private static final long MOST_BEHIND = 20_000;
+    /** Deliveries that are due and not received yet. */
+    private static final long MOST_BEHIND = 200_000;
 
     private static final long DRAIN_NS = TimeUnit.SECONDS.toNanos(60);
 
     private final AtomicLong confirmed = new AtomicLong();
     private final LongAdder received = new LongAdder();
+    private final int subscriptions;
+    private final boolean oneByOne;
     private volatile boolean stopped;
+    private long published;
+
+    /** @param oneByOne whether each message has a PUBLISH and an ack of its own */
+    FanOut(int subscriptions, boolean oneByOne) {
+        this.subscriptions = subscriptions;
+        this.oneByOne = oneByOne;
+    }
 
     @Override
     public void run(Options options, int warmupSeconds, Medians medians) throws Exception {
         try (Server server = Server.start(options)) {
             String key = server.onboard("fan", List.of("q"), new JsonObject());
-            String unused = server.node().admin("PUT", "/v1/tenants/fan/groups/bench/queues/news", definition());
+            server.define("fan", "news", new JsonObject().put("form", "topic").put("overflow", "reject"));
             String neighbour = server.onboard("victim", List.of("q"), new JsonObject());
             PublisherOptions publishing = PublisherOptions.DEFAULT.withCallbacksOnEventLoop(true);
             try (SluiceClient producing = server.client("fan", key);
-                    SluiceClient consuming = server.client("fan", key);
-                    Publisher publisher = producing.publisher("bench");
+                    Publisher publisher = producing.publisher(
+                            "bench", oneByOne ? publishing.withBatch(1, publishing.batchBytes()) : publishing);
                     Pair victim = new Pair(server, "victim", neighbour, "q", SIZE_BYTES, publishing)) {
-                for (int i = 0; i < SUBSCRIPTIONS; i++) {
-                    ConsumerOptions subscription = ConsumerOptions.DEFAULT
-                            .withPrefetch(10_000, 8 << 20)
-                            .withCallbacksOnEventLoop(true)
-                            .withSubscription("s" + i);
-                    consuming.batchConsumer("bench/news", subscription, batch -> {
-                        batch.ackAll();
-                        received.add(batch.count());
-                    });
-                }
+                List<SluiceClient> consuming = subscribe(server, key);
                 measure(server, publisher, victim, warmupSeconds, new Medians(""));
                 for (int run = 0; run < options.runs(); run++) {
                     BesideFloods.measure(victim, "neighbour alone", ALONE_SECONDS, medians);
                     measure(server, publisher, victim, options.seconds(), medians);
-                    RawLimits.add(medians, options.folder(), SIZE_BYTES);
                     Report.progress("run " + (run + 1) + " of " + options.runs() + ": "
                             + Medians.rate(medians.last("delivered")));
                 }
                 victim.check();
+                consuming.forEach(SluiceClient::close);
             }
         }
     }
 
-    private static String definition() {
-        JsonObject subscriptions = new JsonObject();
-        for (int i = 0; i < SUBSCRIPTIONS; i++) {
-            subscriptions.put("s" + i, "#");
+    private List<SluiceClient> subscribe(Server server, String key) {
+        List<SluiceClient> clients = new ArrayList<>();
+        ConsumerOptions durable = ConsumerOptions.DEFAULT
+                .withPrefetch(100_000 / subscriptions, (80 << 20) / subscriptions)
+                .withCallbacksOnEventLoop(true)
+                .withDurable(true);
+        for (int i = 0; i < subscriptions; i++) {
+            if (i % CONSUMERS_PER_CLIENT == 0) {
+                clients.add(server.sharedClient("fan", key));
+            }
+            clients.get(clients.size() - 1).batchConsumer("bench/news", durable.withSubscription("s" + i), batch -> {
+                if (oneByOne) {
+                    batch.forEach(Delivery::ack);
+                } else {
+                    batch.ackAll();
+                }
+                received.add(batch.count());
+            });
         }
-        return new JsonObject()
-                .put("form", "topic")
-                .put("subscriptions", subscriptions)
-                .put("overflow", "reject")
-                .encode();
+        return clients;
     }
 
     private void measure(Server server, Publisher publisher, Pair victim, int seconds, Medians medians)
@@ -90,10 +103,11 @@ final class FanOut implements Scenario.Measurement {
 
     private void flood(Publisher publisher) {
         while (!stopped) {
-            if (confirmed.get() - received.sum() / SUBSCRIPTIONS > MOST_BEHIND) {
-                Thread.onSpinWait();
+            if (published * subscriptions - received.sum() > MOST_BEHIND) {
+                LockSupport.parkNanos(1_000_000);
                 continue;
             }
+            published++;
             publisher.publish("news", Message.of(new byte[SIZE_BYTES]), (sequence, rejection) -> {
                 if (rejection == null) {
                     confirmed.incrementAndGet();
@@ -106,7 +120,7 @@ final class FanOut implements Scenario.Measurement {
     private void settle(Publisher publisher) throws InterruptedException {
         publisher.awaitOutcomes(DRAIN_NS / 1_000_000);
         long endNs = System.nanoTime() + DRAIN_NS;
-        while (received.sum() != confirmed.get() * SUBSCRIPTIONS) {
+        while (received.sum() != confirmed.get() * subscriptions) {
             if (System.nanoTime() > endNs) {
                 throw new IllegalStateException("confirmed " + confirmed.get() + ", delivered " + received.sum());
             }

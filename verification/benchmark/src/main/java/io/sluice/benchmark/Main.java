@@ -24,6 +24,7 @@ import picocli.CommandLine.Spec;
             ConsoleBench.class,
             SqsBench.class,
             WorkBench.class,
+            FormsBench.class,
             LimitsBench.class,
             IsolationBench.class,
             CommandLine.HelpCommand.class

@@ -31,11 +31,7 @@ enum Scenario {
     EQUAL_FLOODS(
             "equal-floods",
             "1,000 tenants that flood, and how equal their shares are (Jain's index)",
-            new EqualFloods()),
-    FAN_OUT(
-            "fan-out",
-            "a topic with 10 subscriptions, as fast as it goes, and a tenant at 500 msg/s beside it",
-            new FanOut());
+            new EqualFloods());
 
     /** Adds the figures of all runs to a table. */
     interface Measurement {

@@ -57,14 +57,14 @@ final class Server implements Bed {
         }
     }
 
-    private static Server start(Options options, List<String> ports) throws IOException {
+    static Server start(Options options, List<String> flags) throws IOException {
         Path data = options.folder()
                 .toAbsolutePath()
                 .resolve("data-" + ProcessHandle.current().pid());
         delete(data);
         LocalNodeSpec spec = LocalNodeSpec.of(data, options.heap())
                 .withJvmFlags(options.jvmFlags())
-                .withFlags(ports)
+                .withFlags(flags)
                 .withFlags(options.nodeFlags());
         Files.createDirectories(options.folder());
         return new Server(spec, LocalNode.start(spec, READY_TIMEOUT));
@@ -175,6 +175,11 @@ final class Server implements Bed {
             throw new IOException("jcmd GC.class_histogram did not say how much is live: " + output);
         }
         return Long.parseLong(used.group(1)) / 1024;
+    }
+
+    /** Makes or changes a queue of the group {@code bench}. */
+    void define(String tenant, String queue, JsonObject options) throws IOException {
+        node.admin("PUT", "/v1/tenants/" + tenant + "/groups/bench/queues/" + queue, options.encode());
     }
 
     /** Depth, unacked and bytes of a queue, as the admin interface shows them. */

@@ -29,7 +29,6 @@ import picocli.CommandLine.Option;
 final class WorkBench implements Callable<Integer> {
     private static final String TENANT = "bench";
     private static final List<String> QUEUES = List.of("there", "back");
-    private static final int AT_ONCE = 20;
     private static final long LONGEST_NS = 60_000_000_000L;
     private static final int WARM_UP_SECONDS = 15;
 
@@ -41,6 +40,12 @@ final class WorkBench implements Callable<Integer> {
 
     @Option(names = "--clients", defaultValue = "100", description = "default: ${DEFAULT-VALUE}")
     private int clients;
+
+    @Option(
+            names = "--at-once",
+            defaultValue = "20",
+            description = "messages that a client takes (default: ${DEFAULT-VALUE})")
+    private int atOnce;
 
     private final List<CompletableFuture<Void>> working = new ArrayList<>();
     private volatile Histogram commits = histogram();
@@ -59,7 +64,7 @@ final class WorkBench implements Callable<Integer> {
             for (int i = 0; i < clients; i++) {
                 open.add(server.sharedClient(TENANT, key));
             }
-            int messages = clients * 2 * AT_ONCE;
+            int messages = clients * 2 * atOnce;
             fill(open.get(0), messages);
             for (int i = 0; i < clients; i++) {
                 working.add(work(open.get(i), QUEUES.get(i % 2), QUEUES.get(1 - i % 2)));
@@ -101,7 +106,7 @@ final class WorkBench implements Callable<Integer> {
             done.complete(null);
             return;
         }
-        var unused = receiver.receiveAsync(AT_ONCE, 1_000)
+        var unused = receiver.receiveAsync(atOnce, 1_000)
                 .thenCompose(messages -> CompletableFuture.allOf(messages.stream()
                         .map(message -> pass(message, publisher, to))
                         .toArray(CompletableFuture<?>[]::new)))

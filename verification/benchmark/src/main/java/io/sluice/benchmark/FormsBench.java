@@ -1,0 +1,55 @@
+package io.sluice.benchmark;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** What topics and fair turns cost on one node. */
+@Command(
+        name = "forms",
+        description = "Topics and fair turns, 256 B: one table for each scenario.",
+        mixinStandardHelpOptions = true)
+final class FormsBench implements Callable<Integer> {
+    @Parameters(paramLabel = "SCENARIO", description = "of ${COMPLETION-CANDIDATES}; all if none is given")
+    private List<Kind> chosen = List.of(Kind.values());
+
+    @Mixin
+    private Options options;
+
+    @Option(names = "--warmup-seconds", defaultValue = "15", description = "default: ${DEFAULT-VALUE}")
+    private int warmupSeconds;
+
+    enum Kind {
+        FAN_OUT,
+        FAN_OUT_SINGLY,
+        WIDE_FAN_OUT,
+        IDLE_SUBSCRIPTIONS,
+        FAIR_TURNS;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        for (Kind kind : chosen) {
+            Scenario.Measurement measurement = switch (kind) {
+                case FAN_OUT -> new FanOut(10, false);
+                case FAN_OUT_SINGLY -> new FanOut(10, true);
+                case WIDE_FAN_OUT -> new FanOut(10_000, false);
+                case IDLE_SUBSCRIPTIONS -> new IdleSubscriptions();
+                case FAIR_TURNS -> new FairTurns();
+            };
+            Medians medians = new Medians(kind.toString());
+            measurement.run(options, warmupSeconds, medians);
+            Report.print(medians, "./sluice bench forms " + kind);
+        }
+        return 0;
+    }
+}
