@@ -10,10 +10,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Counts, in the data folder, the shards of which this node may have had a replica, and creates its replicas of later ones.
+ * Counts, in the data folder, the shards of which this node may have had a replica, and creates its replicas of later
+ * ones.
  *
- * <p>A missing replica of a counted shard may have been lost, so it must not simply vote. A later shard is newer than the
- * folder: this node cannot have lost anything of it.
+ * <p>A missing replica of a counted shard may have been lost, so it must not simply vote. A later shard is newer than
+ * the folder: this node cannot have lost anything of it.
  *
  * <p><em>Invariants:</em> a shard is counted on disk before its log is opened here. A new folder counts all shards that
  * exist. <em>Confined to:</em> one thread at a time.

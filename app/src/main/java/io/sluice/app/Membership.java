@@ -61,7 +61,7 @@ record Membership(String self, List<String> nodes) {
                 ClusterMap map = tenants.clusterMap();
                 if (map.replicas().size() != shards) {
                     LOG.warn(
-                            "log.shards is {}, but the cluster has {}: that counts, and `sluice node add-shard` adds one",
+                            "log.shards is {}, but the cluster has {}: that counts; see `sluice node add-shard`",
                             shards,
                             map.replicas().size());
                 }

@@ -11,7 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Keeps the placement of shards on this node as the control shard has it. <em>Confined to:</em> one thread at a time, which may block.
+ * Keeps the placement of shards on this node as the control shard has it. <em>Confined to:</em> one thread at a time,
+ * which may block.
  */
 final class ShardFollower {
     private final LogNode logs;

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Peeks at, redrives, discards, purges and pauses the messages of one queue, over a node's HTTP port.
  *
- * <p>A peek needs the permission {@code consume}, a change {@code manage}. Each call blocks. It throws a
- * {@link SluiceException} if the server refuses or does not answer, and an {@link IllegalArgumentException} for a value that is
- * not valid. Changes are not retried: after {@code UNAVAILABLE} one may have been made. Safe for any thread.
+ * <p>A peek needs the permission {@code consume}, a change {@code manage}. Each call blocks. It throws a {@link
+ * SluiceException} if the server refuses or does not answer, and an {@link IllegalArgumentException} for a value that
+ * is not valid. Changes are not retried: after {@code UNAVAILABLE} one may have been made. Safe for any thread.
  */
 public final class ManagedQueue {
     private final AdminRequests requests;

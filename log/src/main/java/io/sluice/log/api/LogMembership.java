@@ -24,7 +24,9 @@ public interface LogMembership {
      */
     LogConfiguration newest();
 
-    /** Nodes whose voters have answered the leader lately; empty where this node does not lead. Not on an event loop. */
+    /**
+     * Nodes whose voters have answered the leader lately; empty where this node does not lead. Not on an event loop.
+     */
     List<String> answering();
 
     /** Lets a replica follow without a vote. */

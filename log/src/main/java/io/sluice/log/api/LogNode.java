@@ -28,7 +28,8 @@ public interface LogNode extends AutoCloseable {
     }
 
     /**
-     * Makes an empty replica that votes as soon as it is opened, without asking its peers. A replica that exists stays as it is.
+     * Makes an empty replica that votes as soon as it is opened, without asking its peers. A replica that exists stays
+     * as it is.
      *
      * <p>The caller must be certain that this node never had a replica of the log that it has lost.
      */

@@ -11,7 +11,8 @@ package io.sluice.queuegroups.api;
  * @param lagBytes of these, about
  * @param oldestAgeMs age of the oldest message that it is not done with, 0 where it has none
  * @param unacked messages that its consumers have
- * @param missed messages that were dropped before it got them, or expired while they waited for redelivery, since it exists
+ * @param missed messages that were dropped before it got them, or expired while they waited for redelivery, since it
+ *     exists
  */
 public record SubscriptionStats(
         String name,

@@ -193,7 +193,9 @@ public record ClusterMap(
         return replicas.stream().filter(holders -> holders.contains(node)).count();
     }
 
-    /** The holders of one more shard: the nodes that hold the fewest. The first one leads the fewest, and is to lead it. */
+    /**
+     * The holders of one more shard: the nodes that hold the fewest. The first one leads the fewest, and is to lead it.
+     */
     public List<String> nextHolders() {
         List<String> leaders = replicas.stream().map(holders -> holders.get(0)).toList();
         return staying().stream()

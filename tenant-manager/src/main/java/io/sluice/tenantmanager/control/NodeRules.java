@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How nodes are added to the cluster and removed from it, and how shards are added: here it is decided who shall hold what; the leaders of the
- * logs bring it about and say so.
+ * How nodes are added to the cluster and removed from it, and how shards are added: here it is decided who shall hold
+ * what; the leaders of the logs bring it about and say so.
  */
 final class NodeRules {
     private static final int FEWEST = 3;

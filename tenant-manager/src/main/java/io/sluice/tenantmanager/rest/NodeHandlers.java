@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Nodes that come and go, and new shards; answered once it is decided: {@code GET /v1/cluster} tells when everything is where it should
- * be.
+ * Nodes that come and go, and new shards; answered once it is decided: {@code GET /v1/cluster} tells when everything is
+ * where it should be.
  */
 final class NodeHandlers {
     private final ControlState state;

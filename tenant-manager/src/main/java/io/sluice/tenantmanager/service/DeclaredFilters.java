@@ -21,8 +21,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Refuses to declare a subscription that exists with another filter. It would keep that filter, and miss the messages that
- * the declaration asks for. The control shard cannot tell, since consumers make subscriptions in the data shard.
+ * Refuses to declare a subscription that exists with another filter. It would keep that filter, and miss the messages
+ * that the declaration asks for. The control shard cannot tell, since consumers make subscriptions in the data shard.
  *
  * <p>Safe for any thread.
  */

@@ -14,7 +14,10 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
-/** Ten jobs at a time beside another customer's million, in a queue with {@code fairBy}: how long they wait for a worker. */
+/**
+ * Ten jobs at a time beside another customer's million, in a queue with {@code fairBy}: how long they wait for a
+ * worker.
+ */
 final class FairTurns implements Scenario.Measurement {
     private static final int SIZE_BYTES = 256;
     private static final int BACKLOG = 1_000_000;
