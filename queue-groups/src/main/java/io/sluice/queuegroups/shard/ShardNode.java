@@ -119,10 +119,24 @@ public final class ShardNode implements QueueGroups {
         }
         ShardParts parts = new ShardParts(shard, env, figures, threads, disks, router);
         shards.put(shard, parts);
-        return env.vertx().deployVerticle(new ShardVerticle(parts)).compose(id -> {
-            deploymentIds.put(shard, id);
-            return deploy(shard + 1);
-        });
+        return env.vertx()
+                .deployVerticle(new ShardVerticle(parts))
+                .recover(failure -> abandon(parts, failure))
+                .compose(id -> {
+                    deploymentIds.put(shard, id);
+                    return deploy(shard + 1);
+                });
+    }
+
+    /** The shard could not be opened, for example on a full disk. The next attempt begins anew. */
+    private Future<String> abandon(ShardParts parts, Throwable failure) {
+        shards.remove(parts.shard());
+        return env.vertx()
+                .executeBlocking(() -> {
+                    parts.close();
+                    return null;
+                })
+                .transform(closed -> Future.failedFuture(failure));
     }
 
     /** Of a shard that others hold now, nothing stays; until they all do, this node's replica counts. */

@@ -272,7 +272,7 @@ final class ShardParts {
     }
 
     private static MachineLimits limits(QueueGroupsEnvironment env) {
-        long heapBytes = Runtime.getRuntime().maxMemory() / env.log().shards();
+        long heapBytes = Runtime.getRuntime().maxMemory() / env.placement().shardCount();
         MachineLimits rest = MachineLimits.DEFAULT;
         long fitting = Math.max(LEAST_LOOSE_RUNS, heapBytes / HEAP_BYTES_PER_LOOSE_RUN);
         int looseRuns = (int) Math.min(rest.maxLooseRunsPerTenant(), fitting);

@@ -33,18 +33,21 @@ class TenantFiguresTest {
     void tenantIsCountedUnderItsNameAsSoonAsTheNodeKnowsIt() {
         RecordingMeters meters = new RecordingMeters();
         Map<Long, String> names = new HashMap<>();
-        NodeFigures node = new NodeFigures(meters, new TenantLookup() {
-            @Override
-            public int weight(long tenantId) {
-                return 1;
-            }
+        NodeFigures node = new NodeFigures(
+                meters,
+                new TenantLookup() {
+                    @Override
+                    public int weight(long tenantId) {
+                        return 1;
+                    }
 
-            @Override
-            public String name(long tenantId) {
-                return names.getOrDefault(tenantId, "");
-            }
-        });
-        node.leading(0, Map.of(7L, new TenantHoldings(0, 0, 0, 0, 0, 3, 2, 0, 0)));
+                    @Override
+                    public String name(long tenantId) {
+                        return names.getOrDefault(tenantId, "");
+                    }
+                },
+                1 << 30);
+        node.leading(0, Map.of(7L, new TenantHoldings(0, 0, 0, 0, 0, 3, 2, 0, 0, 0)));
         node.tenant(7).published(1);
         node.publish((shard, uses) -> {});
 
