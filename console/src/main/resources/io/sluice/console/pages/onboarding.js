@@ -70,11 +70,12 @@ function changed(event) {
   const { name, type, checked, value } = event.target;
   draft[name] = type === "checkbox" ? checked : value;
   clearTimeout(timer);
-  timer = setTimeout(tryOut, PAUSE_MS);
+  timer = setTimeout(tryOut, PAUSE_MS, me);
 }
 
-async function tryOut() {
-  if (!draft.name) return;
+/** The operator may have signed out since the last keystroke. */
+async function tryOut(operator) {
+  if (!draft.name || operator !== me) return;
   try {
     preview = await call("PUT", `tenants/${encodeURIComponent(draft.name)}?dryRun=true`, body());
     problem = undefined;
