@@ -730,6 +730,7 @@
             <includes>
               <include>**/*Test.java</include>
             </includes>
+            <excludedGroups>${test.excluded.tags}</excludedGroups>
           </configuration>
         </plugin>
         <plugin>

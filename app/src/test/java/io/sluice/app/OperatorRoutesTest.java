@@ -39,7 +39,8 @@ class OperatorRoutesTest {
     private final MicrometerMeters meters = new MicrometerMeters(10, 10);
     private final AtomicBoolean led = new AtomicBoolean(true);
     private final Readiness readiness = new Readiness().require("shard-0 has no leader", led::get);
-    private final HttpClient client = HttpClient.newHttpClient();
+    private final HttpClient client =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final AtomicReference<BiConsumer<OperatorRoutes, HttpServerRequest>> served =
             new AtomicReference<>(OperatorRoutes::all);
     private HttpServer server;

@@ -27,8 +27,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 @VertxTest
 class ClientsIT {
     private static final int COUNT = 1_500;
-    /** Less than a client publishes at once, so that each exceeds it. */
     private static final int PUBLISH_RATE = 400;
+    /** Less than a client publishes at once, so that each exceeds it, also where the node is slower than the rate. */
+    private static final int BURST = 20;
 
     private static final String QUEUE = "orders/keyed";
 
@@ -65,7 +66,8 @@ class ClientsIT {
     /** Returns what tells a script its tenant. */
     private static Map<String, String> onboard(Language language, String name, int publishRate) throws Exception {
         String tenant = name + "-" + language.name().toLowerCase(Locale.ROOT);
-        JsonObject limits = new JsonObject().put("publish.messagesPerSecond", publishRate);
+        JsonObject rate = new JsonObject().put("rate", publishRate).put("burst", BURST);
+        JsonObject limits = new JsonObject().put("publish.messagesPerSecond", rate);
         String key = node.onboard(tenant, limits, QUEUE, "orders/created");
         node.define(tenant, QUEUE, new JsonObject().put("orderByKey", true));
         node.define(tenant, "orders/news", new JsonObject().put("form", "topic"));

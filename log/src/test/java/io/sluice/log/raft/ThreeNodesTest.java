@@ -43,17 +43,19 @@ final class ThreeNodesTest {
     @BeforeEach
     void start() throws Exception {
         peers.addAll(LoopbackPorts.peers(3));
-        // A log is formed while all are there.
+        // A log is formed while all are there, and the common pool may have fewer threads than that.
         List<CompletableFuture<Void>> starting = new ArrayList<>();
         for (int i = 1; i <= 3; i++) {
             String id = "n" + i;
-            starting.add(CompletableFuture.runAsync(() -> {
-                try {
-                    startMember(id);
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            }));
+            starting.add(CompletableFuture.runAsync(
+                    () -> {
+                        try {
+                            startMember(id);
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                    },
+                    task -> new Thread(task, "starting-" + id).start()));
         }
         CompletableFuture.allOf(starting.toArray(CompletableFuture[]::new)).get(30, SECONDS);
     }

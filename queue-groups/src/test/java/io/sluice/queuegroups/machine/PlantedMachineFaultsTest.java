@@ -47,12 +47,12 @@ class PlantedMachineFaultsTest {
 
     @Test
     void findsATransactionThatDoesNotAck() throws Exception {
-        finds("group/Publisher", "ack(client, acks);", "");
+        finds("group/PublishCommands", "ack(client, acks);", "");
     }
 
     @Test
     void findsATransactionThatPublishesWithAStaleReceipt() throws Exception {
-        finds("group/Publisher", "acks.firstGone()", "0");
+        finds("group/PublishCommands", "acks.firstGone()", "0");
     }
 
     @Test

@@ -109,7 +109,7 @@ class CommandLayoutsTest {
         assertThat(names(Step.values())).as("HOLD_GROUP").isEqualTo("HOLD SEAL LIFT LIFT_SEALED");
         assertThat(names(ChangeSubscriptionCommand.Change.values()))
                 .as("CHANGE_SUBSCRIPTION")
-                .isEqualTo("PURGE DELETE");
+                .isEqualTo("PURGE DELETE PAUSE RESUME");
         assertThat(names(OverflowPolicy.values())).as("DEFINE_QUEUE").isEqualTo("REJECT DROP_OLDEST DEAD_LETTER");
         assertThat(names(DedupeScope.values())).as("DEFINE_QUEUE").isEqualTo("QUEUE KEY");
         assertThat(names(ErrorCode.values()))
