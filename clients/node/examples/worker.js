@@ -19,11 +19,11 @@ const consumer = await client.consume(
   },
   { concurrency: 4 },
 );
-console.log("waiting for messages of", queue);
 
 // Handlers finish what they have begun; the rest goes back to the queue at once.
 process.once("SIGINT", () => client.close());
 process.once("SIGTERM", () => client.close());
+console.log("waiting for messages of", queue);
 
 // Otherwise it ends only where it cannot go on, for example after the key was revoked.
 process.exitCode = (await consumer.closed) ? 1 : 0;

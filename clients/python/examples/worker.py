@@ -28,11 +28,12 @@ async def main():
         name="worker",
     )
     consumer = await client.consume(queue, handle, concurrency=4)
-    print("waiting for messages of", queue)
 
     # Handlers finish what they have begun; the rest goes back to the queue at once.
     for name in (signal.SIGINT, signal.SIGTERM):
         asyncio.get_running_loop().add_signal_handler(name, lambda: asyncio.ensure_future(client.close()))
+    print("waiting for messages of", queue)
+
     # Otherwise it ends only where it cannot go on, for example after the key was revoked.
     reason = await consumer.closed()
     await client.close()
