@@ -9,8 +9,8 @@ import io.sluice.queuegroups.api.command.PublishCommand;
  * Decides what becomes of a command that arrives at a shard's leader: it waits for the log, it waits as a refusal that
  * uses up its sequences, or it fails at once.
  *
- * <p>Only a PUBLISH is refused for want of memory or disk; what frees both (settlements, unsubscribes, deletions) goes on
- * up to a second bound, and past that one is answered, never dropped.
+ * <p>Only a PUBLISH is refused for want of memory or disk; what frees both (settlements, unsubscribes, deletions) goes
+ * on up to a second bound, and past that one is answered, never dropped.
  *
  * <p><em>Confined to:</em> the shard's context.
  */
