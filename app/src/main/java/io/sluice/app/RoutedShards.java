@@ -4,8 +4,8 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.DropReason;
+import io.sluice.queuegroups.api.InspectedMessage;
 import io.sluice.queuegroups.api.MoveOrder;
-import io.sluice.queuegroups.api.PeekedMessage;
 import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.RedriveStatus;
@@ -218,7 +218,7 @@ final class RoutedShards implements DataShards {
                         peeked.messages().stream().map(RoutedShards::message).toList(), peeked.next()));
     }
 
-    private static StoredMessage message(PeekedMessage message) {
+    private static StoredMessage message(InspectedMessage message) {
         return new StoredMessage(
                 message.place(),
                 message.deliveries(),

@@ -20,19 +20,19 @@ import picocli.CommandLine.Parameters;
 final class ConnectionCommand extends CommandGroup {
     private static final int MOST = 200;
 
-    private static final List<Column> COLUMNS = List.of(
-            Column.of("ID", "id"),
-            Column.of("TENANT", "tenant"),
-            Column.of("KEY", "key"),
-            Column.of("CLIENT", "client"),
-            Column.of("ADDRESS", "address"),
-            Column.of("PROTOCOL", "protocol"),
-            Column.of("NODE", "node"),
-            Column.time("SINCE", "since"),
-            Column.of("PUBLISHED/S", "published"),
-            Column.of("DELIVERED/S", "delivered"),
-            new Column("CONSUMES", ConnectionCommand::consumed),
-            Column.of("HELD BY", "heldBy"));
+    private static final List<TableColumn> COLUMNS = List.of(
+            TableColumn.of("ID", "id"),
+            TableColumn.of("TENANT", "tenant"),
+            TableColumn.of("KEY", "key"),
+            TableColumn.of("CLIENT", "client"),
+            TableColumn.of("ADDRESS", "address"),
+            TableColumn.of("PROTOCOL", "protocol"),
+            TableColumn.of("NODE", "node"),
+            TableColumn.time("SINCE", "since"),
+            TableColumn.of("PUBLISHED/S", "published"),
+            TableColumn.of("DELIVERED/S", "delivered"),
+            new TableColumn("CONSUMES", ConnectionCommand::consumed),
+            TableColumn.of("HELD BY", "heldBy"));
 
     @Command(
             description = {

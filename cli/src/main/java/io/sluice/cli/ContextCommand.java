@@ -64,12 +64,13 @@ final class ContextCommand extends CommandGroup {
                         "contexts",
                         rows,
                         List.of(
-                                new Column("CURRENT", row -> row.path("current").asBoolean() ? "*" : ""),
-                                Column.of("NAME", "name"),
-                                Column.of("SERVER", "server"),
-                                Column.of("TCP", "tcp"),
-                                Column.of("TENANT", "tenant"),
-                                Column.of("KEY", "key")));
+                                new TableColumn(
+                                        "CURRENT", row -> row.path("current").asBoolean() ? "*" : ""),
+                                TableColumn.of("NAME", "name"),
+                                TableColumn.of("SERVER", "server"),
+                                TableColumn.of("TCP", "tcp"),
+                                TableColumn.of("TENANT", "tenant"),
+                                TableColumn.of("KEY", "key")));
     }
 
     @Command(description = "Show a context; secrets are not shown.", mixinStandardHelpOptions = true)

@@ -23,12 +23,12 @@ import picocli.CommandLine.Parameters;
         },
         mixinStandardHelpOptions = true)
 final class EventsCommand implements Callable<Integer> {
-    private static final List<Column> COLUMNS = List.of(
-            Column.time("SINCE", "time"),
-            Column.time("UNTIL", "until"),
-            Column.of("TENANT", "tenant"),
-            Column.of("COUNT", "count"),
-            Column.of("WHAT", "text"));
+    private static final List<TableColumn> COLUMNS = List.of(
+            TableColumn.time("SINCE", "time"),
+            TableColumn.time("UNTIL", "until"),
+            TableColumn.of("TENANT", "tenant"),
+            TableColumn.of("COUNT", "count"),
+            TableColumn.of("WHAT", "text"));
 
     @Mixin
     private AdminOptions admin;

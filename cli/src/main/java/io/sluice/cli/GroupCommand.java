@@ -37,11 +37,11 @@ final class GroupCommand extends CommandGroup {
                         "groups",
                         admin.api().all(AdminApi.path("tenants", admin.tenant(tenant), "groups"), "groups"),
                         List.of(
-                                Column.of("GROUP", "name"),
-                                Column.of("FORM", "form"),
-                                Column.of("SHARD", "shard"),
-                                Column.of("STATUS", "status"),
-                                new Column(
+                                TableColumn.of("GROUP", "name"),
+                                TableColumn.of("FORM", "form"),
+                                TableColumn.of("SHARD", "shard"),
+                                TableColumn.of("STATUS", "status"),
+                                new TableColumn(
                                         "QUEUES",
                                         row -> String.valueOf(row.path("queues").size()))));
     }

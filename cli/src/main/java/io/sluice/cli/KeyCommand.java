@@ -54,13 +54,13 @@ final class KeyCommand extends CommandGroup {
                         "keys",
                         keys.withArray("keys"),
                         List.of(
-                                Column.of("KEY", "name"),
-                                Column.of("PERMISSIONS", "permissions"),
-                                new Column("ACCESS KEY ID", KeyCommand::accessKeyId),
-                                Column.time("CREATED", "created"),
-                                Column.time("ROTATED", "rotated"),
-                                Column.time("OLD SECRET ENDS", "oldSecretEnds"),
-                                Column.of("MADE BY", "madeBy")));
+                                TableColumn.of("KEY", "name"),
+                                TableColumn.of("PERMISSIONS", "permissions"),
+                                new TableColumn("ACCESS KEY ID", KeyCommand::accessKeyId),
+                                TableColumn.time("CREATED", "created"),
+                                TableColumn.time("ROTATED", "rotated"),
+                                TableColumn.time("OLD SECRET ENDS", "oldSecretEnds"),
+                                TableColumn.of("MADE BY", "madeBy")));
     }
 
     @Command(

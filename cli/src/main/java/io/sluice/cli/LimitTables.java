@@ -11,10 +11,10 @@ import java.util.Set;
 
 /** Limits as tables: those of plans side by side, and what a tenant uses of its own. */
 final class LimitTables {
-    static final List<Column> USAGE = List.of(
-            Column.of("LIMIT", "name"),
-            new Column("ALLOWED", row -> allowed(row.path("limit"))),
-            new Column("NOW", LimitTables::now));
+    static final List<TableColumn> USAGE = List.of(
+            TableColumn.of("LIMIT", "name"),
+            new TableColumn("ALLOWED", row -> allowed(row.path("limit"))),
+            new TableColumn("NOW", LimitTables::now));
 
     private LimitTables() {}
 
@@ -37,12 +37,12 @@ final class LimitTables {
         return rows;
     }
 
-    static List<Column> plans(ArrayNode plans) {
-        List<Column> columns = new ArrayList<>();
-        columns.add(new Column("LIMIT", JsonNode::asText));
+    static List<TableColumn> plans(ArrayNode plans) {
+        List<TableColumn> columns = new ArrayList<>();
+        columns.add(new TableColumn("LIMIT", JsonNode::asText));
         for (JsonNode plan : plans) {
             String name = plan.path("plan").asText();
-            columns.add(new Column(name, limit -> {
+            columns.add(new TableColumn(name, limit -> {
                 JsonNode value = plan.path("limits").path(limit.asText());
                 return value.isMissingNode() && limit.asText().equals("overRate") ? "pace" : allowed(value);
             }));

@@ -34,17 +34,17 @@ final class Printer {
     }
 
     /** A list as a table with these columns; as JSON with all that is known of each row. */
-    void rows(String name, ArrayNode rows, List<Column> columns) {
+    void rows(String name, ArrayNode rows, List<TableColumn> columns) {
         rows(rows.objectNode().set(name, rows), rows, columns);
     }
 
     /** @param answer what scripts get */
-    void rows(JsonNode answer, ArrayNode rows, List<Column> columns) {
+    void rows(JsonNode answer, ArrayNode rows, List<TableColumn> columns) {
         if (json) {
             out.println(answer);
         } else {
             List<List<String>> cells = new ArrayList<>();
-            cells.add(columns.stream().map(Column::heading).toList());
+            cells.add(columns.stream().map(TableColumn::heading).toList());
             rows.forEach(row -> cells.add(
                     columns.stream().map(column -> column.cell().apply(row)).toList()));
             align(cells, "");

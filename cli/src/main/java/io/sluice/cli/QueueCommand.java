@@ -109,16 +109,16 @@ final class QueueCommand extends CommandGroup {
                         "queues",
                         rows,
                         List.of(
-                                Column.of("TENANT", "tenant"),
-                                Column.of("QUEUE", "queue"),
-                                Column.of("DEPTH", "depth"),
-                                Column.of("UNACKED", "unacked"),
-                                Column.of("CONSUMERS", "consumers"),
-                                Column.age("OLDEST", "oldestAgeMs"),
-                                Column.of("FAILING", "failing"),
-                                Column.of("DEAD", "deadLettered"),
-                                Column.of("BYTES", "bytes"),
-                                Column.of("STATUS", "status")));
+                                TableColumn.of("TENANT", "tenant"),
+                                TableColumn.of("QUEUE", "queue"),
+                                TableColumn.of("DEPTH", "depth"),
+                                TableColumn.of("UNACKED", "unacked"),
+                                TableColumn.of("CONSUMERS", "consumers"),
+                                TableColumn.age("OLDEST", "oldestAgeMs"),
+                                TableColumn.of("FAILING", "failing"),
+                                TableColumn.of("DEAD", "deadLettered"),
+                                TableColumn.of("BYTES", "bytes"),
+                                TableColumn.of("STATUS", "status")));
     }
 
     @Command(
@@ -151,15 +151,15 @@ final class QueueCommand extends CommandGroup {
                         "subscriptions",
                         admin.api().all(path(admin.queue(queue)) + "/subscriptions", "subscriptions"),
                         List.of(
-                                Column.of("SUBSCRIPTION", "name"),
-                                Column.of("FILTER", "filter"),
-                                Column.of("CONSUMERS", "consumers"),
-                                Column.of("LAG", "lag"),
-                                Column.of("UNACKED", "unacked"),
-                                Column.age("OLDEST", "oldestAgeMs"),
-                                Column.of("MISSED", "missed"),
-                                Column.of("DURABLE", "durable"),
-                                Column.of("PAUSED", "paused")));
+                                TableColumn.of("SUBSCRIPTION", "name"),
+                                TableColumn.of("FILTER", "filter"),
+                                TableColumn.of("CONSUMERS", "consumers"),
+                                TableColumn.of("LAG", "lag"),
+                                TableColumn.of("UNACKED", "unacked"),
+                                TableColumn.age("OLDEST", "oldestAgeMs"),
+                                TableColumn.of("MISSED", "missed"),
+                                TableColumn.of("DURABLE", "durable"),
+                                TableColumn.of("PAUSED", "paused")));
     }
 
     /** Part of a queue that is shown. */
@@ -200,14 +200,14 @@ final class QueueCommand extends CommandGroup {
                         page,
                         (ArrayNode) page.path("messages"),
                         List.of(
-                                Column.of("POSITION", "position"),
-                                Column.time("PUBLISHED", "published"),
-                                Column.of("DELIVERIES", "deliveries"),
-                                Column.of("FAILURES", "failures"),
-                                Column.of("BYTES", "bytes"),
-                                new Column("DIED", QueueCommand::death),
-                                Column.of("KEY", "key"),
-                                new Column("BODY", QueueCommand::body)));
+                                TableColumn.of("POSITION", "position"),
+                                TableColumn.time("PUBLISHED", "published"),
+                                TableColumn.of("DELIVERIES", "deliveries"),
+                                TableColumn.of("FAILURES", "failures"),
+                                TableColumn.of("BYTES", "bytes"),
+                                new TableColumn("DIED", QueueCommand::death),
+                                TableColumn.of("KEY", "key"),
+                                new TableColumn("BODY", QueueCommand::body)));
         if (page.path("next").isNumber()) {
             admin.say("there may be more: --after " + page.path("next"));
         }
@@ -239,7 +239,7 @@ final class QueueCommand extends CommandGroup {
     void redrive(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = QUEUE, hideParamSyntax = true) List<String> queue,
-            @Mixin RedriveOptions options,
+            @Mixin RedriveArguments options,
             @Option(names = "--stop", description = "send no more back") boolean stop) {
         TenantItem item = admin.queue(queue);
         if (stop) {

@@ -48,15 +48,15 @@ final class TenantCommand extends CommandGroup {
                         "tenants",
                         admin.api().all("/v1/tenants", "tenants"),
                         List.of(
-                                Column.of("TENANT", "tenant"),
-                                Column.of("PLAN", "plan"),
-                                Column.of("WEIGHT", "weight"),
-                                Column.of("GROUPS", "groupCount"),
-                                Column.of("QUEUES", "queueCount"),
-                                new Column(
+                                TableColumn.of("TENANT", "tenant"),
+                                TableColumn.of("PLAN", "plan"),
+                                TableColumn.of("WEIGHT", "weight"),
+                                TableColumn.of("GROUPS", "groupCount"),
+                                TableColumn.of("QUEUES", "queueCount"),
+                                new TableColumn(
                                         "STATUS", row -> row.path("suspended").asBoolean() ? "suspended" : "active"),
-                                Column.time("CREATED", "created"),
-                                Column.of("NAME", "displayName")));
+                                TableColumn.time("CREATED", "created"),
+                                TableColumn.of("NAME", "displayName")));
     }
 
     @Command(description = "Show a tenant.", mixinStandardHelpOptions = true)

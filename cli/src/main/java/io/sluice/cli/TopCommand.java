@@ -21,9 +21,9 @@ final class TopCommand implements Callable<Integer> {
     private static final long EVERY_MS = 1_000;
     private static final String CLEAR = "\u001b[H\u001b[2J";
 
-    private static final List<Column> COLUMNS = List.of(
-            Column.of("TENANT", "tenant"),
-            new Column("HELD BACK", TopCommand::heldBack),
+    private static final List<TableColumn> COLUMNS = List.of(
+            TableColumn.of("TENANT", "tenant"),
+            new TableColumn("HELD BACK", TopCommand::heldBack),
             number("PUBLISHED/S", "published"),
             number("DELIVERED/S", "delivered"),
             number("WAITING", "waiting"),
@@ -31,7 +31,8 @@ final class TopCommand implements Callable<Integer> {
             number("BYTES STORED", "storageBytes"),
             number("CONNECTIONS", "connections"),
             number("LOG WAIT MS", "logWaitMs"),
-            new Column("LOG SHARE", row -> Math.round(100 * row.path("logShare").asDouble()) + " %"));
+            new TableColumn(
+                    "LOG SHARE", row -> Math.round(100 * row.path("logShare").asDouble()) + " %"));
 
     @Mixin
     private AdminOptions admin;
@@ -72,8 +73,8 @@ final class TopCommand implements Callable<Integer> {
         admin.printer().rows(now, (ArrayNode) now.path("tenants"), COLUMNS);
     }
 
-    private static Column number(String heading, String field) {
-        return new Column(
+    private static TableColumn number(String heading, String field) {
+        return new TableColumn(
                 heading, row -> Long.toString(Math.round(row.path(field).asDouble())));
     }
 

@@ -71,7 +71,7 @@ public final class ConfigLoader {
                     && i + 1 < flags.size()
                     && !flags.get(i + 1).startsWith("--");
             if (spec == null) {
-                String meant = Names.nearest(parts[0], byFlag.keySet())
+                String meant = Spelling.nearest(parts[0], byFlag.keySet())
                         .map(flag -> "; did you mean " + flag + "?")
                         .orElse("");
                 problems.add(new ConfigProblem(parts[0], "", ConfigProblem.FLAG, "is not a flag" + meant));

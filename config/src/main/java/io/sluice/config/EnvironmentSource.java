@@ -59,7 +59,7 @@ final class EnvironmentSource {
     /** Scripts may have variables of their own, such as SLUICE_VERSION. */
     private void refuseIfMisspelt(String variable) {
         String meant = Stream.concat(
-                        byFlag(variable), Names.nearest(variable, byVariable.keySet(), LETTERS_OFF).stream())
+                        byFlag(variable), Spelling.nearest(variable, byVariable.keySet(), LETTERS_OFF).stream())
                 .findFirst()
                 .orElse("");
         boolean ofASection = byVariable.values().stream()

@@ -86,7 +86,7 @@ final class YamlSource {
         Set<String> known = keysUnder(prefix);
         SettingSpec spec = specs.get(path);
         if (!known.contains(key)) {
-            problem(path, "", at(tuple.getKeyNode()), "is not a setting; " + Names.didYouMean(key, known));
+            problem(path, "", at(tuple.getKeyNode()), "is not a setting; " + Spelling.didYouMean(key, known));
         } else if (spec == null) {
             mapping(path + ".", tuple.getValueNode());
         } else {

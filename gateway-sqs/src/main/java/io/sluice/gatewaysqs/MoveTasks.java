@@ -41,7 +41,7 @@ final class MoveTasks {
         int perSecond = parameters.number(RATE, 0, 1, MAX_PER_SECOND);
         Found source = find(request, SOURCE, parameters.required(SOURCE));
         Found target = to.isEmpty() ? null : find(request, DESTINATION, to);
-        if (source != null && Queues.sources(request, source.address()).isEmpty()) {
+        if (source != null && QueueActions.sources(request, source.address()).isEmpty()) {
             parameters.fail(Fault.invalid("Source queue must be configured as a Dead Letter Queue."));
         }
         if (source != null
@@ -54,12 +54,13 @@ final class MoveTasks {
         }
         String queue = target == null ? "" : target.address().queue();
         admin.redrive(request.caller(), source.address(), queue, perSecond)
-                .onFailure(failure -> request.reply().refuse(Queues.unavailable()))
+                .onFailure(failure -> request.reply().refuse(QueueActions.unavailable()))
                 .onSuccess(verdict -> {
                     if (verdict instanceof Verdict.Refused refused && refused.code() == ErrorCode.ALREADY_EXISTS) {
                         request.reply().refuse(RUNNING);
                     } else {
-                        Queues.whenDone(request, Future.succeededFuture(verdict), () -> answerHandle(request, source));
+                        QueueActions.whenDone(
+                                request, Future.succeededFuture(verdict), () -> answerHandle(request, source));
                     }
                 });
     }
@@ -95,8 +96,8 @@ final class MoveTasks {
     /** @param then given the task that the queue had last, or null */
     private void withLast(SqsRequest request, Found queue, Consumer<@Nullable Redrive> then) {
         admin.lastRedrive(request.caller(), queue.address())
-                .onFailure(failure -> request.reply().refuse(Queues.unavailable()))
-                .onSuccess(last -> Queues.whenDone(
+                .onFailure(failure -> request.reply().refuse(QueueActions.unavailable()))
+                .onSuccess(last -> QueueActions.whenDone(
                         request, Future.succeededFuture(last.verdict()), () -> then.accept(last.redrive())));
     }
 
@@ -151,7 +152,7 @@ final class MoveTasks {
             if (task == null || task.startedMs() != handle.startedMs()) {
                 request.reply().refuse(new Fault(Code.RESOURCE_NOT_FOUND, "Task does not exist."));
             } else {
-                Queues.whenDone(
+                QueueActions.whenDone(
                         request,
                         admin.stopRedrive(request.caller(), source.address()),
                         () -> answerMoved(request, source));

@@ -38,9 +38,9 @@ final class QueueSetup {
             "FifoThroughputLimit");
 
     private final QueueAdmin admin;
-    private final Queues queues;
+    private final QueueActions queues;
 
-    QueueSetup(QueueAdmin admin, Queues queues) {
+    QueueSetup(QueueAdmin admin, QueueActions queues) {
         this.admin = admin;
         this.queues = queues;
     }
@@ -57,7 +57,7 @@ final class QueueSetup {
             return;
         }
         admin.count(request.caller(), queue.address())
-                .onFailure(failure -> request.reply().refuse(Queues.unavailable()))
+                .onFailure(failure -> request.reply().refuse(QueueActions.unavailable()))
                 .onSuccess(count -> {
                     if (count.verdict() instanceof Verdict.Refused refused) {
                         request.reply()
@@ -93,8 +93,8 @@ final class QueueSetup {
         Map<String, String> present = new LinkedHashMap<>(request.attributes().read(queue.address(), queue.view()));
         present.put("QueueArn", request.names().arn(request.region(), queue.address()));
         Map<String, String> labels = queue.view().labels();
-        present.put("CreatedTimestamp", labels.getOrDefault(Queues.CREATED, "0"));
-        present.put("LastModifiedTimestamp", labels.getOrDefault(Queues.MODIFIED, "0"));
+        present.put("CreatedTimestamp", labels.getOrDefault(QueueActions.CREATED, "0"));
+        present.put("LastModifiedTimestamp", labels.getOrDefault(QueueActions.MODIFIED, "0"));
         return present;
     }
 

@@ -1,7 +1,7 @@
 package io.sluice.gatewaysqs;
 
 import io.sluice.gatewaysqs.message.Checksums;
-import io.sluice.gatewaysqs.message.Draft;
+import io.sluice.gatewaysqs.message.MessageToSend;
 import io.sluice.gatewaysqs.message.SqsMessage;
 import io.sluice.gatewaysqs.message.StoredForm;
 import io.sluice.gatewaysqs.queue.QueueSettings;
@@ -38,7 +38,7 @@ final class Sending {
     void send(SqsRequest request) {
         Parameters parameters = request.parameters();
         Target target = target(request);
-        Draft draft = Draft.read(parameters);
+        MessageToSend draft = MessageToSend.read(parameters);
         if (target != null) {
             parameters.check(checkIds(draft, target.settings));
             parameters.check(check(draft, target.settings));
@@ -56,10 +56,10 @@ final class Sending {
             return;
         }
         Batch batch = new Batch(request, entries);
-        Draft[] drafts = new Draft[entries.size()];
+        MessageToSend[] drafts = new MessageToSend[entries.size()];
         int bytes = 0;
         for (int i = 0; i < drafts.length; i++) {
-            drafts[i] = Draft.read(entries.get(i));
+            drafts[i] = MessageToSend.read(entries.get(i));
             bytes += drafts[i].sizeBytes();
             Fault unnamed = checkIds(drafts[i], target.settings);
             if (unnamed != null) {
@@ -97,7 +97,7 @@ final class Sending {
         return queue == null ? null : new Target(request, queue.address(), queue.settings());
     }
 
-    private static @Nullable Fault check(Draft draft, QueueSettings settings) {
+    private static @Nullable Fault check(MessageToSend draft, QueueSettings settings) {
         if (draft.sizeBytes() > settings.maxMessageBytes()) {
             return Fault.invalid("One or more parameters are invalid. Reason: Message must be shorter than "
                     + settings.maxMessageBytes() + " bytes.");
@@ -109,7 +109,7 @@ final class Sending {
     }
 
     /** Without these a FIFO queue refuses a batch as a whole. */
-    private static @Nullable Fault checkIds(Draft draft, QueueSettings settings) {
+    private static @Nullable Fault checkIds(MessageToSend draft, QueueSettings settings) {
         if (!settings.fifo()) {
             return null;
         }
@@ -127,7 +127,10 @@ final class Sending {
     }
 
     private void publish(
-            Target target, Draft draft, Consumer<JsonObject> whenStored, BiConsumer<Fault, Integer> whenRefused) {
+            Target target,
+            MessageToSend draft,
+            Consumer<JsonObject> whenStored,
+            BiConsumer<Fault, Integer> whenRefused) {
         QueueSettings settings = target.settings;
         byte[] body = draft.body().getBytes(StandardCharsets.UTF_8);
         String deduplicationId = settings.fifo() && draft.deduplicationId().isEmpty()
@@ -143,7 +146,7 @@ final class Sending {
                 deduplicationId,
                 settings.fifo() ? sequences.next() : 0);
         String scope = settings.deduplicatesByGroup() ? draft.groupId() + " " : "";
-        long delayMs = settings.fifo() || draft.delaySeconds() == Draft.NO_DELAY
+        long delayMs = settings.fifo() || draft.delaySeconds() == MessageToSend.NO_DELAY
                 ? Message.QUEUE_DELAY
                 : draft.delaySeconds() * 1_000L;
         Message form = StoredForm.toMessage(message, settings.fifo() ? scope + deduplicationId : "", delayMs);

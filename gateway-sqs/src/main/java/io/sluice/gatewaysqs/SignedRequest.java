@@ -1,7 +1,7 @@
 package io.sluice.gatewaysqs;
 
 import io.sluice.gateway.spi.RequestReceiver;
-import io.sluice.gatewaysqs.message.Draft;
+import io.sluice.gatewaysqs.message.MessageToSend;
 import io.sluice.gatewaysqs.queue.QueueNames;
 import io.sluice.gatewaysqs.signature.SignedHead;
 import io.sluice.gatewaysqs.wire.Call;
@@ -100,7 +100,7 @@ final class SignedRequest implements RequestReceiver {
     /** Tracing agents add it to requests without the client's doing, so a wrong one is not the client's fault. */
     private String traceHeader() {
         String header = request.getHeader("X-Amzn-Trace-Id");
-        return header != null && Draft.isTraceHeader(header) ? header : "";
+        return header != null && MessageToSend.isTraceHeader(header) ? header : "";
     }
 
     private String base() {

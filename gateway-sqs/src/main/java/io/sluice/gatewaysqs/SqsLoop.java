@@ -31,7 +31,7 @@ final class SqsLoop implements LoopProtocol {
     private final LongSupplier nowMs;
     private final LinkMeters meters;
     private final Sending sending;
-    private final Queues queues;
+    private final QueueActions queues;
     private final QueueSetup setup;
     private final MoveTasks moves;
     private final Map<String, KeySession> sessions = new HashMap<>();
@@ -48,7 +48,7 @@ final class SqsLoop implements LoopProtocol {
         this.nowMs = nowMs;
         this.meters = services.meters("sqs");
         this.sending = new Sending(sequences);
-        this.queues = new Queues(directory, admin, nowMs);
+        this.queues = new QueueActions(directory, admin, nowMs);
         this.setup = new QueueSetup(admin, queues);
         this.moves = new MoveTasks(admin);
     }

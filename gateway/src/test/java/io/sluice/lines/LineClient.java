@@ -9,8 +9,8 @@ import io.sluice.gateway.spi.HeldPublishers;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Peer;
-import io.sluice.gateway.spi.Receiver;
 import io.sluice.gateway.spi.Wire;
+import io.sluice.gateway.spi.WireReceiver;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageFormat;
@@ -27,7 +27,7 @@ import io.sluice.tenantmanager.api.Credential;
 import java.nio.charset.StandardCharsets;
 
 /** One client with a socket of its own. */
-final class LineClient implements ClientLink, Receiver, HeldPublishers.Answers {
+final class LineClient implements ClientLink, WireReceiver, HeldPublishers.Answers {
     private static final int SILENCE_MS = 60_000;
     private static final HeldPublishers.Bounds HELD = HeldPublishers.Bounds.ofBytes(10_000);
 

@@ -2,11 +2,11 @@ package io.sluice.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.benchmark.chaos.ChaosFault;
 import io.sluice.benchmark.chaos.ChaosOptions;
 import io.sluice.benchmark.chaos.ChaosOptions.Load;
 import io.sluice.benchmark.chaos.ChaosReport;
 import io.sluice.benchmark.chaos.ChaosRun;
-import io.sluice.benchmark.chaos.Fault;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -23,8 +23,13 @@ import org.slf4j.LoggerFactory;
 @Timeout(600)
 class ChaosIT {
     private static final Logger LOG = LoggerFactory.getLogger(ChaosIT.class);
-    private static final List<Fault> FAULTS = List.of(
-            Fault.CUT_CLIENTS, Fault.REST, Fault.DISK_SLOW, Fault.POWER_CUT, Fault.CLOCK_JUMP, Fault.KILL_MAJORITY);
+    private static final List<ChaosFault> FAULTS = List.of(
+            ChaosFault.CUT_CLIENTS,
+            ChaosFault.REST,
+            ChaosFault.DISK_SLOW,
+            ChaosFault.POWER_CUT,
+            ChaosFault.CLOCK_JUMP,
+            ChaosFault.KILL_MAJORITY);
     private static final Load LOAD = new Load(3, 2_000);
 
     @TempDir
@@ -43,10 +48,10 @@ class ChaosIT {
     @Test
     @Tag("long")
     void norWithADiskThatFailsLittleMemoryAndLatePackets() throws Exception {
-        suffer(List.of(Fault.DISK_FAILS, Fault.LITTLE_MEMORY, Fault.DELAY), false);
+        suffer(List.of(ChaosFault.DISK_FAILS, ChaosFault.LITTLE_MEMORY, ChaosFault.DELAY), false);
     }
 
-    private ChaosReport suffer(List<Fault> faults, boolean loopback) throws Exception {
+    private ChaosReport suffer(List<ChaosFault> faults, boolean loopback) throws Exception {
         long seed = Long.getLong("sluice.test.seed", 3);
         ChaosOptions options =
                 new ChaosOptions(0, seed, 3, faults, 600, LOAD, "256m", folder.resolve("run"), false, loopback);

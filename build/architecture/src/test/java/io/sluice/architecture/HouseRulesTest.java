@@ -18,6 +18,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 final class HouseRulesTest {
@@ -79,6 +80,20 @@ final class HouseRulesTest {
                                 type, type.getName() + " extends the concrete " + parent.getName())));
             }
         }));
+    }
+
+    @Test
+    void aSimpleNameStandsForOneClass() {
+        Map<String, Long> counts = Ours.classes().stream()
+                .filter(JavaClass::isTopLevelClass)
+                .collect(Collectors.groupingBy(JavaClass::getSimpleName, Collectors.counting()));
+        Ours.obey(classes()
+                .that()
+                .areTopLevelClasses()
+                .and()
+                .haveNameNotMatching(".*[.](Main|package-info)")
+                .should(ArchCondition.from(
+                        describe("have a name of their own", type -> counts.get(type.getSimpleName()) == 1))));
     }
 
     @Test

@@ -20,6 +20,10 @@ final class Ours {
         rule.allowEmptyShould(true).check(CLASSES);
     }
 
+    static JavaClasses classes() {
+        return CLASSES;
+    }
+
     private static boolean isWrittenByHand(JavaClass type) {
         return !type.getPackageName().contains("jmh_generated");
     }

@@ -34,7 +34,7 @@ public final class Checksums {
 
     /** Of the system attributes, among which is this one. */
     public static String ofTraceHeader(String value) {
-        return ofAttributes(List.of(Attribute.ofText(Draft.TRACE_HEADER, Attribute.STRING, value)));
+        return ofAttributes(List.of(Attribute.ofText(MessageToSend.TRACE_HEADER, Attribute.STRING, value)));
     }
 
     private static void add(MessageDigest sum, byte[] bytes) {

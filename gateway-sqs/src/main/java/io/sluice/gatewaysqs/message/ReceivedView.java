@@ -36,7 +36,7 @@ public record ReceivedView(AttributeFilter system, AttributeFilter attributes) {
         put(shown, "MessageGroupId", message.groupId());
         put(shown, "MessageDeduplicationId", message.deduplicationId());
         put(shown, "SequenceNumber", sequence);
-        put(shown, Draft.TRACE_HEADER, message.traceHeader());
+        put(shown, MessageToSend.TRACE_HEADER, message.traceHeader());
         put(shown, "DeadLetterQueueSourceArn", delivery.sourceArn);
         if (!shown.isEmpty()) {
             json.put("Attributes", shown);

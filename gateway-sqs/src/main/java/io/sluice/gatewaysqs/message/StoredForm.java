@@ -77,7 +77,7 @@ public final class StoredForm {
         Metadata metadata =
                 origin != null && origin.protocol() == OriginSection.SQS ? Metadata.decode(origin.metadata()) : null;
         List<Attribute> attributes = attributes(MessageReader.headers(message, at), metadata);
-        Body body = Body.read(message, at);
+        TextBody body = TextBody.read(message, at);
         if (!body.encoding().isEmpty()) {
             attributes.add(Attribute.ofText(ENCODING, Attribute.STRING, body.encoding()));
         }

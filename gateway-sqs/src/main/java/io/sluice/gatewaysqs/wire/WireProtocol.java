@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 public interface WireProtocol {
     /** The protocol of a request; the newer one where nothing tells. */
     static WireProtocol of(MultiMap headers) {
-        return headers.contains(JsonProtocol.TARGET) || isJson(headers.get("Content-Type"))
-                ? JsonProtocol.INSTANCE
+        return headers.contains(AwsJsonProtocol.TARGET) || isJson(headers.get("Content-Type"))
+                ? AwsJsonProtocol.INSTANCE
                 : QueryProtocol.INSTANCE;
     }
 
     private static boolean isJson(@Nullable String contentType) {
-        return contentType != null && contentType.startsWith(JsonProtocol.TYPE);
+        return contentType != null && contentType.startsWith(AwsJsonProtocol.TYPE);
     }
 
     /** @param uri as in the request line */

@@ -7,8 +7,8 @@ import io.sluice.gateway.spi.Backlog;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.Inflow;
 import io.sluice.gateway.spi.LinkMeters;
-import io.sluice.gateway.spi.Receiver;
 import io.sluice.gateway.spi.Wire;
+import io.sluice.gateway.spi.WireReceiver;
 import io.sluice.protocol.frame.BadFrame;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.FrameDecoder;
@@ -24,7 +24,7 @@ import java.util.ArrayDeque;
  * <p><em>Invariants:</em> frames are served in the order in which they came, and all of them before the connection is
  * told that it is closed. <em>Confined to:</em> one event loop.
  */
-final class FrameReader implements Receiver {
+final class FrameReader implements WireReceiver {
     private final ClientConnection connection;
     private final LinkMeters meters;
     private final Inflow inflow;

@@ -5,7 +5,7 @@ import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;
 import io.sluice.gateway.spi.HeldPublishers.Producer;
 import io.sluice.gateway.spi.LinkMeters;
-import io.sluice.gateway.spi.Receiver;
+import io.sluice.gateway.spi.WireReceiver;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.MessageWriter;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * Text messages of one JSON client to frames; publishes go through {@link HeldPublishers}. <em>Confined to:</em> the
  * connection's event loop.
  */
-final class JsonRequests implements Receiver {
+final class JsonRequests implements WireReceiver {
     private static final int DEFAULT_PREFETCH = 100;
     private static final int SHOWN_CHARS = 40;
 

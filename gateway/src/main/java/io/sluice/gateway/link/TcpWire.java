@@ -8,8 +8,8 @@ import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.Inflow;
 import io.sluice.gateway.spi.Outflow;
-import io.sluice.gateway.spi.Receiver;
 import io.sluice.gateway.spi.Wire;
+import io.sluice.gateway.spi.WireReceiver;
 import io.vertx.core.Future;
 import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.core.internal.net.NetSocketInternal;
@@ -44,7 +44,7 @@ public final class TcpWire implements Wire {
     }
 
     @Override
-    public void open(ClientConnection connection, Receiver receiver) {
+    public void open(ClientConnection connection, WireReceiver receiver) {
         outflow.whenWritable(connection::writable);
         socket.handler(bytes -> Guard.serve(this, () -> receiver.read(((BufferInternal) bytes).getByteBuf())));
         socket.closeHandler(end -> {

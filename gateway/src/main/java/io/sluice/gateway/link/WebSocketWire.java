@@ -15,8 +15,8 @@ import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.Endpoint;
 import io.sluice.gateway.spi.Inflow;
 import io.sluice.gateway.spi.Outflow;
-import io.sluice.gateway.spi.Receiver;
 import io.sluice.gateway.spi.Wire;
+import io.sluice.gateway.spi.WireReceiver;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpClosedException;
 import io.vertx.core.http.ServerWebSocket;
@@ -82,7 +82,7 @@ public final class WebSocketWire implements Wire {
     }
 
     @Override
-    public void open(ClientConnection connection, Receiver receiver) {
+    public void open(ClientConnection connection, WireReceiver receiver) {
         ChannelPipeline pipeline = channel().pipeline();
         outflow.whenWritable(connection::writable);
         beforeLogin = BytesBeforeLogin.guard(pipeline, () -> {
@@ -103,7 +103,7 @@ public final class WebSocketWire implements Wire {
         watchEnd(connection, receiver);
     }
 
-    private void readText(ClientConnection connection, Receiver receiver) {
+    private void readText(ClientConnection connection, WireReceiver receiver) {
         socket.textMessageHandler(text -> Guard.serve(this, () -> receiver.read(text)));
         socket.binaryMessageHandler(bytes ->
                 connection.broken("subprotocol " + endpoint.subprotocol() + " takes text messages, got binary"));
@@ -114,7 +114,7 @@ public final class WebSocketWire implements Wire {
         });
     }
 
-    private void readBinary(WebSocketFrame frame, ClientConnection connection, Receiver receiver) {
+    private void readBinary(WebSocketFrame frame, ClientConnection connection, WireReceiver receiver) {
         if (frame.isText()) {
             connection.broken("subprotocol " + endpoint.subprotocol() + " takes binary messages, got text");
         } else if (frame.isBinary() || frame.isContinuation()) {
@@ -126,7 +126,7 @@ public final class WebSocketWire implements Wire {
         }
     }
 
-    private void watchEnd(ClientConnection connection, Receiver receiver) {
+    private void watchEnd(ClientConnection connection, WireReceiver receiver) {
         socket.exceptionHandler(cause -> {
             // A connection that breaks is no mistake of the client's; the close handler follows.
             if (!(cause instanceof HttpClosedException)) {

@@ -20,7 +20,7 @@ public interface Wire extends Peer {
     String subprotocol();
 
     /** Hands over what the client sends from now on. Call it once, before {@link LoopProtocol#accept} returns. */
-    void open(ClientConnection connection, Receiver receiver);
+    void open(ClientConnection connection, WireReceiver receiver);
 
     /** Charges what the client was sent and has not taken; each write is announced to it. */
     Outflow outflow();

@@ -8,7 +8,7 @@
  *   <li>Implement {@link io.sluice.gateway.spi.GatewayProtocol}. It names its {@link io.sluice.gateway.spi.Endpoint}s,
  *       and makes a {@link io.sluice.gateway.spi.LoopProtocol} for each event loop.
  *   <li>For each client that connects, implement {@link io.sluice.gateway.spi.ClientLink} (frames to the client) and
- *       {@link io.sluice.gateway.spi.Receiver} (bytes or text from the client).
+ *       {@link io.sluice.gateway.spi.WireReceiver} (bytes or text from the client).
  *       {@link io.sluice.gateway.spi.LoopServices#connect} returns the {@link io.sluice.gateway.spi.ClientConnection}
  *       that takes the client's requests as frames. {@link io.sluice.gateway.spi.Wire#open} starts reading.
  *   <li>Log the client in with {@link io.sluice.gateway.spi.ClientConnection#open}.

@@ -3,7 +3,7 @@ package io.sluice.queuegroups.api;
 /**
  * Which messages of a queue somebody wants to look at, the oldest first.
  *
- * @param after the {@link PeekedMessage#place} that was seen last, 0 to begin
+ * @param after the {@link InspectedMessage#place} that was seen last, 0 to begin
  * @param most how many messages
  * @param content whether keys, headers and bodies are read as well
  */

@@ -1,6 +1,6 @@
 package io.sluice.queuegroups.bus;
 
-import io.sluice.queuegroups.api.PeekedMessage;
+import io.sluice.queuegroups.api.InspectedMessage;
 import io.sluice.queuegroups.api.PeekedMessages;
 import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
@@ -18,7 +18,7 @@ final class PeekedWire implements LocalCodec.WireForm<PeekedMessages> {
     public void write(Buffer target, PeekedMessages peeked) {
         target.appendByte(VERSION).appendLong(peeked.next());
         target.appendInt(peeked.messages().size());
-        for (PeekedMessage message : peeked.messages()) {
+        for (InspectedMessage message : peeked.messages()) {
             target.appendLong(message.place()).appendInt(message.deliveries()).appendInt(message.failures());
             target.appendLong(message.publishedMs())
                     .appendLong(message.expiryMs())
@@ -33,13 +33,13 @@ final class PeekedWire implements LocalCodec.WireForm<PeekedMessages> {
     @Override
     public PeekedMessages read(Buffer source, int position) {
         CommandWire.requireVersion(source.getByte(position), VERSION);
-        List<PeekedMessage> messages = new ArrayList<>();
+        List<InspectedMessage> messages = new ArrayList<>();
         int at = position + 13;
         for (int left = source.getInt(position + 9); left > 0; left--) {
             int letterBytes = DeadLetterWire.bytes(source, at + 40);
             int contentAt = at + 44 + letterBytes;
             int length = source.getInt(contentAt - 4);
-            messages.add(new PeekedMessage(
+            messages.add(new InspectedMessage(
                     source.getLong(at),
                     source.getInt(at + 8),
                     source.getInt(at + 12),

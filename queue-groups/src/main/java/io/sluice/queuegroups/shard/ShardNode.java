@@ -8,6 +8,8 @@ import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.queuegroups.api.UsageListener;
 import io.sluice.queuegroups.bus.BusCodecs;
 import io.sluice.queuegroups.bus.BusRouter;
+import io.sluice.queuegroups.shard.figures.NodeFigures;
+import io.sluice.queuegroups.shard.leader.ReplicaDisks;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.shard;
 
+import io.sluice.queuegroups.shard.dispatch.BodyReaders;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
 

@@ -1,6 +1,4 @@
-/**
- * A shard's leader: fair append in front of the log, the log's state machine, the group verticles that perform effects.
- */
+/** Starts the shards of a node: puts the parts of each together, and connects it to the event bus. */
 @NullMarked
 package io.sluice.queuegroups.shard;
 

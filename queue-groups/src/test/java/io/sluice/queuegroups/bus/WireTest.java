@@ -10,11 +10,11 @@ import io.sluice.protocol.QueueBounds;
 import io.sluice.protocol.RedriveState;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ConsumerAsk;
+import io.sluice.queuegroups.api.InspectedMessage;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.MoveStatus;
 import io.sluice.queuegroups.api.Origin;
-import io.sluice.queuegroups.api.PeekedMessage;
 import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.QueueCounters;
 import io.sluice.queuegroups.api.QueueDetails;
@@ -64,8 +64,8 @@ class WireTest {
         ByteBuffer content = ByteBuffer.wrap(new byte[] {1, 2, 3});
         PeekedMessages peeked = new PeekedMessages(
                 List.of(
-                        new PeekedMessage(1, 2, 3, 4, 5, 6, DEAD_LETTER, content),
-                        new PeekedMessage(7, 8, 9, 10, 11, 12, null, content)),
+                        new InspectedMessage(1, 2, 3, 4, 5, 6, DEAD_LETTER, content),
+                        new InspectedMessage(7, 8, 9, 10, 11, 12, null, content)),
                 13);
         assertThat(roundTrip(new PeekedWire(), peeked)).isEqualTo(peeked);
     }

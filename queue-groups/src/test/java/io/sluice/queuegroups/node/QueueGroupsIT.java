@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.CommandType;
-import io.sluice.queuegroups.api.PeekedMessage;
+import io.sluice.queuegroups.api.InspectedMessage;
 import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -125,7 +125,7 @@ class QueueGroupsIT {
                     .hasSizeBetween(10, 20)
                     .allSatisfy(message ->
                             assertThat(message.content().hasRemaining()).isTrue());
-            PeekedMessage last = page.messages().get(page.messages().size() - 1);
+            InspectedMessage last = page.messages().get(page.messages().size() - 1);
             assertThat(node.peek(page.next(), 1).messages().get(0).place()).isEqualTo(last.place() + 1);
             assertThat(node.stats(0).ready()).isEqualTo(30);
         }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * A log in memory that applies on a thread of its own; it can hold entries back, fail appends and pretend that nothing
  * is cached.
  */
-final class MemoryLog implements ReplicatedLog {
+public final class MemoryLog implements ReplicatedLog {
     private final LogStateMachine machine;
     private final ConcurrentSkipListMap<Long, ByteBuffer> entries = new ConcurrentSkipListMap<>();
     private final ExecutorService applyThread = Executors.newSingleThreadExecutor();
@@ -33,12 +33,12 @@ final class MemoryLog implements ReplicatedLog {
     private volatile long freeDiskBytes = Long.MAX_VALUE;
     private long lastIndex;
 
-    MemoryLog(LogStateMachine machine) {
+    public MemoryLog(LogStateMachine machine) {
         this.machine = machine;
     }
 
     /** Returns when it leads. */
-    void lead() throws Exception {
+    public void lead() throws Exception {
         applyThread
                 .submit(() -> {
                     machine.onLeading(1);
@@ -48,20 +48,20 @@ final class MemoryLog implements ReplicatedLog {
     }
 
     /** Entries appended from now on are applied only after {@link #release}. */
-    void hold() {
+    public void hold() {
         gate = new CompletableFuture<>();
     }
 
-    void release() {
+    public void release() {
         gate.complete(null);
     }
 
-    void failAppends(boolean fail) {
+    public void failAppends(boolean fail) {
         failing = fail;
     }
 
     /** The next entries are refused at once, as those that are too large. */
-    void refuse(int count) {
+    public void refuse(int count) {
         refusals = count;
     }
 
@@ -73,7 +73,7 @@ final class MemoryLog implements ReplicatedLog {
         freeDiskBytes = bytes;
     }
 
-    List<ByteBuffer> entries() {
+    public List<ByteBuffer> entries() {
         return List.copyOf(entries.values());
     }
 

@@ -23,10 +23,10 @@ final class ChangeSet {
     boolean created;
 
     @Nullable
-    Tenant tenant;
+    TenantRecord tenant;
 
     @Nullable
-    Tenant removed;
+    TenantRecord removed;
 
     @Nullable
     Plan plan;
@@ -78,21 +78,21 @@ final class ChangeSet {
         return Math.floorMod(state.counters().placed() + placed++, Math.max(1, shardCount));
     }
 
-    void defineGroup(Tenant owner, Group group) {
+    void defineGroup(TenantRecord owner, GroupRecord group) {
         task(ShardTask.Kind.DEFINE_GROUP, owner, group, null, 0);
     }
 
-    void defineQueue(Tenant owner, Group group, Queue queue) {
-        Queue target = group.queues().get(queue.deadLetterQueue());
+    void defineQueue(TenantRecord owner, GroupRecord group, QueueRecord queue) {
+        QueueRecord target = group.queues().get(queue.deadLetterQueue());
         task(ShardTask.Kind.DEFINE_QUEUE, owner, group, queue, target == null ? 0 : target.id());
     }
 
-    void deleteQueue(Tenant owner, Group group, Queue queue) {
+    void deleteQueue(TenantRecord owner, GroupRecord group, QueueRecord queue) {
         dropTasks(group.id(), queue.id());
         task(ShardTask.Kind.DELETE_QUEUE, owner, group, queue, 0);
     }
 
-    void deleteGroup(Tenant owner, Group group) {
+    void deleteGroup(TenantRecord owner, GroupRecord group) {
         dropTasks(group.id(), -1);
         task(ShardTask.Kind.DELETE_GROUP, owner, group, null, 0);
     }
@@ -106,19 +106,24 @@ final class ChangeSet {
         }
     }
 
-    void moveGroup(Tenant owner, Group group, int toShard) {
+    void moveGroup(TenantRecord owner, GroupRecord group, int toShard) {
         task(ShardTask.Kind.MOVE_GROUP, owner, group, null, 0, toShard);
     }
 
-    private void task(ShardTask.Kind kind, Tenant owner, Group group, @Nullable Queue queue, long deadLetterQueueId) {
+    private void task(
+            ShardTask.Kind kind,
+            TenantRecord owner,
+            GroupRecord group,
+            @Nullable QueueRecord queue,
+            long deadLetterQueueId) {
         task(kind, owner, group, queue, deadLetterQueueId, 0);
     }
 
     private void task(
             ShardTask.Kind kind,
-            Tenant owner,
-            Group group,
-            @Nullable Queue queue,
+            TenantRecord owner,
+            GroupRecord group,
+            @Nullable QueueRecord queue,
             long deadLetterQueueId,
             int toShard) {
         touchedGroups.add(group.id());

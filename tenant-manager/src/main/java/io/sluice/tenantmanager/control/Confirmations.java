@@ -40,10 +40,10 @@ final class Confirmations {
         }
         Set<String> touched = new LinkedHashSet<>();
         for (ShardTask task : sample.values()) {
-            Tenant tenant = state.tenant(task.tenant());
-            Group group = tenant == null ? null : tenant.groups().get(task.group());
+            TenantRecord tenant = state.tenant(task.tenant());
+            GroupRecord group = tenant == null ? null : tenant.groups().get(task.group());
             if (tenant != null && group != null && group.id() == task.groupId()) {
-                Group ready = ready(group, readyByGroup.getOrDefault(group.id(), Set.of()));
+                GroupRecord ready = ready(group, readyByGroup.getOrDefault(group.id(), Set.of()));
                 state.put(tenant.withGroup(ready, tenant.changedMs()));
                 touched.add(tenant.name());
             }
@@ -57,10 +57,10 @@ final class Confirmations {
     }
 
     /** Id 0 stands for the group itself. */
-    private static Group ready(Group group, Set<Long> ids) {
-        TreeMap<String, Queue> queues = new TreeMap<>(group.queues());
+    private static GroupRecord ready(GroupRecord group, Set<Long> ids) {
+        TreeMap<String, QueueRecord> queues = new TreeMap<>(group.queues());
         queues.replaceAll((name, queue) -> ids.contains(queue.id()) ? queue.asReady() : queue);
-        Group replaced = group.withQueues(queues);
+        GroupRecord replaced = group.withQueues(queues);
         return ids.contains(0L) ? replaced.asReady() : replaced;
     }
 }

@@ -143,7 +143,7 @@ public final class ControlMachine {
         }
         Plan plan = pending.plan;
         if (plan != null) {
-            for (Tenant tenant : state.tenants().values()) {
+            for (TenantRecord tenant : state.tenants().values()) {
                 if (tenant.plan().equals(plan.name())) {
                     names.add(tenant.name());
                 }

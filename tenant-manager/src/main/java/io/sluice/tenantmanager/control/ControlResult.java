@@ -18,7 +18,7 @@ public sealed interface ControlResult {
      */
     record Done(
             boolean created,
-            @Nullable Tenant tenant,
+            @Nullable TenantRecord tenant,
             List<String> createdKeys,
             List<Change> changes,
             List<Long> tasks,

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * which sees each value whole but two values perhaps of different moments.
  */
 public final class ControlState {
-    private final ConcurrentSkipListMap<String, Tenant> tenants = new ConcurrentSkipListMap<>();
+    private final ConcurrentSkipListMap<String, TenantRecord> tenants = new ConcurrentSkipListMap<>();
     private final Set<Long> accounts = ConcurrentHashMap.newKeySet();
     private final ConcurrentSkipListMap<String, Plan> plans = new ConcurrentSkipListMap<>();
     private final ConcurrentSkipListMap<Long, ShardTask> tasks = new ConcurrentSkipListMap<>();
@@ -38,11 +38,11 @@ public final class ControlState {
         Plan.predefined().forEach(plan -> plans.put(plan.name(), plan));
     }
 
-    public @Nullable Tenant tenant(String name) {
+    public @Nullable TenantRecord tenant(String name) {
         return tenants.get(name);
     }
 
-    public NavigableMap<String, Tenant> tenants() {
+    public NavigableMap<String, TenantRecord> tenants() {
         return java.util.Collections.unmodifiableNavigableMap(tenants);
     }
 
@@ -96,7 +96,7 @@ public final class ControlState {
     }
 
     /** The tenant's limits with its plan's below. */
-    public LimitSettings effectiveLimits(Tenant tenant) {
+    public LimitSettings effectiveLimits(TenantRecord tenant) {
         Plan plan = plans.get(tenant.plan());
         return plan == null ? tenant.limits() : plan.limits().with(tenant.limits());
     }
@@ -111,13 +111,13 @@ public final class ControlState {
         counters = new Counters(c.lastIndex(), c.timeMs(), c.auditSequence(), c.placed() + count);
     }
 
-    void put(Tenant tenant) {
+    void put(TenantRecord tenant) {
         tenants.put(tenant.name(), tenant);
         accounts.add(tenant.account());
     }
 
     void removeTenant(String name) {
-        Tenant removed = tenants.remove(name);
+        TenantRecord removed = tenants.remove(name);
         if (removed != null) {
             accounts.remove(removed.account());
         }
@@ -190,7 +190,7 @@ public final class ControlState {
 
     record Image(
             Counters counters,
-            List<Tenant> tenants,
+            List<TenantRecord> tenants,
             List<Plan> plans,
             List<ShardTask> tasks,
             List<AuditRecord> audit,
@@ -200,8 +200,8 @@ public final class ControlState {
     public void verify() {
         Set<Long> ids = new HashSet<>();
         Set<Long> known = new HashSet<>();
-        for (Map.Entry<String, Tenant> entry : tenants.entrySet()) {
-            Tenant tenant = entry.getValue();
+        for (Map.Entry<String, TenantRecord> entry : tenants.entrySet()) {
+            TenantRecord tenant = entry.getValue();
             check(tenant.name().equals(entry.getKey()), "name of tenant " + entry.getKey());
             check(plans.containsKey(tenant.plan()), "plan of tenant " + tenant.name());
             check(ids.add(tenant.id()), "tenant id used twice: " + tenant.name());
@@ -212,11 +212,11 @@ public final class ControlState {
         check(records <= Bounds.AUDIT_RECORDS + Bounds.AUDIT_RECORDS_OF_TENANTS, "audit records " + records);
     }
 
-    private void verify(Tenant tenant, Group group, Set<Long> ids) {
+    private void verify(TenantRecord tenant, GroupRecord group, Set<Long> ids) {
         String where = tenant.name() + ":" + group.name();
         check(ids.add(group.id()), "group id used twice: " + where);
         check(group.ready() || hasTask(group.id(), 0), "group that is not ready has no task: " + where);
-        for (Queue queue : group.queues().values()) {
+        for (QueueRecord queue : group.queues().values()) {
             check(ids.add(queue.id()), "queue id used twice: " + where + "/" + queue.name());
             check(
                     queue.ready() || hasTask(group.id(), queue.id()),

@@ -23,7 +23,7 @@ final class GroupRules {
     private GroupRules() {}
 
     static @Nullable Refused put(ChangeSet pending, ControlCommand.PutGroup put) {
-        Tenant tenant = pending.state().tenant(put.tenant());
+        TenantRecord tenant = pending.state().tenant(put.tenant());
         if (tenant == null) {
             return TenantRules.noTenant(put.tenant());
         }
@@ -37,11 +37,11 @@ final class GroupRules {
     }
 
     static @Nullable Refused putQueue(ChangeSet pending, PutQueue put) {
-        Tenant tenant = pending.state().tenant(put.tenant());
+        TenantRecord tenant = pending.state().tenant(put.tenant());
         if (tenant == null) {
             return TenantRules.noTenant(put.tenant());
         }
-        Group group = tenant.groups().get(put.group());
+        GroupRecord group = tenant.groups().get(put.group());
         if (group == null) {
             return noGroup(tenant, put.group());
         }
@@ -63,8 +63,8 @@ final class GroupRules {
 
     /** Lays a group's definition over the tenant of the change set; {@code field} is where it stands in the request. */
     static @Nullable Refused merge(ChangeSet pending, GroupSpec spec, int shardCount, String field) {
-        Tenant tenant = Objects.requireNonNull(pending.tenant);
-        Group before = tenant.groups().get(spec.name());
+        TenantRecord tenant = Objects.requireNonNull(pending.tenant);
+        GroupRecord before = tenant.groups().get(spec.name());
         if (before != null && spec.form() != null && spec.form() != before.form()) {
             return Refused.conflict(
                     field + "form",
@@ -75,9 +75,9 @@ final class GroupRules {
         if (refused != null) {
             return refused;
         }
-        Group base = before != null ? before : blank(pending, tenant, spec, shardCount);
+        GroupRecord base = before != null ? before : blank(pending, tenant, spec, shardCount);
         Map<String, Integer> changed = new LinkedHashMap<>();
-        Group group = mergeQueues(pending, base, spec.queues(), changed);
+        GroupRecord group = mergeQueues(pending, base, spec.queues(), changed);
         refused = check(pending, tenant, group, changed, field);
         if (refused == null
                 && spec.queues().stream().anyMatch(queue -> !queue.labels().isEmpty())) {
@@ -95,25 +95,25 @@ final class GroupRules {
     }
 
     /** A tenant's groups live together: a flood stays in one shard. The next tenant gets the next one. */
-    private static Group blank(ChangeSet pending, Tenant tenant, GroupSpec spec, int shardCount) {
+    private static GroupRecord blank(ChangeSet pending, TenantRecord tenant, GroupSpec spec, int shardCount) {
         pending.changes.add(Change.create("group " + spec.name()));
         GroupForm form = spec.form() == null ? GroupForm.WORK : spec.form();
         int shard = tenant.groups().values().stream()
-                .mapToInt(Group::shard)
+                .mapToInt(GroupRecord::shard)
                 .findFirst()
                 .orElseGet(() -> pending.nextShard(shardCount));
-        return new Group(pending.nextId(), spec.name(), form, shard, false, new TreeMap<>());
+        return new GroupRecord(pending.nextId(), spec.name(), form, shard, false, new TreeMap<>());
     }
 
     /** {@code changed}: names of the queues that are new or different, with their position in the request. */
-    private static Group mergeQueues(
-            ChangeSet pending, Group base, List<QueueSpec> specs, Map<String, Integer> changed) {
-        TreeMap<String, Queue> queues = new TreeMap<>(base.queues());
+    private static GroupRecord mergeQueues(
+            ChangeSet pending, GroupRecord base, List<QueueSpec> specs, Map<String, Integer> changed) {
+        TreeMap<String, QueueRecord> queues = new TreeMap<>(base.queues());
         Set<Object> deadLetterQueues = QueueRules.deadLetterQueues(specs);
         for (int i = 0; i < specs.size(); i++) {
             QueueSpec spec = specs.get(i);
             String address = base.name() + "/" + spec.name();
-            Queue before = queues.get(spec.name());
+            QueueRecord before = queues.get(spec.name());
             QueueOptions options = (before == null
                             ? QueueRules.defaults(base, spec, deadLetterQueues)
                             : before.options())
@@ -121,12 +121,12 @@ final class GroupRules {
             SortedMap<String, String> labels = labels(before, spec);
             if (before == null) {
                 long id = pending.nextId();
-                queues.put(spec.name(), new Queue(id, spec.name(), options, labels, pending.index(), false));
+                queues.put(spec.name(), new QueueRecord(id, spec.name(), options, labels, pending.index(), false));
                 pending.changes.add(Change.create("queue " + address));
                 changed.put(spec.name(), i);
                 continue;
             }
-            Queue after = before.withLabels(labels);
+            QueueRecord after = before.withLabels(labels);
             if (!after.equals(before)) {
                 pending.changes.add(Change.update(
                         "labels of queue " + address, before.labels().toString(), labels.toString()));
@@ -142,7 +142,7 @@ final class GroupRules {
         return base.withQueues(queues);
     }
 
-    private static SortedMap<String, String> labels(@Nullable Queue before, QueueSpec spec) {
+    private static SortedMap<String, String> labels(@Nullable QueueRecord before, QueueSpec spec) {
         TreeMap<String, String> labels = new TreeMap<>(before == null ? Map.of() : before.labels());
         spec.labels().forEach((name, value) -> {
             if (value == null) {
@@ -155,17 +155,17 @@ final class GroupRules {
     }
 
     private static @Nullable Refused check(
-            ChangeSet pending, Tenant tenant, Group group, Map<String, Integer> changed, String field) {
+            ChangeSet pending, TenantRecord tenant, GroupRecord group, Map<String, Integer> changed, String field) {
         for (Map.Entry<String, Integer> entry : changed.entrySet()) {
-            Queue queue = Objects.requireNonNull(group.queues().get(entry.getKey()));
-            Group before = tenant.groups().get(group.name());
-            Queue same = before == null ? null : before.queues().get(queue.name());
+            QueueRecord queue = Objects.requireNonNull(group.queues().get(entry.getKey()));
+            GroupRecord before = tenant.groups().get(group.name());
+            QueueRecord same = before == null ? null : before.queues().get(queue.name());
             Refused refused = QueueRules.check(group, queue, same, field + "queues[" + entry.getValue() + "].");
             if (refused != null) {
                 return refused;
             }
         }
-        Group before = tenant.groups().get(group.name());
+        GroupRecord before = tenant.groups().get(group.name());
         int had = before == null ? 0 : before.queues().size();
         int added = group.queues().size() - had;
         return added == 0
@@ -173,12 +173,12 @@ final class GroupRules {
                 : quota(pending, tenant, LimitName.QUEUES, tenant.queueCount(), added, field + "queues");
     }
 
-    private static @Nullable Refused groupQuota(ChangeSet pending, Tenant tenant, String field) {
+    private static @Nullable Refused groupQuota(ChangeSet pending, TenantRecord tenant, String field) {
         return quota(pending, tenant, LimitName.GROUPS, tenant.groups().size(), 1, field + "name");
     }
 
     private static @Nullable Refused quota(
-            ChangeSet pending, Tenant tenant, LimitName limit, int used, int added, String field) {
+            ChangeSet pending, TenantRecord tenant, LimitName limit, int used, int added, String field) {
         int bound = limit == LimitName.GROUPS ? Bounds.GROUPS_PER_TENANT : Bounds.QUEUES_PER_TENANT;
         long set = pending.state().effectiveLimits(tenant).quota(limit);
         long most = set < 0 ? bound : Math.min(set, bound);
@@ -194,11 +194,11 @@ final class GroupRules {
 
     /** Queues without a dead-letter queue come first, so that the others find theirs. */
     private static void define(
-            ChangeSet pending, Tenant tenant, Group group, boolean isNew, Map<String, Integer> changed) {
+            ChangeSet pending, TenantRecord tenant, GroupRecord group, boolean isNew, Map<String, Integer> changed) {
         if (isNew) {
             pending.defineGroup(tenant, group);
         }
-        List<Queue> queues = new ArrayList<>();
+        List<QueueRecord> queues = new ArrayList<>();
         changed.keySet()
                 .forEach(
                         name -> queues.add(Objects.requireNonNull(group.queues().get(name))));
@@ -207,12 +207,12 @@ final class GroupRules {
     }
 
     static @Nullable Refused delete(ChangeSet pending, ControlCommand.DeleteGroup delete) {
-        Tenant tenant = pending.state().tenant(delete.tenant());
+        TenantRecord tenant = pending.state().tenant(delete.tenant());
         if (tenant == null) {
             return TenantRules.noTenant(delete.tenant());
         }
-        TreeMap<String, Group> groups = new TreeMap<>(tenant.groups());
-        Group group = groups.remove(delete.group());
+        TreeMap<String, GroupRecord> groups = new TreeMap<>(tenant.groups());
+        GroupRecord group = groups.remove(delete.group());
         if (group == null) {
             return noGroup(tenant, delete.group());
         }
@@ -227,19 +227,19 @@ final class GroupRules {
     }
 
     static @Nullable Refused deleteQueue(ChangeSet pending, ControlCommand.DeleteQueue delete) {
-        Tenant tenant = pending.state().tenant(delete.tenant());
+        TenantRecord tenant = pending.state().tenant(delete.tenant());
         if (tenant == null) {
             return TenantRules.noTenant(delete.tenant());
         }
-        Group group = tenant.groups().get(delete.group());
+        GroupRecord group = tenant.groups().get(delete.group());
         if (group == null) {
             return noGroup(tenant, delete.group());
         }
-        Queue queue = group.queues().get(delete.queue());
+        QueueRecord queue = group.queues().get(delete.queue());
         if (queue == null) {
             return noQueue(group, delete.queue());
         }
-        for (Queue other : group.queues().values()) {
+        for (QueueRecord other : group.queues().values()) {
             if (other.deadLetterQueue().equals(queue.name())) {
                 return Refused.conflict(
                         "",
@@ -259,8 +259,9 @@ final class GroupRules {
 
     static @Nullable Refused dropSubscription(ChangeSet pending, ControlCommand.DropSubscription drop) {
         Refused refused = require(pending, drop.tenant(), drop.group(), drop.queue());
-        Group group = pending.tenant == null ? null : pending.tenant.groups().get(drop.group());
-        Queue queue = group == null ? null : group.queues().get(drop.queue());
+        GroupRecord group =
+                pending.tenant == null ? null : pending.tenant.groups().get(drop.group());
+        QueueRecord queue = group == null ? null : group.queues().get(drop.queue());
         if (refused != null || queue == null || !drop.delete()) {
             return refused;
         }
@@ -274,11 +275,11 @@ final class GroupRules {
 
     /** The queue must exist; nothing changes. */
     private static @Nullable Refused require(ChangeSet pending, String tenantName, String groupName, String queue) {
-        Tenant tenant = pending.state().tenant(tenantName);
+        TenantRecord tenant = pending.state().tenant(tenantName);
         if (tenant == null) {
             return TenantRules.noTenant(tenantName);
         }
-        Group group = tenant.groups().get(groupName);
+        GroupRecord group = tenant.groups().get(groupName);
         if (group == null) {
             return noGroup(tenant, groupName);
         }
@@ -289,12 +290,12 @@ final class GroupRules {
         return null;
     }
 
-    static Refused noGroup(Tenant tenant, String name) {
+    static Refused noGroup(TenantRecord tenant, String name) {
         return Refused.notFound("tenant '" + tenant.name() + "' has no group '" + name + "'; PUT /v1/tenants/"
                 + tenant.name() + "/groups/" + name + " makes it");
     }
 
-    private static Refused noQueue(Group group, String name) {
+    private static Refused noQueue(GroupRecord group, String name) {
         return Refused.notFound("group '" + group.name() + "' has no queue '" + name + "'");
     }
 }

@@ -17,7 +17,7 @@ final class KeyRules {
 
     /** Makes the keys whose names are new; gives the others the permissions that are asked for. */
     static @Nullable Refused put(ChangeSet pending, List<KeySpec> specs) {
-        Tenant tenant = Objects.requireNonNull(pending.tenant);
+        TenantRecord tenant = Objects.requireNonNull(pending.tenant);
         TreeMap<String, Key> keys = new TreeMap<>(tenant.keys());
         for (KeySpec spec : specs) {
             Key before = keys.get(spec.name());
@@ -52,7 +52,7 @@ final class KeyRules {
     }
 
     static @Nullable Refused rotate(ChangeSet pending, ControlCommand.RotateKey rotate) {
-        Tenant tenant = pending.state().tenant(rotate.tenant());
+        TenantRecord tenant = pending.state().tenant(rotate.tenant());
         Key key = tenant == null ? null : tenant.keys().get(rotate.key());
         if (tenant == null || key == null) {
             return missing(tenant, rotate.tenant(), rotate.key());
@@ -82,7 +82,7 @@ final class KeyRules {
     }
 
     static @Nullable Refused endSecret(ChangeSet pending, ControlCommand.EndSecret end) {
-        Tenant tenant = pending.state().tenant(end.tenant());
+        TenantRecord tenant = pending.state().tenant(end.tenant());
         Key key = tenant == null ? null : tenant.keys().get(end.key());
         if (tenant == null || key == null) {
             return missing(tenant, end.tenant(), end.key());
@@ -99,20 +99,20 @@ final class KeyRules {
         return null;
     }
 
-    private static void replace(ChangeSet pending, Tenant tenant, Key key) {
+    private static void replace(ChangeSet pending, TenantRecord tenant, Key key) {
         TreeMap<String, Key> keys = new TreeMap<>(tenant.keys());
         keys.put(key.name(), key);
         pending.tenant = tenant.withKeys(keys, pending.timeMs());
     }
 
-    private static Refused missing(@Nullable Tenant tenant, String tenantName, String key) {
+    private static Refused missing(@Nullable TenantRecord tenant, String tenantName, String key) {
         return tenant == null
                 ? TenantRules.noTenant(tenantName)
                 : Refused.notFound("tenant '" + tenantName + "' has no key '" + key + "'");
     }
 
     static @Nullable Refused add(ChangeSet pending, ControlCommand.AddKey add) {
-        Tenant tenant = pending.state().tenant(add.tenant());
+        TenantRecord tenant = pending.state().tenant(add.tenant());
         if (tenant == null) {
             return TenantRules.noTenant(add.tenant());
         }
@@ -131,7 +131,7 @@ final class KeyRules {
 
     /** Makes a key that was just added a signing key. */
     private static @Nullable Refused sign(ChangeSet pending, String name, SigningSpec signing) {
-        Tenant tenant = Objects.requireNonNull(pending.tenant);
+        TenantRecord tenant = Objects.requireNonNull(pending.tenant);
         if (tenant.id() != signing.tenantId()) {
             return Refused.conflict(
                     "", "tenant '" + tenant.name() + "' was replaced meanwhile: send the request again");
@@ -146,7 +146,7 @@ final class KeyRules {
     }
 
     static @Nullable Refused seal(ChangeSet pending, ControlCommand.SealSecret seal) {
-        Tenant tenant = pending.state().tenant(seal.tenant());
+        TenantRecord tenant = pending.state().tenant(seal.tenant());
         Key key = tenant == null ? null : tenant.keys().get(seal.key());
         if (tenant != null && key != null) {
             replace(pending, tenant, key.sealedAs(seal.id(), seal.sealed()));
@@ -155,7 +155,7 @@ final class KeyRules {
     }
 
     static @Nullable Refused revoke(ChangeSet pending, ControlCommand.RevokeKey revoke) {
-        Tenant tenant = pending.state().tenant(revoke.tenant());
+        TenantRecord tenant = pending.state().tenant(revoke.tenant());
         if (tenant == null) {
             return TenantRules.noTenant(revoke.tenant());
         }

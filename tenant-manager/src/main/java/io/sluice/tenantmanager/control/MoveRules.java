@@ -13,11 +13,11 @@ final class MoveRules {
     private MoveRules() {}
 
     static @Nullable Refused move(ChangeSet pending, ControlCommand.MoveGroup move) {
-        Tenant tenant = pending.state().tenant(move.tenant());
+        TenantRecord tenant = pending.state().tenant(move.tenant());
         if (tenant == null) {
             return TenantRules.noTenant(move.tenant());
         }
-        Group group = tenant.groups().get(move.group());
+        GroupRecord group = tenant.groups().get(move.group());
         if (group == null) {
             return GroupRules.noGroup(tenant, move.group());
         }
@@ -33,7 +33,7 @@ final class MoveRules {
         return refused;
     }
 
-    private static @Nullable Refused check(ChangeSet pending, Group group, int shard, int shards) {
+    private static @Nullable Refused check(ChangeSet pending, GroupRecord group, int shard, int shards) {
         if (shard < 0 || shard >= shards) {
             return Refused.invalid("shard", "there is no shard " + shard + ": shards are 0 to " + (shards - 1));
         }
@@ -56,7 +56,7 @@ final class MoveRules {
     }
 
     /** A group on its way can neither be deleted nor moved on. */
-    static @Nullable Refused refuseWhileMoving(ControlState state, Group group) {
+    static @Nullable Refused refuseWhileMoving(ControlState state, GroupRecord group) {
         for (ShardTask task : state.tasks().values()) {
             if (task.groupId() == group.id() && task.moves()) {
                 return Refused.conflict(
@@ -68,8 +68,8 @@ final class MoveRules {
         return null;
     }
 
-    static @Nullable Refused refuseWhileMoving(ControlState state, Tenant tenant) {
-        for (Group group : tenant.groups().values()) {
+    static @Nullable Refused refuseWhileMoving(ControlState state, TenantRecord tenant) {
+        for (GroupRecord group : tenant.groups().values()) {
             Refused refused = refuseWhileMoving(state, group);
             if (refused != null) {
                 return refused;
@@ -99,8 +99,8 @@ final class MoveRules {
      * for the old one.
      */
     static long moved(ControlState state, ShardTask move, int ordinal) {
-        Tenant tenant = state.tenant(move.tenant());
-        Group group = tenant == null ? null : tenant.groups().get(move.group());
+        TenantRecord tenant = state.tenant(move.tenant());
+        GroupRecord group = tenant == null ? null : tenant.groups().get(move.group());
         if (tenant != null && group != null && group.id() == move.groupId()) {
             state.put(tenant.withGroup(group.inShard(move.toShard()), tenant.changedMs()));
         }

@@ -29,7 +29,7 @@ final class QueueRules {
     }
 
     /** Of a new queue. It has its group's form, unless others send their dead letters there. */
-    static QueueOptions defaults(Group group, QueueSpec spec, Set<Object> deadLetterQueues) {
+    static QueueOptions defaults(GroupRecord group, QueueSpec spec, Set<Object> deadLetterQueues) {
         Object form = spec.options().get(QueueOption.FORM.label());
         GroupForm inherited = deadLetterQueues.contains(spec.name()) ? GroupForm.WORK : group.form();
         boolean topic = String.valueOf(form == null ? inherited : form).equals(GroupForm.TOPIC.label());
@@ -42,8 +42,8 @@ final class QueueRules {
     }
 
     /** Labels are kept in memory by each node, so a tenant has a bound for all of them. */
-    static @Nullable Refused checkLabels(Tenant tenant, Group group, String field) {
-        for (Queue queue : group.queues().values()) {
+    static @Nullable Refused checkLabels(TenantRecord tenant, GroupRecord group, String field) {
+        for (QueueRecord queue : group.queues().values()) {
             if (queue.labels().size() > Bounds.LABELS_PER_QUEUE || queue.labelChars() > Bounds.LABEL_CHARS_PER_QUEUE) {
                 return Refused.quota(
                         field + "labels",
@@ -56,7 +56,7 @@ final class QueueRules {
         long chars = Stream.concat(
                         tenant.groups().values().stream().filter(other -> other.id() != group.id()), Stream.of(group))
                 .flatMap(each -> each.queues().values().stream())
-                .mapToLong(Queue::labelChars)
+                .mapToLong(QueueRecord::labelChars)
                 .sum();
         return chars <= Bounds.LABEL_CHARS_PER_TENANT
                 ? null
@@ -67,7 +67,7 @@ final class QueueRules {
     }
 
     /** @param before the queue as it was, null for a new one */
-    static @Nullable Refused check(Group group, Queue queue, @Nullable Queue before, String field) {
+    static @Nullable Refused check(GroupRecord group, QueueRecord queue, @Nullable QueueRecord before, String field) {
         QueueOptions options = queue.options();
         for (QueueOption<?> option : QueueOption.ALL) {
             if (options.get(option) instanceof Long value && (value < 0 || value > Bounds.MAX_OPTION)) {
@@ -104,7 +104,7 @@ final class QueueRules {
     }
 
     private static @Nullable Refused checkSubscriptions(
-            Queue queue, @Nullable Queue before, String name, String field) {
+            QueueRecord queue, @Nullable QueueRecord before, String name, String field) {
         SortedMap<String, String> declared = queue.declaredSubscriptions();
         if (!declared.isEmpty() && queue.form() != GroupForm.TOPIC) {
             return Refused.invalid(
@@ -128,13 +128,13 @@ final class QueueRules {
         return null;
     }
 
-    private static @Nullable Refused checkDeadLetters(Group group, Queue queue, String field) {
+    private static @Nullable Refused checkDeadLetters(GroupRecord group, QueueRecord queue, String field) {
         String target = queue.deadLetterQueue();
         String name = group.name() + "/" + queue.name();
         if (target.equals(queue.name())) {
             return Refused.invalid(field + "deadLetterQueue", "queue " + name + " cannot be its own dead-letter queue");
         }
-        Queue dead = group.queues().get(target);
+        QueueRecord dead = group.queues().get(target);
         if (!target.isEmpty() && dead == null) {
             return Refused.invalid(
                     field + "deadLetterQueue",
@@ -161,7 +161,7 @@ final class QueueRules {
                 : null;
     }
 
-    private static @Nullable Refused checkLanes(Queue queue, String name, String field) {
+    private static @Nullable Refused checkLanes(QueueRecord queue, String name, String field) {
         QueueOptions options = queue.options();
         String fairBy = options.get(QueueOption.FAIR_BY);
         if (!fairBy.isEmpty() && !fairBy.equals("key") && !fairBy.matches("header:.+")) {

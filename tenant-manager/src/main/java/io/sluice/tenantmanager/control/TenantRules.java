@@ -12,7 +12,7 @@ final class TenantRules {
     private TenantRules() {}
 
     static @Nullable Refused put(ChangeSet pending, ControlCommand.PutTenant put) {
-        Tenant before = pending.state().tenant(put.tenant());
+        TenantRecord before = pending.state().tenant(put.tenant());
         if (before == null && put.mustExist()) {
             return noTenant(put.tenant());
         }
@@ -21,7 +21,7 @@ final class TenantRules {
                     "", "this cluster holds " + Bounds.TENANTS + " tenants, which is its bound: delete one first");
         }
         pending.created = before == null;
-        Tenant base = before == null ? blank(pending, put) : before;
+        TenantRecord base = before == null ? blank(pending, put) : before;
         Refused refused = settings(pending, base, put);
         if (refused == null) {
             refused = groups(pending, put);
@@ -29,9 +29,9 @@ final class TenantRules {
         return refused != null ? refused : KeyRules.put(pending, put.keys());
     }
 
-    private static Tenant blank(ChangeSet pending, ControlCommand.PutTenant put) {
+    private static TenantRecord blank(ChangeSet pending, ControlCommand.PutTenant put) {
         pending.changes.add(Change.create("tenant " + put.tenant()));
-        return new Tenant(
+        return new TenantRecord(
                 pending.nextId(),
                 pending.state().freeAccount(put.account()),
                 put.tenant(),
@@ -46,7 +46,7 @@ final class TenantRules {
                 pending.timeMs());
     }
 
-    private static @Nullable Refused settings(ChangeSet pending, Tenant base, ControlCommand.PutTenant put) {
+    private static @Nullable Refused settings(ChangeSet pending, TenantRecord base, ControlCommand.PutTenant put) {
         String plan = put.plan() == null ? base.plan() : put.plan();
         if (pending.state().plan(plan) == null) {
             return Refused.invalid(
@@ -84,7 +84,7 @@ final class TenantRules {
     }
 
     static @Nullable Refused suspend(ChangeSet pending, ControlCommand.SuspendTenant suspend) {
-        Tenant tenant = pending.state().tenant(suspend.tenant());
+        TenantRecord tenant = pending.state().tenant(suspend.tenant());
         if (tenant == null) {
             return noTenant(suspend.tenant());
         }
@@ -97,7 +97,7 @@ final class TenantRules {
     }
 
     static @Nullable Refused delete(ChangeSet pending, ControlCommand.DeleteTenant delete) {
-        Tenant tenant = pending.state().tenant(delete.tenant());
+        TenantRecord tenant = pending.state().tenant(delete.tenant());
         if (tenant == null) {
             return noTenant(delete.tenant());
         }

@@ -1,7 +1,7 @@
 package io.sluice.tenantmanager.directory;
 
 import io.sluice.tenantmanager.control.Key;
-import io.sluice.tenantmanager.control.Tenant;
+import io.sluice.tenantmanager.control.TenantRecord;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -33,7 +33,7 @@ final class RevokedKeys {
     }
 
     /** The tenant changed, and perhaps its keys did. */
-    synchronized void changed(Tenant before, Tenant now) {
+    synchronized void changed(TenantRecord before, TenantRecord now) {
         Set<String> valid =
                 now.keys().values().stream().flatMap(RevokedKeys::hashes).collect(Collectors.toSet());
         for (Key key : before.keys().values()) {

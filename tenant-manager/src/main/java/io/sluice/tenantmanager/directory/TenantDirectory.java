@@ -9,7 +9,7 @@ import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.control.Key;
-import io.sluice.tenantmanager.control.Tenant;
+import io.sluice.tenantmanager.control.TenantRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
@@ -152,7 +152,7 @@ public final class TenantDirectory implements Directory {
     /** Takes over what the control shard now holds of a tenant. */
     public void update(String name) {
         TenantEntry before = byName.get(name);
-        Tenant now = state.tenant(name);
+        TenantRecord now = state.tenant(name);
         List<TenantChange> changes = new ArrayList<>();
         if (before != null && (now == null || now.id() != before.tenant().id())) {
             byName.remove(name);
@@ -191,7 +191,7 @@ public final class TenantDirectory implements Directory {
         names.forEach(this::update);
     }
 
-    private void differences(@Nullable Tenant before, Tenant now, List<TenantChange> changes) {
+    private void differences(@Nullable TenantRecord before, TenantRecord now, List<TenantChange> changes) {
         if (before != null) {
             revoked.changed(before, now);
             for (Key key : before.keys().values()) {

@@ -7,10 +7,10 @@ import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.QueueView;
 import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.control.Bounds;
-import io.sluice.tenantmanager.control.Group;
+import io.sluice.tenantmanager.control.GroupRecord;
 import io.sluice.tenantmanager.control.Key;
 import io.sluice.tenantmanager.control.LimitSettings;
-import io.sluice.tenantmanager.control.Tenant;
+import io.sluice.tenantmanager.control.TenantRecord;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One tenant's picture: what clients may see, and its keys in the form they are checked in. Immutable. */
-record TenantEntry(Tenant tenant, TenantView view, List<Credential> credentials, List<Signer> signers) {
+record TenantEntry(TenantRecord tenant, TenantView view, List<Credential> credentials, List<Signer> signers) {
     private static final Logger LOG = LoggerFactory.getLogger(TenantEntry.class);
     private static final byte[] NOTHING = new byte[32];
 
@@ -32,9 +32,9 @@ record TenantEntry(Tenant tenant, TenantView view, List<Credential> credentials,
     /** A key whose clients sign. @param secrets one, or two while it is rotated */
     record Signer(String accessKeyId, KnownKey known, List<Signatures.Secret> secrets) {}
 
-    static TenantEntry of(Tenant tenant, LimitSettings effective, SigningSecrets sealed) {
+    static TenantEntry of(TenantRecord tenant, LimitSettings effective, SigningSecrets sealed) {
         Map<String, GroupView> groups = new LinkedHashMap<>();
-        for (Group group : tenant.groups().values()) {
+        for (GroupRecord group : tenant.groups().values()) {
             if (group.ready()) {
                 groups.put(group.name(), view(group));
             }
@@ -86,7 +86,7 @@ record TenantEntry(Tenant tenant, TenantView view, List<Credential> credentials,
     }
 
     /** Without queues that their shard has not confirmed yet, since they cannot be used. */
-    private static GroupView view(Group group) {
+    private static GroupView view(GroupRecord group) {
         Map<String, QueueView> queues = new LinkedHashMap<>();
         group.queues().values().stream()
                 .filter(queue -> queue.ready())

@@ -58,7 +58,7 @@ public final class AdminRoutes {
         ClusterView cluster = parts.cluster();
         AdmissionControl admission = figures.admission();
         ChangeRequests requests = new ChangeRequests(control, shards);
-        Changes changes = new Changes(requests);
+        ChangeResponder changes = new ChangeResponder(requests);
         TenantHandlers tenants = new TenantHandlers(control.state(), changes, admission, shards, cluster);
         GroupHandlers groups = new GroupHandlers(control.state(), changes, shards);
         OperatorHandlers operator = new OperatorHandlers(control.state(), changes, cluster);

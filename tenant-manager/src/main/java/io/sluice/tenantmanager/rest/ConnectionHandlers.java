@@ -1,7 +1,7 @@
 package io.sluice.tenantmanager.rest;
 
 import io.sluice.tenantmanager.control.ControlState;
-import io.sluice.tenantmanager.control.Tenant;
+import io.sluice.tenantmanager.control.TenantRecord;
 import io.sluice.tenantmanager.lists.ConnectionList;
 import io.sluice.tenantmanager.lists.NodeLists;
 import io.sluice.tenantmanager.spi.NodeClients;
@@ -16,10 +16,10 @@ final class ConnectionHandlers {
     private static final int DEFAULT_LIMIT = 50;
 
     private final ControlState state;
-    private final Changes changes;
+    private final ChangeResponder changes;
     private final ConnectionList connections;
 
-    ConnectionHandlers(ControlState state, Changes changes, ConnectionList connections) {
+    ConnectionHandlers(ControlState state, ChangeResponder changes, ConnectionList connections) {
         this.state = state;
         this.changes = changes;
         this.connections = connections;
@@ -30,7 +30,7 @@ final class ConnectionHandlers {
     }
 
     void list(Request request) {
-        Tenant tenant = request.tenant(state);
+        TenantRecord tenant = request.tenant(state);
         if (tenant != null) {
             list(request, tenant.id());
         }
@@ -62,7 +62,7 @@ final class ConnectionHandlers {
     }
 
     void close(Request request) {
-        Tenant tenant = request.tenant(state);
+        TenantRecord tenant = request.tenant(state);
         if (tenant == null) {
             return;
         }

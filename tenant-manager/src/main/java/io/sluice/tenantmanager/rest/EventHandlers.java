@@ -2,7 +2,7 @@ package io.sluice.tenantmanager.rest;
 
 import io.sluice.metrics.Event;
 import io.sluice.tenantmanager.control.ControlState;
-import io.sluice.tenantmanager.control.Tenant;
+import io.sluice.tenantmanager.control.TenantRecord;
 import io.sluice.tenantmanager.lists.EventList;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
@@ -28,7 +28,7 @@ final class EventHandlers {
     }
 
     void list(Request request) {
-        Tenant tenant = request.tenant(state);
+        TenantRecord tenant = request.tenant(state);
         if (tenant != null) {
             list(request, tenant.name());
         }

@@ -4,9 +4,9 @@ import io.sluice.tenantmanager.control.ControlCommand;
 import io.sluice.tenantmanager.control.ControlCommand.PutQueue;
 import io.sluice.tenantmanager.control.ControlResult.Done;
 import io.sluice.tenantmanager.control.ControlState;
-import io.sluice.tenantmanager.control.Group;
-import io.sluice.tenantmanager.control.Queue;
-import io.sluice.tenantmanager.control.Tenant;
+import io.sluice.tenantmanager.control.GroupRecord;
+import io.sluice.tenantmanager.control.QueueRecord;
+import io.sluice.tenantmanager.control.TenantRecord;
 import io.sluice.tenantmanager.directory.KeyMaterial;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.json.JsonObject;
@@ -18,25 +18,25 @@ final class GroupHandlers {
     private static final long SHARD_TIMEOUT_MS = 5_000;
 
     private final ControlState state;
-    private final Changes changes;
+    private final ChangeResponder changes;
     private final DataShards shards;
     private final KeyMaterial material = new KeyMaterial();
 
-    GroupHandlers(ControlState state, Changes changes, DataShards shards) {
+    GroupHandlers(ControlState state, ChangeResponder changes, DataShards shards) {
         this.state = state;
         this.changes = changes;
         this.shards = shards;
     }
 
     void list(Request request) {
-        Tenant tenant = request.tenant(state);
+        TenantRecord tenant = request.tenant(state);
         if (tenant != null) {
             request.answer(200, Pages.byName(request, "groups", tenant.groups(), Views::group));
         }
     }
 
     void get(Request request) {
-        Group group = group(request);
+        GroupRecord group = group(request);
         if (group != null) {
             request.answer(200, Views.group(group));
         }
@@ -79,7 +79,7 @@ final class GroupHandlers {
     }
 
     private @Nullable Problem stayed(Done done, String name, int shard) {
-        Group group = current(done, name);
+        GroupRecord group = current(done, name);
         if (group == null || group.shard() == shard) {
             return null;
         }
@@ -88,7 +88,7 @@ final class GroupHandlers {
     }
 
     void listQueues(Request request) {
-        Group group = group(request);
+        GroupRecord group = group(request);
         if (group != null) {
             request.answer(200, Pages.byName(request, "queues", group.queues(), Views::queue));
         }
@@ -144,25 +144,25 @@ final class GroupHandlers {
     }
 
     private JsonObject groupNow(Done done, String name) {
-        Group group = current(done, name);
+        GroupRecord group = current(done, name);
         return group == null ? new JsonObject() : Views.group(group);
     }
 
     private JsonObject queueNow(Done done, String group, String name) {
-        Group current = current(done, group);
-        Queue queue = current == null ? null : current.queues().get(name);
+        GroupRecord current = current(done, group);
+        QueueRecord queue = current == null ? null : current.queues().get(name);
         return queue == null ? new JsonObject() : Views.queue(queue);
     }
 
     /** As it is now, since the confirmation came after the decision. */
-    private @Nullable Group current(Done done, String name) {
-        Tenant decided = done.tenant();
-        Tenant tenant = decided == null ? null : state.tenant(decided.name());
+    private @Nullable GroupRecord current(Done done, String name) {
+        TenantRecord decided = done.tenant();
+        TenantRecord tenant = decided == null ? null : state.tenant(decided.name());
         return tenant == null ? null : tenant.groups().get(name);
     }
 
-    private @Nullable Group group(Request request) {
-        Tenant tenant = request.tenant(state);
+    private @Nullable GroupRecord group(Request request) {
+        TenantRecord tenant = request.tenant(state);
         return tenant == null ? null : QueuePath.group(tenant, request);
     }
 }

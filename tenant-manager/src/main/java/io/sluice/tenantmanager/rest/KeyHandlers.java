@@ -6,7 +6,7 @@ import io.sluice.tenantmanager.control.ControlCommand.SigningSpec;
 import io.sluice.tenantmanager.control.ControlResult.Done;
 import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.control.Key;
-import io.sluice.tenantmanager.control.Tenant;
+import io.sluice.tenantmanager.control.TenantRecord;
 import io.sluice.tenantmanager.directory.KeyMaterial;
 import io.sluice.tenantmanager.directory.SigningSecrets;
 import io.vertx.core.json.JsonArray;
@@ -22,18 +22,18 @@ final class KeyHandlers {
     private static final long DEFAULT_OLD_VALID_MS = TimeUnit.HOURS.toMillis(1);
 
     private final ControlState state;
-    private final Changes changes;
+    private final ChangeResponder changes;
     private final SigningSecrets secrets;
     private final KeyMaterial material = new KeyMaterial();
 
-    KeyHandlers(ControlState state, Changes changes, SigningSecrets secrets) {
+    KeyHandlers(ControlState state, ChangeResponder changes, SigningSecrets secrets) {
         this.state = state;
         this.changes = changes;
         this.secrets = secrets;
     }
 
     void list(Request request) {
-        Tenant tenant = request.tenant(state);
+        TenantRecord tenant = request.tenant(state);
         if (tenant != null) {
             request.answer(
                     200, new JsonObject().put("keys", Views.array(tenant.keys().values(), Views::key)));
@@ -56,7 +56,7 @@ final class KeyHandlers {
     /** What the body says of signing, or null. */
     private @Nullable SigningSpec signing(Request request, String secret) {
         JsonObject signing = request.body().getJsonObject("signing");
-        Tenant tenant = state.tenant(request.path("tenant"));
+        TenantRecord tenant = state.tenant(request.path("tenant"));
         if (signing == null || tenant == null) {
             return null;
         }
@@ -72,7 +72,7 @@ final class KeyHandlers {
         KeyMaterial.Made made = material.make();
         JsonObject body = request.body();
         long oldValidMs = body == null ? DEFAULT_OLD_VALID_MS : body.getLong("oldValidMs", DEFAULT_OLD_VALID_MS);
-        Tenant tenant = state.tenant(request.path("tenant"));
+        TenantRecord tenant = state.tenant(request.path("tenant"));
         Key key = tenant == null ? null : tenant.keys().get(name);
         Key.Signing signing = key == null ? null : key.signing();
         String sealed =
@@ -84,7 +84,7 @@ final class KeyHandlers {
     }
 
     private boolean isBeyondCaller(Request request, String name) {
-        Tenant tenant = state.tenant(request.path("tenant"));
+        TenantRecord tenant = state.tenant(request.path("tenant"));
         Key key = tenant == null ? null : tenant.keys().get(name);
         return key != null && isBeyondCaller(request, key.permissions());
     }
@@ -109,7 +109,7 @@ final class KeyHandlers {
     }
 
     private static JsonObject key(Done done, String name) {
-        Tenant tenant = done.tenant();
+        TenantRecord tenant = done.tenant();
         Key key = tenant == null ? null : tenant.keys().get(name);
         return key == null ? new JsonObject().put("name", name) : Views.key(key);
     }
@@ -117,7 +117,7 @@ final class KeyHandlers {
     /** Names of the keys that are still there and were made with that one. */
     private static JsonArray madeBy(Key key, Done done) {
         JsonArray names = new JsonArray();
-        Tenant tenant = done.tenant();
+        TenantRecord tenant = done.tenant();
         if (tenant != null) {
             tenant.keys().values().stream().filter(made -> made.isMadeBy(key)).forEach(made -> names.add(made.name()));
         }
@@ -126,7 +126,7 @@ final class KeyHandlers {
 
     void revoke(Request request) {
         String name = request.path("key");
-        Tenant before = state.tenant(request.path("tenant"));
+        TenantRecord before = state.tenant(request.path("tenant"));
         Key key = before == null ? null : before.keys().get(name);
         boolean made = request.isTrue("made");
         if (before != null && key != null) {

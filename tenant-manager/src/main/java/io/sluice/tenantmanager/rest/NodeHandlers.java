@@ -17,10 +17,10 @@ import java.util.stream.Collectors;
  */
 final class NodeHandlers {
     private final ControlState state;
-    private final Changes changes;
+    private final ChangeResponder changes;
     private final ClusterView cluster;
 
-    NodeHandlers(ControlState state, Changes changes, ClusterView cluster) {
+    NodeHandlers(ControlState state, ChangeResponder changes, ClusterView cluster) {
         this.state = state;
         this.changes = changes;
         this.cluster = cluster;

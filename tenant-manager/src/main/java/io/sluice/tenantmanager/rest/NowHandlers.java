@@ -2,7 +2,7 @@ package io.sluice.tenantmanager.rest;
 
 import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.control.LimitName;
-import io.sluice.tenantmanager.control.Tenant;
+import io.sluice.tenantmanager.control.TenantRecord;
 import io.sluice.tenantmanager.samples.Column;
 import io.sluice.tenantmanager.samples.Finding;
 import io.sluice.tenantmanager.samples.Samples;
@@ -90,7 +90,7 @@ final class NowHandlers {
     }
 
     void tenant(Request request) {
-        Tenant known = request.tenant(state);
+        TenantRecord known = request.tenant(state);
         if (known == null) {
             return;
         }
@@ -164,7 +164,7 @@ final class NowHandlers {
     }
 
     void history(Request request) {
-        Tenant tenant = request.tenant(state);
+        TenantRecord tenant = request.tenant(state);
         if (tenant == null) {
             return;
         }

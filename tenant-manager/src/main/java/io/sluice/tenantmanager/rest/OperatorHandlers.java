@@ -12,10 +12,10 @@ import io.vertx.core.json.JsonObject;
 /** Plans, the cluster, the audit log, and what is still on its way to the data shards. */
 final class OperatorHandlers {
     private final ControlState state;
-    private final Changes changes;
+    private final ChangeResponder changes;
     private final ClusterView cluster;
 
-    OperatorHandlers(ControlState state, Changes changes, ClusterView cluster) {
+    OperatorHandlers(ControlState state, ChangeResponder changes, ClusterView cluster) {
         this.state = state;
         this.changes = changes;
         this.cluster = cluster;

@@ -4,9 +4,9 @@ import io.sluice.protocol.QueueOption;
 import io.sluice.tenantmanager.admission.AdmissionControl;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.control.ControlState;
-import io.sluice.tenantmanager.control.Group;
-import io.sluice.tenantmanager.control.Queue;
-import io.sluice.tenantmanager.control.Tenant;
+import io.sluice.tenantmanager.control.GroupRecord;
+import io.sluice.tenantmanager.control.QueueRecord;
+import io.sluice.tenantmanager.control.TenantRecord;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.sluice.tenantmanager.spi.DataShards.QueueId;
 import io.sluice.tenantmanager.spi.DataShards.Stats;
@@ -39,7 +39,7 @@ final class QueueList {
     }
 
     void list(Request request) {
-        Tenant tenant = request.tenant(state);
+        TenantRecord tenant = request.tenant(state);
         if (tenant == null) {
             return;
         }
@@ -103,13 +103,13 @@ final class QueueList {
         return Views.figures(row.put("status", paused ? "paused" : "ready"), stats);
     }
 
-    private static Stream<Place> after(Tenant tenant, @Nullable String address) {
+    private static Stream<Place> after(TenantRecord tenant, @Nullable String address) {
         return tenant.groups().values().stream()
                 .flatMap(group -> group.queues().values().stream().map(queue -> new Place(group, queue)))
                 .filter(place -> address == null || place.isAfter(address));
     }
 
-    private record Place(Group group, Queue queue) {
+    private record Place(GroupRecord group, QueueRecord queue) {
         String address() {
             return group.name() + "/" + queue.name();
         }

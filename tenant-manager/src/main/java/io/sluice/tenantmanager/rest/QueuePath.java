@@ -1,21 +1,21 @@
 package io.sluice.tenantmanager.rest;
 
 import io.sluice.tenantmanager.control.ControlState;
-import io.sluice.tenantmanager.control.Group;
-import io.sluice.tenantmanager.control.Queue;
-import io.sluice.tenantmanager.control.Tenant;
+import io.sluice.tenantmanager.control.GroupRecord;
+import io.sluice.tenantmanager.control.QueueRecord;
+import io.sluice.tenantmanager.control.TenantRecord;
 import org.jspecify.annotations.Nullable;
 
 /** The queue that a request's path names. */
-record QueuePath(Tenant tenant, Group group, Queue queue) {
+record QueuePath(TenantRecord tenant, GroupRecord group, QueueRecord queue) {
     /** Answers the request itself, and returns null, where one of them does not exist. */
     static @Nullable QueuePath find(ControlState state, Request request) {
-        Tenant tenant = request.tenant(state);
-        Group group = tenant == null ? null : group(tenant, request);
+        TenantRecord tenant = request.tenant(state);
+        GroupRecord group = tenant == null ? null : group(tenant, request);
         if (tenant == null || group == null) {
             return null;
         }
-        Queue queue = group.queues().get(request.path("queue"));
+        QueueRecord queue = group.queues().get(request.path("queue"));
         if (queue == null) {
             request.refuse(
                     Problem.notFound("group '" + group.name() + "' has no queue '" + request.path("queue") + "'"));
@@ -24,8 +24,8 @@ record QueuePath(Tenant tenant, Group group, Queue queue) {
         return new QueuePath(tenant, group, queue);
     }
 
-    static @Nullable Group group(Tenant tenant, Request request) {
-        Group group = tenant.groups().get(request.path("group"));
+    static @Nullable GroupRecord group(TenantRecord tenant, Request request) {
+        GroupRecord group = tenant.groups().get(request.path("group"));
         if (group == null) {
             request.refuse(
                     Problem.notFound("tenant '" + tenant.name() + "' has no group '" + request.path("group") + "'"));

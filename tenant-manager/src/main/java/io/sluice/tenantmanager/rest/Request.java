@@ -1,7 +1,7 @@
 package io.sluice.tenantmanager.rest;
 
 import io.sluice.tenantmanager.control.ControlState;
-import io.sluice.tenantmanager.control.Tenant;
+import io.sluice.tenantmanager.control.TenantRecord;
 import io.sluice.tenantmanager.service.Requester;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -32,9 +32,9 @@ record Request(RoutingContext ctx) {
 
     /** The tenant that the path names; null where there is none and the request was refused for that. */
     @Nullable
-    Tenant tenant(ControlState state) {
+    TenantRecord tenant(ControlState state) {
         String name = path("tenant");
-        Tenant tenant = state.tenant(name);
+        TenantRecord tenant = state.tenant(name);
         if (tenant == null) {
             refuse(Problem.notFound("there is no tenant '" + name + "'"));
         }

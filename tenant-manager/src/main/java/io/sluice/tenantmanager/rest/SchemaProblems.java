@@ -1,6 +1,6 @@
 package io.sluice.tenantmanager.rest;
 
-import io.sluice.config.Names;
+import io.sluice.config.Spelling;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.json.schema.OutputUnit;
 import io.vertx.openapi.validation.SchemaValidationException;
@@ -141,7 +141,7 @@ final class SchemaProblems {
         // The same name is a field elsewhere.
         List<String> others =
                 fields.stream().filter(known -> !known.equals(name)).toList();
-        return Names.nearest(name, others)
+        return Spelling.nearest(name, others)
                 .map(known -> "did you mean '" + field.substring(0, field.length() - name.length()) + known + "'?")
                 .orElse("GET /v1/openapi.yaml tells which there are");
     }

@@ -3,7 +3,7 @@ package io.sluice.tenantmanager.rest;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.control.Key;
-import io.sluice.tenantmanager.control.Tenant;
+import io.sluice.tenantmanager.control.TenantRecord;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -22,7 +22,7 @@ final class SessionHandler {
             request.answer(200, new JsonObject().put("role", "operator").put("permissions", new JsonArray()));
             return;
         }
-        Tenant tenant = state.tenant(caller.tenant());
+        TenantRecord tenant = state.tenant(caller.tenant());
         Key key = tenant == null ? null : tenant.keys().get(caller.keyName());
         request.answer(
                 200,

@@ -15,10 +15,10 @@ final class SubscriptionHandlers {
     private static final int DEFAULT_LIMIT = 100;
 
     private final ControlState state;
-    private final Changes changes;
+    private final ChangeResponder changes;
     private final DataShards shards;
 
-    SubscriptionHandlers(ControlState state, Changes changes, DataShards shards) {
+    SubscriptionHandlers(ControlState state, ChangeResponder changes, DataShards shards) {
         this.state = state;
         this.changes = changes;
         this.shards = shards;

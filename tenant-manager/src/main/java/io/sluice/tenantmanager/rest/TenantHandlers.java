@@ -8,7 +8,7 @@ import io.sluice.tenantmanager.control.ControlResult.Done;
 import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.control.LimitName;
 import io.sluice.tenantmanager.control.LimitSettings;
-import io.sluice.tenantmanager.control.Tenant;
+import io.sluice.tenantmanager.control.TenantRecord;
 import io.sluice.tenantmanager.directory.KeyMaterial;
 import io.sluice.tenantmanager.spi.ClusterView;
 import io.sluice.tenantmanager.spi.DataShards;
@@ -20,14 +20,18 @@ import org.jspecify.annotations.Nullable;
 /** Tenants and what they use. */
 final class TenantHandlers {
     private final ControlState state;
-    private final Changes changes;
+    private final ChangeResponder changes;
     private final AdmissionControl admission;
     private final DataShards shards;
     private final ClusterView cluster;
     private final KeyMaterial material = new KeyMaterial();
 
     TenantHandlers(
-            ControlState state, Changes changes, AdmissionControl admission, DataShards shards, ClusterView cluster) {
+            ControlState state,
+            ChangeResponder changes,
+            AdmissionControl admission,
+            DataShards shards,
+            ClusterView cluster) {
         this.state = state;
         this.changes = changes;
         this.admission = admission;
@@ -40,7 +44,7 @@ final class TenantHandlers {
     }
 
     void get(Request request) {
-        Tenant tenant = request.tenant(state);
+        TenantRecord tenant = request.tenant(state);
         if (tenant != null) {
             request.answer(200, withEndpoints(Views.tenant(state, tenant)));
         }
@@ -97,7 +101,7 @@ final class TenantHandlers {
     }
 
     void usage(Request request) {
-        Tenant tenant = request.tenant(state);
+        TenantRecord tenant = request.tenant(state);
         if (tenant != null) {
             request.answer(
                     200,
@@ -108,7 +112,7 @@ final class TenantHandlers {
         }
     }
 
-    private JsonObject usage(Tenant tenant) {
+    private JsonObject usage(TenantRecord tenant) {
         LimitSettings limits = state.effectiveLimits(tenant);
         Usage usage = admission.usage(tenant.id());
         JsonObject answer = new JsonObject();
@@ -125,7 +129,7 @@ final class TenantHandlers {
         return answer;
     }
 
-    private static @Nullable Long figure(LimitName limit, Tenant tenant, Usage usage) {
+    private static @Nullable Long figure(LimitName limit, TenantRecord tenant, Usage usage) {
         return switch (limit) {
             case PUBLISH_MESSAGES -> usage.publishMessagesLeft();
             case PUBLISH_BYTES -> usage.publishBytesLeft();
@@ -142,11 +146,11 @@ final class TenantHandlers {
     }
 
     private JsonObject now(Done done) {
-        Tenant decided = done.tenant();
+        TenantRecord decided = done.tenant();
         if (decided == null) {
             return new JsonObject();
         }
-        Tenant tenant = state.tenant(decided.name());
+        TenantRecord tenant = state.tenant(decided.name());
         boolean same = tenant != null && tenant.id() == decided.id();
         return Views.tenant(state, same && tenant != null ? tenant : decided);
     }

@@ -6,14 +6,14 @@ import io.sluice.tenantmanager.control.Amount;
 import io.sluice.tenantmanager.control.AuditRecord;
 import io.sluice.tenantmanager.control.ControlResult.Change;
 import io.sluice.tenantmanager.control.ControlState;
-import io.sluice.tenantmanager.control.Group;
+import io.sluice.tenantmanager.control.GroupRecord;
 import io.sluice.tenantmanager.control.Key;
 import io.sluice.tenantmanager.control.LimitName;
 import io.sluice.tenantmanager.control.LimitSettings;
 import io.sluice.tenantmanager.control.Plan;
-import io.sluice.tenantmanager.control.Queue;
+import io.sluice.tenantmanager.control.QueueRecord;
 import io.sluice.tenantmanager.control.ShardTask;
-import io.sluice.tenantmanager.control.Tenant;
+import io.sluice.tenantmanager.control.TenantRecord;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.sluice.tenantmanager.spi.DataShards.RedriveProgress;
 import io.vertx.core.json.JsonArray;
@@ -30,7 +30,7 @@ final class Views {
 
     private Views() {}
 
-    static JsonObject tenant(ControlState state, Tenant tenant) {
+    static JsonObject tenant(ControlState state, TenantRecord tenant) {
         return summary(tenant)
                 .put("limits", limits(tenant.limits()))
                 .put("effectiveLimits", limits(state.effectiveLimits(tenant)))
@@ -38,7 +38,7 @@ final class Views {
                 .put("keys", array(tenant.keys().values(), Views::key));
     }
 
-    static JsonObject summary(Tenant tenant) {
+    static JsonObject summary(TenantRecord tenant) {
         return new JsonObject()
                 .put("tenant", tenant.name())
                 .put("account", Long.toString(tenant.account()))
@@ -70,7 +70,7 @@ final class Views {
                 : (Object) amount.value();
     }
 
-    static JsonObject group(Group group) {
+    static JsonObject group(GroupRecord group) {
         return new JsonObject()
                 .put("name", group.name())
                 .put("form", group.form().label())
@@ -79,7 +79,7 @@ final class Views {
                 .put("queues", array(group.queues().values(), Views::queue));
     }
 
-    static JsonObject queue(Queue queue) {
+    static JsonObject queue(QueueRecord queue) {
         JsonObject view = new JsonObject().put("name", queue.name()).put("status", queue.ready() ? "ready" : "pending");
         QueueOption.ALL.forEach(
                 option -> view.put(option.label(), queue.options().json(option)));
@@ -88,7 +88,7 @@ final class Views {
                 : view.put("labels", new JsonObject(new LinkedHashMap<>(queue.labels())));
     }
 
-    static JsonObject queue(Queue queue, DataShards.Stats stats) {
+    static JsonObject queue(QueueRecord queue, DataShards.Stats stats) {
         return figures(queue(queue), stats);
     }
 

@@ -5,9 +5,9 @@ import io.sluice.tenantmanager.control.ControlResult;
 import io.sluice.tenantmanager.control.ControlResult.Done;
 import io.sluice.tenantmanager.control.ControlResult.Reason;
 import io.sluice.tenantmanager.control.ControlResult.Refused;
-import io.sluice.tenantmanager.control.Group;
-import io.sluice.tenantmanager.control.Queue;
-import io.sluice.tenantmanager.control.Tenant;
+import io.sluice.tenantmanager.control.GroupRecord;
+import io.sluice.tenantmanager.control.QueueRecord;
+import io.sluice.tenantmanager.control.TenantRecord;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import java.util.Objects;
@@ -93,10 +93,10 @@ public final class ChangeRequests {
     }
 
     /** The queue that a command is about, as it was when that was decided. */
-    private record Decided(Done done, Tenant tenant, Group group, Queue queue) {
+    private record Decided(Done done, TenantRecord tenant, GroupRecord group, QueueRecord queue) {
         static Decided of(Done done, String groupName, String queueName) {
-            Tenant tenant = Objects.requireNonNull(done.tenant());
-            Group group = Objects.requireNonNull(tenant.groups().get(groupName));
+            TenantRecord tenant = Objects.requireNonNull(done.tenant());
+            GroupRecord group = Objects.requireNonNull(tenant.groups().get(groupName));
             return new Decided(
                     done, tenant, group, Objects.requireNonNull(group.queues().get(queueName)));
         }

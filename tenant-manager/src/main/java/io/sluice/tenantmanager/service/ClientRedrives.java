@@ -8,9 +8,9 @@ import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.control.ControlResult.Reason;
 import io.sluice.tenantmanager.control.ControlResult.Refused;
 import io.sluice.tenantmanager.control.ControlState;
-import io.sluice.tenantmanager.control.Group;
-import io.sluice.tenantmanager.control.Queue;
-import io.sluice.tenantmanager.control.Tenant;
+import io.sluice.tenantmanager.control.GroupRecord;
+import io.sluice.tenantmanager.control.QueueRecord;
+import io.sluice.tenantmanager.control.TenantRecord;
 import io.sluice.tenantmanager.service.Redrives.Order;
 import io.sluice.tenantmanager.service.Redrives.Outcome;
 import io.sluice.tenantmanager.service.Redrives.Source;
@@ -80,9 +80,9 @@ public final class ClientRedrives {
 
     private @Nullable Source find(Requester requester, QueueAddress address) {
         Principal key = requester.key();
-        Tenant tenant = key == null ? null : state.tenant(key.tenant());
-        Group group = tenant == null ? null : tenant.groups().get(address.group());
-        Queue queue = group == null ? null : group.queues().get(address.queue());
+        TenantRecord tenant = key == null ? null : state.tenant(key.tenant());
+        GroupRecord group = tenant == null ? null : tenant.groups().get(address.group());
+        QueueRecord queue = group == null ? null : group.queues().get(address.queue());
         return tenant == null || group == null || queue == null ? null : new Source(tenant, group, queue);
     }
 }

@@ -7,9 +7,9 @@ import io.sluice.tenantmanager.control.ControlCommand.QueueSpec;
 import io.sluice.tenantmanager.control.ControlResult.Done;
 import io.sluice.tenantmanager.control.ControlResult.Reason;
 import io.sluice.tenantmanager.control.ControlResult.Refused;
-import io.sluice.tenantmanager.control.Group;
-import io.sluice.tenantmanager.control.Queue;
-import io.sluice.tenantmanager.control.Tenant;
+import io.sluice.tenantmanager.control.GroupRecord;
+import io.sluice.tenantmanager.control.QueueRecord;
+import io.sluice.tenantmanager.control.TenantRecord;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -39,16 +39,16 @@ final class DeclaredFilters {
     Future<Optional<Refused>> check(ControlCommand command, Requester requester) {
         boolean declares =
                 specs(command).anyMatch(spec -> spec.options().containsKey(QueueOption.SUBSCRIPTIONS.label()));
-        Tenant after = declares && control.preview(command) instanceof Done done ? done.tenant() : null;
-        Tenant before = after == null ? null : control.state().tenant(after.name());
+        TenantRecord after = declares && control.preview(command) instanceof Done done ? done.tenant() : null;
+        TenantRecord before = after == null ? null : control.state().tenant(after.name());
         if (after == null || before == null) {
             return Future.succeededFuture(Optional.empty());
         }
         List<Declared> added = new ArrayList<>();
-        for (Group group : before.groups().values()) {
-            Map<String, Queue> changed =
+        for (GroupRecord group : before.groups().values()) {
+            Map<String, QueueRecord> changed =
                     after.groups().getOrDefault(group.name(), group).queues();
-            for (Queue queue : group.queues().values()) {
+            for (QueueRecord queue : group.queues().values()) {
                 changed.getOrDefault(queue.name(), queue)
                         .declaredSubscriptions()
                         .forEach((name, filter) -> {
@@ -93,7 +93,7 @@ final class DeclaredFilters {
                 });
     }
 
-    private record Declared(Group group, Queue queue, String name, String filter) {
+    private record Declared(GroupRecord group, QueueRecord queue, String name, String filter) {
         /** No name sorts between this text and the name: all characters of names come before the tilde. */
         String nameBefore() {
             int last = name.length() - 1;

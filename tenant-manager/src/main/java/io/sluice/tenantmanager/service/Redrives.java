@@ -4,9 +4,9 @@ import io.sluice.protocol.GroupForm;
 import io.sluice.tenantmanager.control.ControlCommand.Note;
 import io.sluice.tenantmanager.control.ControlResult.Reason;
 import io.sluice.tenantmanager.control.ControlResult.Refused;
-import io.sluice.tenantmanager.control.Group;
-import io.sluice.tenantmanager.control.Queue;
-import io.sluice.tenantmanager.control.Tenant;
+import io.sluice.tenantmanager.control.GroupRecord;
+import io.sluice.tenantmanager.control.QueueRecord;
+import io.sluice.tenantmanager.control.TenantRecord;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.sluice.tenantmanager.spi.DataShards.Pick;
 import io.sluice.tenantmanager.spi.DataShards.Redrive;
@@ -36,7 +36,7 @@ public final class Redrives {
     }
 
     /** A queue as it is defined now. */
-    public record Source(Tenant tenant, Group group, Queue queue) {
+    public record Source(TenantRecord tenant, GroupRecord group, QueueRecord queue) {
         private String address() {
             return group.name() + "/" + queue.name();
         }
@@ -65,7 +65,7 @@ public final class Redrives {
         if (refused != null) {
             return Future.succeededFuture(new Outcome(refused, 0));
         }
-        Queue to = order.to() == null ? null : from.group().queues().get(order.to());
+        QueueRecord to = order.to() == null ? null : from.group().queues().get(order.to());
         long toQueueId = to == null ? 0 : to.id();
         Future<Outcome> sent = order.positions().isEmpty()
                 ? begin(from, new Redrive(from.queue().id(), toQueueId, order.most(), order.perSecond()))
@@ -77,7 +77,7 @@ public final class Redrives {
     /** Why messages may not go there, or null. */
     private static @Nullable Refused refuse(Source from, @Nullable String to, Requester requester) {
         String group = from.group().name();
-        Queue target = to == null ? null : from.group().queues().get(to);
+        QueueRecord target = to == null ? null : from.group().queues().get(to);
         if (from.queue().form() != GroupForm.WORK) {
             return from.invalid(
                     "queue", from.address() + " is a topic: messages that failed there are in its dead-letter queue");
@@ -93,7 +93,7 @@ public final class Redrives {
                             + " failed");
         }
         // Without a target, messages may go to any queue of the group.
-        Stream<Queue> targets = target == null ? from.group().queues().values().stream() : Stream.of(target);
+        Stream<QueueRecord> targets = target == null ? from.group().queues().values().stream() : Stream.of(target);
         return Stream.concat(Stream.of(from.queue()), targets)
                 .map(queue -> requester.refuse(group, queue.name()))
                 .filter(Objects::nonNull)

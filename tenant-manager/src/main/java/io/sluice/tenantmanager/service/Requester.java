@@ -7,7 +7,7 @@ import io.sluice.tenantmanager.control.ControlCommand;
 import io.sluice.tenantmanager.control.ControlCommand.PutQueue;
 import io.sluice.tenantmanager.control.ControlResult.Reason;
 import io.sluice.tenantmanager.control.ControlResult.Refused;
-import io.sluice.tenantmanager.control.Group;
+import io.sluice.tenantmanager.control.GroupRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +52,7 @@ public record Requester(@Nullable Principal key, String from) {
     }
 
     /** What to answer where a group's shard said nothing. Only the operator hears which one that is. */
-    public Refused unanswered(Group group, Throwable failure) {
+    public Refused unanswered(GroupRecord group, Throwable failure) {
         return new Refused(
                 Reason.UNAVAILABLE,
                 "",

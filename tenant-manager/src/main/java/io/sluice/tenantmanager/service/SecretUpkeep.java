@@ -5,7 +5,7 @@ import io.sluice.tenantmanager.control.ControlCommand.EndSecret;
 import io.sluice.tenantmanager.control.ControlCommand.SealSecret;
 import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.control.Key;
-import io.sluice.tenantmanager.control.Tenant;
+import io.sluice.tenantmanager.control.TenantRecord;
 import io.sluice.tenantmanager.directory.SigningSecrets;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -88,7 +88,7 @@ final class SecretUpkeep implements AutoCloseable {
         long nextMs = Long.MAX_VALUE;
         List<EndSecret> ended = new ArrayList<>();
         List<SealSecret> sealed = new ArrayList<>();
-        for (Tenant tenant : state.tenants().values()) {
+        for (TenantRecord tenant : state.tenants().values()) {
             for (Key key : tenant.keys().values()) {
                 Key.Secret old = key.old();
                 if (old != null && old.endsMs() <= now) {
@@ -108,7 +108,7 @@ final class SecretUpkeep implements AutoCloseable {
         sealed.forEach(command -> perform(command, "the secret is encrypted with the cluster's new key"));
     }
 
-    private void sealAnew(Tenant tenant, Key key, Key.Secret secret, List<SealSecret> due) {
+    private void sealAnew(TenantRecord tenant, Key key, Key.Secret secret, List<SealSecret> due) {
         Key.Signing signing = key.signing();
         String before = secret.sealed();
         if (signing == null || before == null || secrets.isCurrent(before)) {

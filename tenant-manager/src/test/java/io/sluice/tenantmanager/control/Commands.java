@@ -91,7 +91,7 @@ final class Commands {
         };
     }
 
-    private static SigningSpec signing(Random random, Tenant tenant) {
+    private static SigningSpec signing(Random random, TenantRecord tenant) {
         return random.nextBoolean() || tenant == null
                 ? null
                 : new SigningSpec(tenant.id(), "SLQ" + random.nextInt(), pick(random, NAMES), "a:AA==");

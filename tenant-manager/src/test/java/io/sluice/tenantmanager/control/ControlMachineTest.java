@@ -67,7 +67,7 @@ class ControlMachineTest {
         Done put = done(Commands.tenant("acme", Commands.group("orders", Commands.queue("new"))));
         assertThat(state.tenant("acme").groups().get("orders").ready()).isFalse();
         apply(new ControlCommand.ConfirmTasks(put.tasks().subList(0, 1)));
-        Group group = state.tenant("acme").groups().get("orders");
+        GroupRecord group = state.tenant("acme").groups().get("orders");
         assertThat(group.ready()).isTrue();
         assertThat(group.queues().get("new").ready()).isFalse();
         apply(new ControlCommand.ConfirmTasks(put.tasks()));
@@ -107,9 +107,9 @@ class ControlMachineTest {
         Set<Long> ids = new HashSet<>();
         for (int round = 0; round < 5; round++) {
             done(Commands.tenant("acme", Commands.group("a", Commands.queue("q"), Commands.queue("r"))));
-            Tenant tenant = state.tenant("acme");
+            TenantRecord tenant = state.tenant("acme");
             assertThat(ids.add(tenant.id())).isTrue();
-            Group group = tenant.groups().get("a");
+            GroupRecord group = tenant.groups().get("a");
             assertThat(ids.add(group.id())).isTrue();
             group.queues()
                     .values()

@@ -36,7 +36,7 @@ class MoveRulesTest {
         return apply(new ControlCommand.MoveGroup("acme", "orders", shard, 3)).result();
     }
 
-    private Group group() {
+    private GroupRecord group() {
         return state.tenant("acme").groups().get("orders");
     }
 

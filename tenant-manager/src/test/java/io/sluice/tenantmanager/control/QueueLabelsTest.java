@@ -38,7 +38,7 @@ class QueueLabelsTest {
         return apply(new PutQueue("acme", "orders", new QueueSpec(queue, options, labels), mode));
     }
 
-    private Queue queue() {
+    private QueueRecord queue() {
         return Objects.requireNonNull(state.tenant("acme"))
                 .groups()
                 .get("orders")
@@ -63,7 +63,7 @@ class QueueLabelsTest {
 
     @Test
     void creatingAgainIsDoneWhereNothingWouldChangeAndElseRefused() {
-        Queue before = queue();
+        QueueRecord before = queue();
 
         assertThat(((Done) put(PutQueue.Mode.CREATE, "created", Map.of("ttlMs", 5), Map.of("a", "1"))).created())
                 .isFalse();

@@ -39,8 +39,8 @@ class TopicRulesTest {
         return apply(new PutQueue("acme", group, new QueueSpec(queue, options, Map.of()), PutQueue.Mode.PUT));
     }
 
-    private Queue queue(String group, String queue) {
-        Tenant tenant = Objects.requireNonNull(state.tenant("acme"));
+    private QueueRecord queue(String group, String queue) {
+        TenantRecord tenant = Objects.requireNonNull(state.tenant("acme"));
         return tenant.groups().get(group).queues().get(queue);
     }
 

@@ -72,7 +72,7 @@ final class BacklogBench implements Callable<Integer> {
     }
 
     private void drain(Server server, String key, BitSet confirmed, Medians medians) throws Exception {
-        Receiver receiver = new Receiver();
+        MeasuringConsumer receiver = new MeasuringConsumer();
         receiver.record(false);
         long cpuNs = server.node().cpuNs();
         long startNs = System.nanoTime();

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 
 /** A Java client that keeps so many messages under way from {@link #start} on. */
 final class ClientFlood implements AutoCloseable {
-    private final PublishTarget target;
+    private final RateLimitedTenant target;
     private final SluiceClient client;
     private final Publisher publisher;
     private final Message message;
     private final int underWay;
     private volatile boolean stopped;
 
-    ClientFlood(PublishTarget target, int number, int underWay, int bodyBytes) {
+    ClientFlood(RateLimitedTenant target, int number, int underWay, int bodyBytes) {
         this.target = target;
         this.underWay = underWay;
         this.message = Message.of(new byte[bodyBytes]);

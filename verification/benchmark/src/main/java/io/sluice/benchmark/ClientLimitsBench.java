@@ -59,13 +59,14 @@ final class ClientLimitsBench implements Callable<Integer> {
 
     /** A tenant for each rate, all at the same time. */
     private void measure(Bed bed, Vertx vertx, int size, PublishWay way) throws Exception {
-        List<PublishTarget> targets = new ArrayList<>();
+        List<RateLimitedTenant> targets = new ArrayList<>();
         List<AutoCloseable> running = new ArrayList<>();
         try {
             for (long rate : rates) {
                 String tenant = way.name().toLowerCase(Locale.ROOT).replace('_', '-') + "-" + rate;
                 JsonObject limits = new JsonObject().put("publish.messagesPerSecond", rate);
-                PublishTarget target = new PublishTarget(bed, vertx, tenant, bed.onboard(tenant, List.of("q"), limits));
+                RateLimitedTenant target =
+                        new RateLimitedTenant(bed, vertx, tenant, bed.onboard(tenant, List.of("q"), limits));
                 targets.add(target);
                 way.start(target, running);
             }
@@ -78,7 +79,7 @@ final class ClientLimitsBench implements Callable<Integer> {
         } finally {
             // Closing waits for the outcomes of messages under way.
             String unlimited = "{\"limits\":{\"publish.messagesPerSecond\":null}}";
-            for (PublishTarget target : targets) {
+            for (RateLimitedTenant target : targets) {
                 bed.node(0).admin("PATCH", "/v1/tenants/" + target.tenant(), unlimited);
             }
             for (AutoCloseable each : running) {
@@ -88,7 +89,7 @@ final class ClientLimitsBench implements Callable<Integer> {
     }
 
     private record Outcomes(long confirmed, long refused, long timeNs) {
-        static Outcomes of(PublishTarget target) {
+        static Outcomes of(RateLimitedTenant target) {
             return new Outcomes(target.confirmed().sum(), target.refused().sum(), System.nanoTime());
         }
 

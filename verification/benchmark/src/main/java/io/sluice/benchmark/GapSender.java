@@ -22,7 +22,7 @@ final class GapSender implements AutoCloseable {
     private final String queue;
     private final Publisher publisher;
     private final Consumer consumer;
-    private final Receiver receiver = new Receiver();
+    private final MeasuringConsumer receiver = new MeasuringConsumer();
     private final BitSet confirmed = new BitSet();
     private final Thread thread;
     private volatile boolean stopped;

@@ -16,7 +16,7 @@ final class Pair implements AutoCloseable {
     private final Publisher publisher;
     private final Consumer consumer;
     private final Sender sender;
-    private final Receiver receiver = new Receiver();
+    private final MeasuringConsumer receiver = new MeasuringConsumer();
 
     Pair(Bed bed, String tenant, String key, String queue, int sizeBytes) {
         this(bed, tenant, key, queue, sizeBytes, PublisherOptions.DEFAULT.withCallbacksOnEventLoop(true));
@@ -61,7 +61,7 @@ final class Pair implements AutoCloseable {
         return sender;
     }
 
-    Receiver receiver() {
+    MeasuringConsumer receiver() {
         return receiver;
     }
 

@@ -24,7 +24,7 @@ enum PublishWay {
     }
 
     /** Starts publishing; closing what is added to {@code running} ends it. */
-    void start(PublishTarget target, List<AutoCloseable> running) throws Exception {
+    void start(RateLimitedTenant target, List<AutoCloseable> running) throws Exception {
         switch (this) {
             case ONE_CONNECTION -> running.add(new ClientFlood(target, 0, 2_000, BODY_BYTES).start());
             case HUNDRED_CONNECTIONS -> {
@@ -39,7 +39,7 @@ enum PublishWay {
             case SMALL_MESSAGES -> running.add(new RawFloods(target, 3, 10, RawFlood.Trick.NONE));
             case JSON -> {
                 for (int i = 0; i < 3; i++) {
-                    running.add(new JsonFlood(target, i));
+                    running.add(new JsonPublisher(target, i));
                 }
             }
             case ALL -> {

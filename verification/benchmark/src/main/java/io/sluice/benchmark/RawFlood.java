@@ -31,7 +31,7 @@ final class RawFlood implements AutoCloseable {
     private static final int MOST_AT_ONCE = 500;
     private static final long SECOND_NS = 1_000_000_000;
 
-    private final PublishTarget target;
+    private final RateLimitedTenant target;
     private final Trick trick;
     private final ByteBuffer scratch = ByteBuffer.allocate(256 << 10);
     private final byte[] message;
@@ -44,7 +44,7 @@ final class RawFlood implements AutoCloseable {
     private long sequence;
     private long open;
 
-    RawFlood(PublishTarget target, int number, int bodyBytes, Trick trick) throws IOException {
+    RawFlood(RateLimitedTenant target, int number, int bodyBytes, Trick trick) throws IOException {
         this.target = target;
         this.number = number;
         this.trick = trick;

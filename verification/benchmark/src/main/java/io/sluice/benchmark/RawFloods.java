@@ -10,7 +10,7 @@ final class RawFloods implements AutoCloseable {
     private final Thread thread = new Thread(this::run, "flooding");
     private volatile boolean stopped;
 
-    RawFloods(PublishTarget target, int connections, int bodyBytes, RawFlood.Trick trick) throws IOException {
+    RawFloods(RateLimitedTenant target, int connections, int bodyBytes, RawFlood.Trick trick) throws IOException {
         for (int i = 0; i < connections; i++) {
             floods.add(new RawFlood(target, i, bodyBytes, trick));
         }

@@ -9,14 +9,14 @@ import java.util.List;
  * server.
  */
 final class TenantFloods {
-    private final List<PublishTarget> targets = new ArrayList<>();
+    private final List<RateLimitedTenant> targets = new ArrayList<>();
     private final List<ClientFlood> floods = new ArrayList<>();
 
     /** @param underWay messages that each tenant keeps without an outcome: more than its credit */
     TenantFloods(Server server, int tenants, int bodyBytes, int underWay) throws Exception {
         for (int i = 0; i < tenants; i++) {
             String key = server.onboard("flood" + i, List.of("q"), new JsonObject());
-            PublishTarget target = new PublishTarget(server, server.sharedVertx(), "flood" + i, key);
+            RateLimitedTenant target = new RateLimitedTenant(server, server.sharedVertx(), "flood" + i, key);
             targets.add(target);
             floods.add(new ClientFlood(target, 0, underWay, bodyBytes));
         }

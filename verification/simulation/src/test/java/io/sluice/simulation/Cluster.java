@@ -156,7 +156,7 @@ final class Cluster {
     }
 
     /** Lets faults happen for a while. */
-    void suffer(Set<Fault> faults, long ms) {
+    void suffer(Set<SimulatedFault> faults, long ms) {
         Faults hand = new Faults(this, List.copyOf(faults));
         long untilNs = world.nowNs() + ms * World.MILLI_NS;
         while (world.nowNs() < untilNs) {

@@ -47,7 +47,7 @@ class ClusterSimulationTest {
 
     @Test
     void nothingIsRedeliveredWhereNothingFails() {
-        Cluster cluster = run(FIRST, EnumSet.noneOf(Fault.class));
+        Cluster cluster = run(FIRST, EnumSet.noneOf(SimulatedFault.class));
         assertThat(cluster.world.violations).isEmpty();
         assertThat(cluster.history.confirmedCount()).isGreaterThan(1_000);
     }
@@ -60,7 +60,13 @@ class ClusterSimulationTest {
             Cluster cluster = cluster("back-" + seed, seed);
             cluster.graceHolds = true;
             cluster.begin();
-            cluster.suffer(EnumSet.of(Fault.DROP_CLIENT, Fault.KILL, Fault.MOVE_LEADER, Fault.CLOCK), CHAOS_MS);
+            cluster.suffer(
+                    EnumSet.of(
+                            SimulatedFault.DROP_CLIENT,
+                            SimulatedFault.KILL,
+                            SimulatedFault.MOVE_LEADER,
+                            SimulatedFault.CLOCK),
+                    CHAOS_MS);
             cluster.settle();
             assertThat(cluster.world.violations).as("seed %s", seed).isEmpty();
             resumed += cluster.consumers().stream()
@@ -92,7 +98,7 @@ class ClusterSimulationTest {
             Cluster cluster = cluster("clocks-" + seed, seed);
             cluster.history.times.prompt = true;
             cluster.begin();
-            cluster.suffer(EnumSet.of(Fault.CLOCK, Fault.MOVE_LEADER), CHAOS_MS);
+            cluster.suffer(EnumSet.of(SimulatedFault.CLOCK, SimulatedFault.MOVE_LEADER), CHAOS_MS);
             cluster.settle();
             assertThat(cluster.world.violations).as("seed %s", seed).isEmpty();
         }
@@ -106,7 +112,7 @@ class ClusterSimulationTest {
         for (SimNode node : cluster.nodes()) {
             cluster.network.delay(node.id, 100);
             cluster.runQuietly(10_000);
-            cluster.suffer(EnumSet.of(Fault.MOVE_LEADER), 10_000);
+            cluster.suffer(EnumSet.of(SimulatedFault.MOVE_LEADER), 10_000);
         }
         cluster.settle();
         assertThat(cluster.world.violations).isEmpty();
@@ -115,7 +121,7 @@ class ClusterSimulationTest {
 
     @Test
     void nothingIsRedeliveredWhereGroupsMoveAndNothingFails() {
-        Cluster cluster = run(FIRST, EnumSet.of(Fault.MOVE_GROUP));
+        Cluster cluster = run(FIRST, EnumSet.of(SimulatedFault.MOVE_GROUP));
         assertThat(cluster.world.violations).isEmpty();
         assertThat(cluster.control.movedCount()).isGreaterThan(5);
         assertThat(cluster.history.confirmedCount()).isGreaterThan(1_000);
@@ -164,7 +170,7 @@ class ClusterSimulationTest {
         Cluster cluster = cluster("hashes");
         cluster.pauseFactor = 20;
         cluster.begin();
-        cluster.suffer(EnumSet.of(Fault.MOVE_LEADER), 700_000);
+        cluster.suffer(EnumSet.of(SimulatedFault.MOVE_LEADER), 700_000);
         cluster.settle();
         assertThat(cluster.world.violations).isEmpty();
         assertThat(cluster.nodes()).anyMatch(node -> node.stateHashIndex() > 0);
@@ -202,7 +208,7 @@ class ClusterSimulationTest {
         return new Cluster(seed, folder.resolve(name));
     }
 
-    private Cluster run(long seed, Set<Fault> faults) {
+    private Cluster run(long seed, Set<SimulatedFault> faults) {
         Cluster cluster = new Cluster(seed, folder.resolve(seed + "-" + ++runs));
         cluster.begin();
         cluster.suffer(faults, CHAOS_MS);
@@ -210,13 +216,13 @@ class ClusterSimulationTest {
         return cluster;
     }
 
-    private static Set<Fault> faults() {
+    private static Set<SimulatedFault> faults() {
         String names = System.getProperty("sluice.simulation.faults", "");
         if (names.isEmpty()) {
-            return EnumSet.allOf(Fault.class);
+            return EnumSet.allOf(SimulatedFault.class);
         }
         return Stream.of(names.split(","))
-                .map(name -> Fault.valueOf(name.trim().toUpperCase(Locale.ROOT)))
-                .collect(Collectors.toCollection(() -> EnumSet.noneOf(Fault.class)));
+                .map(name -> SimulatedFault.valueOf(name.trim().toUpperCase(Locale.ROOT)))
+                .collect(Collectors.toCollection(() -> EnumSet.noneOf(SimulatedFault.class)));
     }
 }

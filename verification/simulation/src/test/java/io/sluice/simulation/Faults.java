@@ -9,10 +9,10 @@ final class Faults {
 
     private final Cluster cluster;
     private final World world;
-    private final List<Fault> faults;
+    private final List<SimulatedFault> faults;
     private boolean over;
 
-    Faults(Cluster cluster, List<Fault> faults) {
+    Faults(Cluster cluster, List<SimulatedFault> faults) {
         this.cluster = cluster;
         this.world = cluster.world;
         this.faults = faults.stream().sorted().toList();
@@ -22,7 +22,7 @@ final class Faults {
         if (faults.isEmpty()) {
             return;
         }
-        Fault fault = faults.get(world.random.nextInt(faults.size()));
+        SimulatedFault fault = faults.get(world.random.nextInt(faults.size()));
         List<SimNode> nodes = cluster.nodes();
         SimNode node = nodes.get(world.random.nextInt(nodes.size()));
         SimNode other = nodes.get((nodes.indexOf(node) + 1 + world.random.nextInt(nodes.size() - 1)) % nodes.size());

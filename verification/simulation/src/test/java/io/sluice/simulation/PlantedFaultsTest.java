@@ -24,27 +24,33 @@ class PlantedFaultsTest {
 
     @Test
     void confirmBeforeCommitLosesMessages() {
-        sees(EnumSet.of(Fault.ISOLATE, Fault.KILL), cluster -> cluster.raft.confirmsBeforeCommit = true, LOST);
+        sees(
+                EnumSet.of(SimulatedFault.ISOLATE, SimulatedFault.KILL),
+                cluster -> cluster.raft.confirmsBeforeCommit = true,
+                LOST);
     }
 
     @Test
     void minorityThatServesLosesMessages() {
-        sees(EnumSet.of(Fault.ISOLATE), cluster -> cluster.raft.minorityServes = true, LOST);
+        sees(EnumSet.of(SimulatedFault.ISOLATE), cluster -> cluster.raft.minorityServes = true, LOST);
     }
 
     @Test
     void withoutComparisonOfDeliveriesThoseLostWithALeaderNeverCome() {
-        sees(EnumSet.of(Fault.MOVE_LEADER), cluster -> cluster.bus.dropped = PlantedFaultsTest::compares, LOST);
+        sees(
+                EnumSet.of(SimulatedFault.MOVE_LEADER),
+                cluster -> cluster.bus.dropped = PlantedFaultsTest::compares,
+                LOST);
     }
 
     @Test
     void withoutAGraceForThoseOfADeadNodeConsumersAreRefusedThatComeBackInTime() {
-        sees(EnumSet.of(Fault.KILL), PlantedFaultsTest::leaveNoGrace, "came back in time");
+        sees(EnumSet.of(SimulatedFault.KILL), PlantedFaultsTest::leaveNoGrace, "came back in time");
     }
 
     @Test
     void clockThatJumpsEndsDelaysWhereLeadersGoByTheirOwn() {
-        sees(EnumSet.of(Fault.CLOCK), cluster -> cluster.goesByWallClocks = true, "sent with a delay of");
+        sees(EnumSet.of(SimulatedFault.CLOCK), cluster -> cluster.goesByWallClocks = true, "sent with a delay of");
     }
 
     private static void leaveNoGrace(Cluster cluster) {
@@ -58,7 +64,7 @@ class PlantedFaultsTest {
                         && batch.events().stream().anyMatch(ShardEvent.ConsumerState.class::isInstance);
     }
 
-    private void sees(Set<Fault> faults, Consumer<Cluster> plant, String violation) {
+    private void sees(Set<SimulatedFault> faults, Consumer<Cluster> plant, String violation) {
         for (long seed = 1; seed <= SEEDS; seed++) {
             Cluster cluster = new Cluster(seed, folder.resolve("planted-" + seed));
             plant.accept(cluster);

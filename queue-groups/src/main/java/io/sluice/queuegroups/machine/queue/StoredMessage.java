@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where a message of a queue is in the log, and what happened to it.
  *
- * @param place among those that were looked at, see {@link io.sluice.queuegroups.api.PeekedMessage#place}
+ * @param place among those that were looked at, see {@link io.sluice.queuegroups.api.InspectedMessage#place}
  * @param expiryMs 0 for never
  * @param deadLetter from where it came to this queue, null if it is no dead letter
  */

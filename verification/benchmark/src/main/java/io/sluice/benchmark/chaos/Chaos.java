@@ -33,7 +33,7 @@ public final class Chaos implements Callable<Integer> {
     private int nodes;
 
     @Option(names = "--faults", description = "which, separated by commas; all of them if not given: see --list")
-    private String faults = Fault.labels();
+    private String faults = ChaosFault.labels();
 
     @Option(names = "--list", description = "name the faults and end")
     private boolean list;
@@ -86,13 +86,13 @@ public final class Chaos implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (list) {
-            System.out.println(Fault.labels().replace(',', '\n'));
+            System.out.println(ChaosFault.labels().replace(',', '\n'));
             return 0;
         }
         long chosen = seed == 0 ? System.nanoTime() : seed;
-        List<Fault> drawnFrom = Arrays.stream(faults.split(","))
+        List<ChaosFault> drawnFrom = Arrays.stream(faults.split(","))
                 .map(String::strip)
-                .map(Fault::of)
+                .map(ChaosFault::of)
                 .toList();
         ChaosOptions options = new ChaosOptions(
                 (long) (minutes * 60_000),

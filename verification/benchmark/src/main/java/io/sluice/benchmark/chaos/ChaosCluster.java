@@ -37,7 +37,7 @@ final class ChaosCluster implements AutoCloseable {
     /** For a node that is added. */
     private final Place spare;
 
-    private final List<Fault> possible = new ArrayList<>();
+    private final List<ChaosFault> possible = new ArrayList<>();
 
     private ChaosCluster(ChaosOptions options, Means means, Thread cleaner) throws IOException {
         this.means = means;
@@ -98,9 +98,9 @@ final class ChaosCluster implements AutoCloseable {
             @Nullable SmallDisk disk,
             @Nullable Clocks clocks,
             boolean delays) {
-        boolean allow(Fault fault) {
+        boolean allow(ChaosFault fault) {
             return (!fault.needsNetwork() || network != null)
-                    && (fault != Fault.DELAY || delays)
+                    && (fault != ChaosFault.DELAY || delays)
                     && (!fault.needsSmallDisk() || disk != null)
                     && (!fault.needsClock() || clocks != null);
         }
@@ -118,14 +118,14 @@ final class ChaosCluster implements AutoCloseable {
     /** Starts the nodes; tells what has to be left out, and why. */
     static ChaosCluster prepare(ChaosOptions options, Consumer<String> progress) throws IOException {
         Files.createDirectories(data(options));
-        Namespaces network = options.loopback() || options.faults().stream().noneMatch(Fault::needsNetwork)
+        Namespaces network = options.loopback() || options.faults().stream().noneMatch(ChaosFault::needsNetwork)
                 ? null
                 : namespaces(options, progress);
         Means means = new Means(
                 network,
-                options.faults().stream().noneMatch(Fault::needsSmallDisk) ? null : disk(options, progress),
-                options.faults().stream().noneMatch(Fault::needsClock) ? null : clocks(options, progress),
-                network != null && options.faults().contains(Fault.DELAY) && canDelay(network, progress));
+                options.faults().stream().noneMatch(ChaosFault::needsSmallDisk) ? null : disk(options, progress),
+                options.faults().stream().noneMatch(ChaosFault::needsClock) ? null : clocks(options, progress),
+                network != null && options.faults().contains(ChaosFault.DELAY) && canDelay(network, progress));
         Thread cleaner = new Thread(means::close, "chaos-clean-up");
         Runtime.getRuntime().addShutdownHook(cleaner);
         try {
@@ -183,7 +183,7 @@ final class ChaosCluster implements AutoCloseable {
     }
 
     /** Faults asked for that can be made here. */
-    List<Fault> possible() {
+    List<ChaosFault> possible() {
         return List.copyOf(possible);
     }
 

@@ -22,7 +22,7 @@ public record ChaosOptions(
         long runMs,
         long seed,
         int nodes,
-        List<Fault> faults,
+        List<ChaosFault> faults,
         int perSecond,
         Load load,
         String heap,

@@ -42,7 +42,7 @@ public final class ChaosRun {
         ChaosReport report;
         try (Journal journal = new Journal(options.folder().resolve("journal"));
                 ChaosCluster ground = ChaosCluster.prepare(options, progress)) {
-            long boundUs = options.timed() ? Fault.KILL_NODE.boundUs() : Fault.UNBOUNDED_US;
+            long boundUs = options.timed() ? ChaosFault.KILL_NODE.boundUs() : ChaosFault.UNBOUNDED_US;
             Patience patience = new Patience(this::nowUs, boundUs);
             Judge judge = new Judge(journal, this::nowUs, patience);
             Stage stage = new Stage(ground.cluster(), Observations.of(judge, patience, this::nowUs));
@@ -88,7 +88,7 @@ public final class ChaosRun {
         Faults companions = new Faults(ground, admin, stage.judge(), random.split(), 0);
         Trial trial = new Trial(stage.watch(), faults::strike, workload.producers(), options.timed(), this::nowUs);
         long endNs = startNs + TimeUnit.MILLISECONDS.toNanos(options.runMs());
-        Deque<Fault> next = new ArrayDeque<>(once ? ground.possible() : shuffled(ground.possible()));
+        Deque<ChaosFault> next = new ArrayDeque<>(once ? ground.possible() : shuffled(ground.possible()));
         boolean healthy = trial.awaitRecovery(0);
         while (healthy && !next.isEmpty() && (once || System.nanoTime() < endNs)) {
             Incident incident = trial.run(next.remove(), companion(companions));
@@ -106,9 +106,9 @@ public final class ChaosRun {
         }
     }
 
-    private List<Fault> shuffled(List<Fault> faults) {
-        List<Fault> left = new ArrayList<>(faults);
-        List<Fault> drawn = new ArrayList<>();
+    private List<ChaosFault> shuffled(List<ChaosFault> faults) {
+        List<ChaosFault> left = new ArrayList<>(faults);
+        List<ChaosFault> drawn = new ArrayList<>();
         while (!left.isEmpty()) {
             drawn.add(left.remove(random.nextInt(left.size())));
         }
@@ -118,7 +118,8 @@ public final class ChaosRun {
     /** Perhaps something mild at the same time. */
     private Thread companion(Faults companions) {
         boolean comes = options.runMs() > 0 && random.nextInt(100) < COMPANION_PERCENT;
-        Fault fault = Fault.companions().get(random.nextInt(Fault.companions().size()));
+        ChaosFault fault = ChaosFault.companions()
+                .get(random.nextInt(ChaosFault.companions().size()));
         int delayMs = random.nextInt(5_000);
         return new Thread(
                 () -> {
@@ -129,7 +130,7 @@ public final class ChaosRun {
                 "chaos-companion");
     }
 
-    private void accompany(Faults companions, Fault fault, int delayMs) {
+    private void accompany(Faults companions, ChaosFault fault, int delayMs) {
         try {
             Thread.sleep(delayMs);
             progress.accept("           with " + fault.label() + " " + companions.strike(fault));

@@ -13,7 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 
-/** Does to the cluster what a {@link Fault} says, and undoes it. Confined to one thread, but for companions. */
+/** Does to the cluster what a {@link ChaosFault} says, and undoes it. Confined to one thread, but for companions. */
 final class Faults {
     private static final int SETTLE_MS = 500;
     private static final int MOST_END_MS = 20_000;
@@ -45,7 +45,7 @@ final class Faults {
      * @return name of the target, for people
      * @throws IOException when the cluster did not do its part, for example a node did not start again
      */
-    String strike(Fault fault) throws IOException, InterruptedException {
+    String strike(ChaosFault fault) throws IOException, InterruptedException {
         return switch (fault) {
             case KILL_NODE -> killed(anyNode());
             case KILL_LEADER -> killed(leader("shard-" + random.nextInt(2)));

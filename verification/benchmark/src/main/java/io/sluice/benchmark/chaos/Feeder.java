@@ -148,7 +148,7 @@ final class Feeder implements ChaosProducer {
         int number = stage.judge().published(lane);
         publisher.publish(
                 where.name(),
-                Body.message(lane.id(), number, BODY_BYTES),
+                ChaosBody.message(lane.id(), number, BODY_BYTES),
                 (sequence, rejection) -> outcome(lane, number, sequence, rejection));
     }
 

@@ -14,7 +14,7 @@ import io.sluice.benchmark.chaos.Availability.Gaps;
  * @param deliveries longest pauses between deliveries, of queues without order by key
  */
 record Incident(
-        Fault fault,
+        ChaosFault fault,
         String target,
         long fromUs,
         boolean recovered,

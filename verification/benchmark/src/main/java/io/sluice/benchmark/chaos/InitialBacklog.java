@@ -35,7 +35,7 @@ final class InitialBacklog {
                 int number = stage.judge().published(lane);
                 publisher.publish(
                         where.name(),
-                        Body.message(lane.id(), number, BODY_BYTES),
+                        ChaosBody.message(lane.id(), number, BODY_BYTES),
                         (sequence, rejection) -> outcome(lane, number, rejection));
             }
             if (!publisher.awaitOutcomes(WAIT_MS)) {

@@ -148,7 +148,7 @@ final class JsonFeeder implements ChaosProducer {
     }
 
     private JsonObject publish(long sequence, int number) {
-        Message message = Body.message(lane.id(), number, BODY_BYTES);
+        Message message = ChaosBody.message(lane.id(), number, BODY_BYTES);
         return new JsonObject()
                 .put("op", "publish")
                 .put("id", sequence)

@@ -153,8 +153,8 @@ final class Judge {
     /** @return what the consumer has to name when it settles the message; null if it was never published */
     synchronized @Nullable Held delivered(Hand hand, ByteBuffer body, String key, int deliveryCount) {
         Seat seat = hand.seat();
-        int laneId = Body.lane(body);
-        int number = Body.number(body);
+        int laneId = ChaosBody.lane(body);
+        int number = ChaosBody.number(body);
         delivered++;
         if (laneId < 0 || laneId >= lanes.size() || !lanes.get(laneId).isPublished(number)) {
             violation(Kind.INVENTED, -1, -1, "a body that nobody published, " + body.remaining() + " bytes");
@@ -186,14 +186,14 @@ final class Judge {
     }
 
     private void judgeContent(Seat seat, ProducerHistory lane, ByteBuffer body, String key) {
-        int number = Body.number(body);
+        int number = ChaosBody.number(body);
         if (!lane.belongsTo(seat.tenant, seat.queue)) {
             violation(Kind.WRONG_TENANT, lane, number, "to " + seat.tenant + " " + seat.queue);
         }
         if (lane.isRefused(number)) {
             violation(Kind.INVENTED, lane, number, "refused, then delivered");
         }
-        if (!key.equals(Body.key(number)) || !Body.isWhole(body)) {
+        if (!key.equals(ChaosBody.key(number)) || !ChaosBody.isWhole(body)) {
             violation(Kind.INVENTED, lane, number, "not as it was published");
         }
     }

@@ -140,7 +140,7 @@ final class ProducerHistory {
 
     /** The key of a message, as all lanes of its queue share it. */
     String queueKey(int number) {
-        return tenant + " " + queue + " " + Body.key(number);
+        return tenant + " " + queue + " " + ChaosBody.key(number);
     }
 
     boolean isSeen(int number) {

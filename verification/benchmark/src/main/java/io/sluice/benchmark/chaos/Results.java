@@ -29,7 +29,7 @@ final class Results {
     JsonObject publish(long id, String receipt) {
         int number = judge.published(lane);
         open.put(id, number);
-        var message = Body.message(lane.id(), number, BODY_BYTES);
+        var message = ChaosBody.message(lane.id(), number, BODY_BYTES);
         return new JsonObject()
                 .put("op", "publish")
                 .put("id", id)

@@ -16,7 +16,7 @@ final class Table {
                 "| fault | times | confirmed | refused | lost | duplicated | worst unavailability | worst of one"
                         + " producer | worst of one queue |\n"
                         + "|---|---|---|---|---|---|---|---|---|\n");
-        for (Fault fault : Fault.values()) {
+        for (ChaosFault fault : ChaosFault.values()) {
             List<Integer> rows = new ArrayList<>();
             for (int i = 0; i < incidents.size(); i++) {
                 if (incidents.get(i).fault() == fault) {

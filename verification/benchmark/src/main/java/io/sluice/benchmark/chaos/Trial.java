@@ -17,7 +17,7 @@ final class Trial {
 
     /** See {@link Faults#strike}. */
     interface Striker {
-        String strike(Fault fault) throws IOException, InterruptedException;
+        String strike(ChaosFault fault) throws IOException, InterruptedException;
     }
 
     /** @param timed whether it is a violation when clients wait for too long */
@@ -30,12 +30,12 @@ final class Trial {
     }
 
     /** Returns when the fault is undone and everybody went on, or did not. @param meanwhile runs beside it */
-    Incident run(Fault fault, Thread meanwhile) throws InterruptedException {
+    Incident run(ChaosFault fault, Thread meanwhile) throws InterruptedException {
         Judge judge = watch.judge();
         Judge.Figures before = judge.figures();
         long doubledBefore = judge.count(Kind.DOUBLED);
         long fromUs = clockUs.getAsLong();
-        watch.patience().struck(timed ? fault.boundUs() : Fault.UNBOUNDED_US);
+        watch.patience().struck(timed ? fault.boundUs() : ChaosFault.UNBOUNDED_US);
         watch.confirms().begin();
         watch.deliveries().begin();
         meanwhile.start();
@@ -61,7 +61,7 @@ final class Trial {
     }
 
     /** @return name of the target, empty if the cluster did not do its part */
-    private String strike(Fault fault) throws InterruptedException {
+    private String strike(ChaosFault fault) throws InterruptedException {
         try {
             return striker.strike(fault);
         } catch (IOException e) {
@@ -70,7 +70,7 @@ final class Trial {
         }
     }
 
-    private void judgePause(Fault fault, String what, Availability.Gaps gaps) {
+    private void judgePause(ChaosFault fault, String what, Availability.Gaps gaps) {
         long boundUs = watch.patience().boundUs();
         if (gaps.blamedUs() > boundUs) {
             watch.judge()

@@ -1,5 +1,6 @@
 package io.sluice.benchmark.chaos;
 
+import static io.sluice.benchmark.chaos.ChaosBody.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.benchmark.chaos.Custody.Grace;
@@ -69,11 +70,11 @@ final class JudgeTest {
     }
 
     private Held take(Hand hand, ProducerHistory lane, int number, int count) {
-        return Objects.requireNonNull(judge.delivered(hand, body(lane, number), Body.key(number), count));
+        return Objects.requireNonNull(judge.delivered(hand, body(lane, number), key(number), count));
     }
 
     private static ByteBuffer body(ProducerHistory lane, int number) {
-        return ByteBuffer.wrap(Body.message(lane.id(), number, BODY_BYTES).body());
+        return ByteBuffer.wrap(ChaosBody.message(lane.id(), number, BODY_BYTES).body());
     }
 
     private void hasOnly(Kind kind, long count) {
@@ -173,10 +174,10 @@ final class JudgeTest {
     @Test
     void findsBodiesThatNobodyPublishedSo() {
         publish(plain, 2);
-        assertThat(judge.delivered(plainHand, body(plain, 2), Body.key(2), 1)).isNull();
+        assertThat(judge.delivered(plainHand, body(plain, 2), key(2), 1)).isNull();
         ByteBuffer changed = body(plain, 0);
         changed.put(BODY_BYTES - 1, (byte) (changed.get(BODY_BYTES - 1) ^ 1));
-        judge.discarded(Objects.requireNonNull(judge.delivered(plainHand, changed, Body.key(0), 1)));
+        judge.discarded(Objects.requireNonNull(judge.delivered(plainHand, changed, key(0), 1)));
         judge.discarded(Objects.requireNonNull(judge.delivered(plainHand, body(plain, 1), "another key", 1)));
         assertThat(judge.delivered(plainHand, ByteBuffer.allocate(3), "", 1)).isNull();
         hasOnly(Kind.INVENTED, 4);
@@ -268,7 +269,7 @@ final class JudgeTest {
     void expectsWhatADeadConsumerHeldWithinTheNodesGrace() {
         assertThat(JavaLife.GRACE).isEqualTo(new Grace(7_000, 12_000));
         assertThat(JsonLife.GRACE).isEqualTo(new Grace(9_500, 14_500));
-        Patience patience = new Patience(clockUs::get, Fault.KILL_NODE.boundUs());
+        Patience patience = new Patience(clockUs::get, ChaosFault.KILL_NODE.boundUs());
         patience.calm();
         Judge timed = new Judge(journal, clockUs::get, patience);
         ProducerHistory lane = timed.lane("red", List.of("plain/q"), false);
@@ -277,12 +278,12 @@ final class JudgeTest {
             timed.confirmed(lane, timed.published(lane));
             clockUs.addAndGet(60_000_000);
             Hand dead = new Hand(timed.seat("dead", "red", "plain/q"));
-            assertThat(timed.delivered(dead, body(lane, number), Body.key(number), 1))
+            assertThat(timed.delivered(dead, body(lane, number), key(number), 1))
                     .isNotNull();
             timed.gone(dead, JavaLife.GRACE);
             clockUs.addAndGet(10_000_000 + number);
             assertThat(timed.isClean()).isTrue();
-            assertThat(timed.delivered(heir, body(lane, number), Body.key(number), 2))
+            assertThat(timed.delivered(heir, body(lane, number), key(number), 2))
                     .isNotNull();
         }
         assertThat(timed.count(Kind.LATE)).isEqualTo(1);

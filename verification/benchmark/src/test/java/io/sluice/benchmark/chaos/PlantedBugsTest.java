@@ -106,11 +106,11 @@ final class PlantedBugsTest {
             Held next = queue.poll();
             if (next != null) {
                 ByteBuffer body = ByteBuffer.wrap(
-                        Body.message(lane.id(), next.number(), 32).body());
+                        ChaosBody.message(lane.id(), next.number(), 32).body());
                 checkedOut.add(new Held(
                         next.number(),
                         next.count(),
-                        judge.delivered(hand, body, Body.key(next.number()), next.count())));
+                        judge.delivered(hand, body, ChaosBody.key(next.number()), next.count())));
             }
         }
 

@@ -26,7 +26,7 @@ class TrialTest {
     @BeforeEach
     void begin() throws Exception {
         journal = new Journal(folder.resolve("journal"));
-        Patience patience = new Patience(clockUs::get, Fault.KILL_NODE.boundUs());
+        Patience patience = new Patience(clockUs::get, ChaosFault.KILL_NODE.boundUs());
         watch = Observations.of(new Judge(journal, clockUs::get, patience), patience, clockUs::get);
         watch.confirms().went("producer");
         watch.deliveries().went("queue");
@@ -37,7 +37,7 @@ class TrialTest {
         journal.close();
     }
 
-    private Incident run(Fault fault, boolean timed, Trial.Striker striker) throws Exception {
+    private Incident run(ChaosFault fault, boolean timed, Trial.Striker striker) throws Exception {
         return new Trial(watch, striker, 0, timed, clockUs::get).run(fault, new Thread(() -> {}));
     }
 
@@ -61,7 +61,7 @@ class TrialTest {
         "CUT_BOTH, 5000",
         "CUT_IN, 5000"
     })
-    void confirmsAndDeliveriesMustGoOnWithinTheFaultsTime(Fault fault, long mostMs) throws Exception {
+    void confirmsAndDeliveriesMustGoOnWithinTheFaultsTime(ChaosFault fault, long mostMs) throws Exception {
         run(fault, true, pause(watch.confirms(), "producer", mostMs));
         assertThat(watch.judge().isClean()).isTrue();
         run(fault, true, pause(watch.confirms(), "producer", mostMs + 1));
@@ -74,7 +74,7 @@ class TrialTest {
     @Test
     void theOneThatFaredWorstCountsAlsoWhileOthersGoOn() throws Exception {
         watch.confirms().went("unlucky");
-        run(Fault.KILL_NODE, true, fault -> {
+        run(ChaosFault.KILL_NODE, true, fault -> {
             for (int i = 0; i < 4; i++) {
                 clockUs.addAndGet(1_000 * MILLI_US);
                 watch.confirms().went("producer");
@@ -87,7 +87,7 @@ class TrialTest {
 
     @Test
     void timeWithoutAMajorityDoesNotCount() throws Exception {
-        run(Fault.KILL_MAJORITY, true, fault -> {
+        run(ChaosFault.KILL_MAJORITY, true, fault -> {
             watch.judge().majorityIsGone();
             clockUs.addAndGet(60_000 * MILLI_US);
             watch.judge().majorityIsBack();
@@ -99,7 +99,7 @@ class TrialTest {
 
     @Test
     void aBusyMachineOnlyReportsPauses() throws Exception {
-        Incident incident = run(Fault.KILL_NODE, false, pause(watch.confirms(), "producer", 20_000));
+        Incident incident = run(ChaosFault.KILL_NODE, false, pause(watch.confirms(), "producer", 20_000));
         assertThat(incident.confirms().oneUs()).isEqualTo(20_000 * MILLI_US);
         assertThat(watch.judge().isClean()).isTrue();
     }

@@ -38,7 +38,7 @@ public enum AttackKind {
             2,
             ConnectionStorm::new),
     FAILED_LOGINS(
-            "failed-logins", "wrong keys of the victim, from the victim's address and others", 2, FailedLogins::new),
+            "failed-logins", "wrong keys of the victim, from the victim's address and others", 2, LoginFlood::new),
     HALF_FRAMES(
             "half-frames",
             "2,000 connections without login, each with a frame or an HTTP request that never ends",

@@ -1,0 +1,53 @@
+package io.sluice.queuegroups.shard.append;
+
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.command.SettleCommand;
+import io.sluice.queuegroups.api.command.SettleReceiptsCommand;
+import it.unimi.dsi.fastutil.longs.Long2IntOpenHashMap;
+
+/**
+ * What commands of consumers cost beside their bytes. A SUBSCRIBE has a hundred of them and may give out a thousand
+ * runs, in which time megabytes of publishes could be applied. How many it will be is known only afterwards, so each
+ * counts as much as the largest that its tenant sent lately. A SETTLE counts less where it names fewer messages: each
+ * leaves, and makes room for another.
+ *
+ * <p><em>Confined to:</em> the shard's context.
+ */
+final class ExpectedWork {
+    /** A run takes about as long as a small command. */
+    static final int RUN_BYTES = 64;
+
+    /**
+     * A client that subscribes to many queues is not held up for the sake of one large queue among them: the memory of
+     * it is gone after some 60 entries.
+     */
+    private static final int FADING = 16;
+
+    private static final int MOST_RUNS = 1 << 16;
+
+    private final Long2IntOpenHashMap runs = new Long2IntOpenHashMap();
+
+    int bytes(ShardCommand command) {
+        if (!command.type().movesMessages()) {
+            return 0;
+        }
+        int most = runs.get(command.tenantId());
+        return RUN_BYTES
+                * switch (command.type()) {
+                    case SETTLE -> (int) Math.min(most, 2 * SettleCommand.tagsOf(command, most));
+                    case SETTLE_RECEIPTS -> Math.min(most, 2 * SettleReceiptsCommand.countOf(command));
+                    default -> most;
+                };
+    }
+
+    /** An entry with such commands of the tenant was applied. @param mostRuns that one of them touched */
+    void applied(long tenantId, int mostRuns) {
+        int before = runs.get(tenantId);
+        int now = Math.max(Math.min(mostRuns, MOST_RUNS), before - (before + FADING - 1) / FADING);
+        if (now == 0) {
+            runs.remove(tenantId);
+        } else {
+            runs.put(tenantId, now);
+        }
+    }
+}

@@ -1,0 +1,256 @@
+package io.sluice.queuegroups.shard.append;
+
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.Sharing;
+import it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap;
+import java.util.ArrayDeque;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Commands that wait for the log, one lane per tenant, taken by weighted deficit round robin, new tenants first.
+ *
+ * <p>At each visit a tenant is granted {@code quantum × weight} bytes of cost and keeps what it did not use while it
+ * has commands waiting. So over any stretch two busy tenants get shares as their weights, whatever the sizes of their
+ * commands. A tenant that had nothing waiting is <em>new</em>: it is visited before all others, once. So a tenant that
+ * sends little never waits for those that send much. A lane that runs empty keeps its place at the end of the ring
+ * until its turn comes: a tenant that comes back before that is not new, and gains nothing by emptying its lane. These
+ * are the new and old flows of FQ-CoDel (RFC 8290).
+ *
+ * <p>Cost is bytes, and for commands of consumers {@link ExpectedWork}, which fills an entry too.
+ *
+ * <p>Within a lane, commands of consumers and definitions go before those of producers ({@link Priority}).
+ *
+ * <p><em>Invariants:</em> commands of one tenant and priority leave in the order in which they came; when nothing
+ * waits, there are no lanes.
+ *
+ * <p><em>Confined to:</em> the shard's context.
+ */
+public final class FairQueue {
+    /** For so long the shard is considerate after it served a tenant that uses less than its share. */
+    private static final long RECENT_MS = 1_000;
+
+    private final Long2ObjectOpenHashMap<Lane> lanes = new Long2ObjectOpenHashMap<>();
+    private final ArrayDeque<Lane> newcomers = new ArrayDeque<>();
+    private final ArrayDeque<Lane> ring = new ArrayDeque<>();
+    private final int quantumBytes;
+    private final Weights weights;
+    private final LongSupplier steadyMs;
+    private final Shares shares;
+    private final ExpectedWork work = new ExpectedWork();
+    private int count;
+    private long pendingBytes;
+    private int patientCount;
+    private volatile long belowShareMs = Long.MIN_VALUE / 2;
+
+    /** A tenant's share in the fair append, 1–100. */
+    public interface Weights {
+        int weight(long tenantId);
+    }
+
+    /** One tenant's waiting commands and what it may still spend. */
+    private static final class Lane {
+        final long tenantId;
+        final ArrayDeque<Pending> urgent = new ArrayDeque<>();
+        final ArrayDeque<Pending> others = new ArrayDeque<>();
+        int weight;
+        long grant;
+        long deficit;
+        long bytes;
+        /** Since its turn began. */
+        long taken;
+
+        boolean granted;
+
+        Lane(long tenantId) {
+            this.tenantId = tenantId;
+        }
+
+        boolean isEmpty() {
+            return urgent.isEmpty() && others.isEmpty();
+        }
+
+        Pending first() {
+            return urgent.isEmpty() ? others.getFirst() : urgent.getFirst();
+        }
+
+        Pending removeFirst() {
+            return urgent.isEmpty() ? others.removeFirst() : urgent.removeFirst();
+        }
+
+        /** What it did not use lapses. */
+        void rest() {
+            deficit = 0;
+            granted = false;
+        }
+    }
+
+    /** @param steadyMs a clock that never jumps */
+    public FairQueue(int quantumBytes, Weights weights, LongSupplier steadyMs) {
+        this.quantumBytes = quantumBytes;
+        this.weights = weights;
+        this.steadyMs = steadyMs;
+        this.shares = new Shares(steadyMs);
+    }
+
+    public void add(Pending pending) {
+        ShardCommand command = pending.command();
+        Lane lane = lanes.get(command.tenantId());
+        if (lane == null) {
+            lane = new Lane(command.tenantId());
+            lanes.put(command.tenantId(), lane);
+            newcomers.addLast(lane);
+        }
+        (Priority.isUrgent(command.type()) ? lane.urgent : lane.others).addLast(pending);
+        lane.bytes += command.costBytes();
+        counted(command, 1);
+    }
+
+    /**
+     * Takes the command whose turn it is, or answers null when there is none or it is larger than {@code maxBytes};
+     * then it stays first in turn.
+     *
+     * @param maxBytes room for {@link #entryBytes}
+     */
+    @Nullable
+    Pending poll(int maxBytes) {
+        int barren = 0;
+        while (count > 0) {
+            ArrayDeque<Lane> line = newcomers.isEmpty() ? ring : newcomers;
+            Lane lane = line.getFirst();
+            if (lane.isEmpty()) {
+                line.removeFirst();
+                lanes.remove(lane.tenantId);
+                continue;
+            }
+            grant(lane);
+            Pending first = lane.first();
+            if (cost(first.command()) <= lane.deficit) {
+                return entryBytes(first.command()) <= maxBytes ? take(lane, line) : null;
+            }
+            lane.granted = false;
+            account(lane);
+            ring.addLast(line.removeFirst());
+            if (line == ring && ++barren >= ring.size()) {
+                skipBarrenRounds();
+                barren = 0;
+            }
+        }
+        return null;
+    }
+
+    /**
+     * What the command takes of an entry's room: its log form and the work that it makes, or a few thousand small ones
+     * could hold everybody up.
+     */
+    int entryBytes(ShardCommand command) {
+        return command.sizeBytes() + work.bytes(command);
+    }
+
+    private int cost(ShardCommand command) {
+        return command.costBytes() + work.bytes(command);
+    }
+
+    /** See {@link ExpectedWork#applied}. */
+    public void applied(long tenantId, int mostRuns) {
+        work.applied(tenantId, mostRuns);
+    }
+
+    boolean isEmpty() {
+        return count == 0;
+    }
+
+    /** Whether nothing waits but acks that may wait for other commands. */
+    boolean isPatient() {
+        return count == patientCount;
+    }
+
+    /** Cost of all waiting commands, without their work. */
+    public long pendingBytes() {
+        return pendingBytes;
+    }
+
+    /** Cost of the tenant's waiting commands, without their work. */
+    public long pendingBytes(long tenantId) {
+        Lane lane = lanes.get(tenantId);
+        return lane == null ? 0 : lane.bytes;
+    }
+
+    /**
+     * Whether a tenant that uses less than its share was served within the last second: its lane ran empty while others
+     * had much waiting ({@link Shares}). Whatever is in front of it delays it, and the others don't need it there. Any
+     * thread.
+     */
+    boolean servesBelowShare() {
+        return steadyMs.getAsLong() - belowShareMs < RECENT_MS;
+    }
+
+    /** Any thread. */
+    public Sharing sharing() {
+        return new Sharing(servesBelowShare(), shares.fairBytes());
+    }
+
+    private void grant(Lane lane) {
+        if (!lane.granted) {
+            // Read again at each visit, since the lane of a tenant that floods is never made again.
+            lane.weight = Math.max(1, weights.weight(lane.tenantId));
+            lane.grant = (long) quantumBytes * lane.weight;
+            lane.deficit += lane.grant;
+            lane.granted = true;
+        }
+    }
+
+    private Pending take(Lane lane, ArrayDeque<Lane> line) {
+        Pending first = lane.removeFirst();
+        int cost = cost(first.command());
+        lane.deficit -= cost;
+        lane.bytes -= first.command().costBytes();
+        lane.taken += cost;
+        counted(first.command(), -1);
+        if (lane.isEmpty()) {
+            account(lane);
+            if (pendingBytes >= quantumBytes && lane.tenantId != 0 && shares.isBelow(lane.tenantId, lane.weight)) {
+                belowShareMs = steadyMs.getAsLong();
+            }
+            lane.rest();
+            ring.addLast(line.removeFirst());
+            forgetIfIdle();
+        }
+        return first;
+    }
+
+    private void counted(ShardCommand command, int more) {
+        count += more;
+        pendingBytes += (long) more * command.costBytes();
+        if (command.mayWait()) {
+            patientCount += more;
+        }
+    }
+
+    private void account(Lane lane) {
+        if (lane.tenantId != 0 && lane.taken > 0) {
+            shares.took(lane.tenantId, lane.weight, lane.taken);
+        }
+        lane.taken = 0;
+    }
+
+    /** Everybody had a turn. */
+    private void forgetIfIdle() {
+        if (count == 0) {
+            ring.forEach(lane -> lanes.remove(lane.tenantId));
+            ring.clear();
+        }
+    }
+
+    /** No tenant can pay for its first command: grants all the rounds at once in which none would leave. */
+    private void skipBarrenRounds() {
+        long rounds = Long.MAX_VALUE;
+        for (Lane lane : ring) {
+            long missing = cost(lane.first().command()) - lane.deficit;
+            rounds = Math.min(rounds, (missing + lane.grant - 1) / lane.grant);
+        }
+        for (Lane lane : ring) {
+            lane.deficit += (rounds - 1) * lane.grant;
+        }
+    }
+}

@@ -1,0 +1,141 @@
+package io.sluice.queuegroups.shard.dispatch;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The node's threads that read log entries from disk, one tenant after the other: a tenant that drains a deep backlog
+ * takes turns with all others.
+ *
+ * <p>Safe for any thread.
+ */
+public final class BodyReaders implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(BodyReaders.class);
+
+    /** Entries that each thread has read and no event loop has taken yet. */
+    private static final int MOST_UNTAKEN = 2;
+
+    private static final long LONGEST_WAIT_MS = 1_000;
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition work = lock.newCondition();
+    private final Map<Long, ArrayDeque<Job>> jobsByTenant = new HashMap<>();
+    private final ArrayDeque<Long> turns = new ArrayDeque<>();
+    private final List<Thread> threads = new ArrayList<>();
+    private final Semaphore room;
+    private boolean closed;
+
+    /** One read; {@code read} runs on a reader thread and must pass its outcome on. */
+    record Job(long tenantId, Runnable read) {}
+
+    public BodyReaders(int threadCount) {
+        this.room = new Semaphore(Math.max(1, threadCount * MOST_UNTAKEN));
+        for (int i = 0; i < threadCount; i++) {
+            Thread thread = new Thread(this::run, "sluice-body-reader-" + i);
+            thread.setDaemon(true);
+            threads.add(thread);
+            thread.start();
+        }
+    }
+
+    void submit(Job job) {
+        lock.lock();
+        try {
+            ArrayDeque<Job> jobs = jobsByTenant.computeIfAbsent(job.tenantId(), tenant -> new ArrayDeque<>());
+            jobs.addLast(job);
+            if (jobs.size() == 1) {
+                turns.addLast(job.tenantId());
+            }
+            work.signal();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Call it on a reader thread, before a read: event loops that are busy must not find the heap full of entries.
+     *
+     * @return whether {@link #taken} must follow; an event loop that hangs delays the bodies of others only briefly
+     */
+    boolean awaitRoom() {
+        try {
+            return room.tryAcquire(LONGEST_WAIT_MS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    /** An event loop has taken what was read. */
+    void taken() {
+        room.release();
+    }
+
+    @Override
+    public void close() {
+        lock.lock();
+        try {
+            closed = true;
+            work.signalAll();
+        } finally {
+            lock.unlock();
+        }
+        for (Thread thread : threads) {
+            join(thread);
+        }
+    }
+
+    private static void join(Thread thread) {
+        try {
+            thread.join(TimeUnit.SECONDS.toMillis(5));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void run() {
+        for (Job job = next(); job != null; job = next()) {
+            try {
+                job.read().run();
+            } catch (RuntimeException e) {
+                LOG.error("body reader: unexpected failure", e);
+            }
+        }
+    }
+
+    /** The job whose turn it is; waits for one; null once closed. */
+    private @Nullable Job next() {
+        lock.lock();
+        try {
+            while (turns.isEmpty() && !closed) {
+                work.awaitUninterruptibly();
+            }
+            return closed ? null : take();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private Job take() {
+        Long tenant = turns.removeFirst();
+        ArrayDeque<Job> jobs = Objects.requireNonNull(jobsByTenant.get(tenant), "a turn without jobs");
+        Job job = jobs.removeFirst();
+        if (jobs.isEmpty()) {
+            jobsByTenant.remove(tenant);
+        } else {
+            turns.addLast(tenant);
+        }
+        return job;
+    }
+}

@@ -1,0 +1,91 @@
+package io.sluice.queuegroups.shard.dispatch;
+
+import io.vertx.core.Context;
+import io.vertx.core.internal.ContextInternal;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+
+/**
+ * Runs the group verticles of one shard that live on one event loop: one task on the loop serves all of them, a bounded
+ * amount of each in turn.
+ *
+ * <p>{@link #signal} is safe for any thread; everything else is <em>confined to</em> the loop.
+ */
+public final class DispatchLane {
+    /**
+     * Length of one turn, before the loop's other tasks get theirs. In time, since the same work takes much longer
+     * where messages are large or the machine is busy.
+     */
+    static final long TURN_NS = 1_000_000;
+
+    /** Work of one group before the next group gets its own. */
+    private static final int GROUP_BUDGET = 64;
+
+    private final ConcurrentLinkedQueue<QueueGroupVerticle> ready = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final EventOutbox outbox;
+    private final Bodies bodies;
+    private final LongSupplier nowNs;
+
+    public DispatchLane(EventOutbox outbox, Bodies bodies, LongSupplier nowNs) {
+        this.outbox = outbox;
+        this.bodies = bodies;
+        this.nowNs = nowNs;
+    }
+
+    EventOutbox outbox() {
+        return outbox;
+    }
+
+    Bodies bodies() {
+        return bodies;
+    }
+
+    /** The verticle has mail and was not in the ring; {@code context} is its context, on this lane's loop. */
+    void signal(QueueGroupVerticle verticle, Context context) {
+        ready.add(verticle);
+        schedule(context);
+    }
+
+    /** Sends what a verticle put out outside of a turn. */
+    void flush() {
+        outbox.flush();
+    }
+
+    private void schedule(Context context) {
+        if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
+            context.runOnContext(now -> turn(context));
+        }
+    }
+
+    private void turn(Context context) {
+        long beganNs = nowNs.getAsLong();
+        for (QueueGroupVerticle verticle = ready.poll(); verticle != null; verticle = ready.poll()) {
+            verticle.perform(GROUP_BUDGET);
+            if (verticle.staysReady()) {
+                ready.add(verticle);
+            }
+            if (nowNs.getAsLong() - beganNs >= TURN_NS) {
+                break;
+            }
+        }
+        outbox.flush();
+        if (!ready.isEmpty()) {
+            afterReading(context);
+            return;
+        }
+        scheduled.set(false);
+        if (!ready.isEmpty()) {
+            schedule(context);
+        }
+    }
+
+    /** The rest has its turn later: a task would run before the loop reads from any client, for up to a second. */
+    private void afterReading(Context context) {
+        var unused = ((ContextInternal) context)
+                .nettyEventLoop()
+                .schedule(() -> context.runOnContext(now -> turn(context)), 0, TimeUnit.NANOSECONDS);
+    }
+}

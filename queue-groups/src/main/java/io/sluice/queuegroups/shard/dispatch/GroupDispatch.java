@@ -1,0 +1,49 @@
+package io.sluice.queuegroups.shard.dispatch;
+
+import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.shard.figures.DroppedMessages;
+import io.sluice.queuegroups.shard.replica.ShardStateMachine;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Hands the effects of an entry to the verticles of their groups, and gets each of these a turn once.
+ *
+ * <p><em>Confined to:</em> the shard's apply thread.
+ */
+public final class GroupDispatch implements ShardStateMachine.EffectSink {
+    private final GroupVerticles verticles;
+    private final InternalAnswers internal;
+    private final DroppedMessages dropped;
+    private final List<QueueGroupVerticle> touched = new ArrayList<>();
+
+    public GroupDispatch(GroupVerticles verticles, InternalAnswers internal, DroppedMessages dropped) {
+        this.verticles = verticles;
+        this.internal = internal;
+        this.dropped = dropped;
+    }
+
+    @Override
+    public void emit(long groupId, long origin, Effect effect) {
+        if (effect instanceof Effect.QueueDeleted deleted) {
+            dropped.deleted(deleted);
+            return;
+        }
+        if (internal.takes(origin, effect)) {
+            return;
+        }
+        QueueGroupVerticle verticle = verticles.of(groupId);
+        verticle.post(new AddressedEffect(origin, effect));
+        if (touched.isEmpty() || touched.get(touched.size() - 1) != verticle) {
+            touched.add(verticle);
+        }
+    }
+
+    @Override
+    public void flush() {
+        for (int i = 0; i < touched.size(); i++) {
+            touched.get(i).signal();
+        }
+        touched.clear();
+    }
+}

@@ -1,0 +1,223 @@
+package io.sluice.queuegroups.shard.dispatch;
+
+import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.shard.dispatch.Bodies.EntryContent;
+import io.sluice.queuegroups.shard.figures.GroupFigures;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One virtual queue group on its shard's leader: performs the group's effects, fetches the bodies of its deliveries,
+ * keeps its figures.
+ *
+ * <p><em>Invariants:</em> events of one sender (producer or consumer) keep the machine's order, even if some bodies
+ * come from disk and later ones from memory. Other senders do not wait for those bodies. Queued effects are bounded by
+ * what the group's consumers may have checked out.
+ *
+ * <p>{@link #post} and {@link #onContext} are safe for any thread; everything else is <em>confined to</em> its context.
+ */
+public final class QueueGroupVerticle extends VerticleBase {
+    private static final int BYTES_PER_COST = 8 * 1024;
+
+    private final long groupId;
+    private final long tenantId;
+    private final Lanes lanes;
+    private final GroupFigures figures;
+    private final ConcurrentLinkedQueue<AddressedEffect> mail = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean ready = new AtomicBoolean();
+    private volatile @Nullable Place place;
+    private volatile boolean finishes;
+    private @Nullable BlockedDeliveries blocked;
+
+    /** Where the verticle runs, once it does. */
+    private record Place(DispatchLane lane, Context context) {}
+
+    public QueueGroupVerticle(long groupId, long tenantId, Lanes lanes, GroupFigures figures) {
+        this.groupId = groupId;
+        this.tenantId = tenantId;
+        this.lanes = lanes;
+        this.figures = figures;
+    }
+
+    long groupId() {
+        return groupId;
+    }
+
+    GroupFigures figures() {
+        return figures;
+    }
+
+    long tenantId() {
+        return tenantId;
+    }
+
+    @Override
+    public Future<?> start() {
+        DispatchLane lane = lanes.ofCurrentThread();
+        blocked = new BlockedDeliveries(this, lane.bodies());
+        place = new Place(lane, context);
+        signal();
+        return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<?> stop() {
+        if (finishes) {
+            perform(Integer.MAX_VALUE);
+            lanes.ofCurrentThread().flush();
+        }
+        mail.clear();
+        blocked().clear();
+        return Future.succeededFuture();
+    }
+
+    /** Its group is deleted: what was said to its clients before that still goes out. */
+    void finish() {
+        finishes = true;
+    }
+
+    /** Queues an effect, which is performed after the next {@link #signal}. Before the verticle runs, effects wait. */
+    void post(AddressedEffect addressed) {
+        mail.add(addressed);
+    }
+
+    /** Gets the verticle a turn if it has mail. */
+    void signal() {
+        Place here = place;
+        if (here != null && !mail.isEmpty() && ready.compareAndSet(false, true)) {
+            here.lane().signal(this, here.context());
+        }
+    }
+
+    /**
+     * Runs something on the verticle's context and sends what came of it.
+     *
+     * @param done called after that, or if the verticle does not run
+     */
+    void onContext(Runnable task, Runnable done) {
+        Place here = place;
+        if (here == null) {
+            done.run();
+            return;
+        }
+        here.context().runOnContext(now -> {
+            try {
+                task.run();
+                here.lane().flush();
+            } finally {
+                done.run();
+            }
+        });
+    }
+
+    /** Performs effects until they have cost {@code budget}, at least one: each costs 1, and more for large bodies. */
+    void perform(int budget) {
+        int performed = 0;
+        while (performed < budget) {
+            AddressedEffect addressed = mail.poll();
+            if (addressed == null) {
+                break;
+            }
+            perform(addressed);
+            performed += cost(addressed.effect());
+        }
+    }
+
+    private static int cost(Effect effect) {
+        return effect instanceof Effect.Deliver deliver ? 1 + (int) (deliver.bytes() / BYTES_PER_COST) : 1;
+    }
+
+    /** Whether it wants another turn; if not, the next {@link #signal} gets it one. */
+    boolean staysReady() {
+        if (!mail.isEmpty()) {
+            return true;
+        }
+        ready.set(false);
+        return !mail.isEmpty() && ready.compareAndSet(false, true);
+    }
+
+    /** An entry that was asked for is here, or could not be read. */
+    void entryArrived(long index, @Nullable EntryContent content, @Nullable Exception failure) {
+        blocked().entryArrived(index, content, failure);
+    }
+
+    /** Tells a consumer its messages. */
+    void deliver(long origin, Effect.Deliver deliver, EntryContent content) {
+        figures.delivered(deliver);
+        tell(
+                origin,
+                new ShardEvent.Delivered(
+                        deliver.sender(),
+                        deliver.epoch(),
+                        deliver.previousTag(),
+                        deliver.firstTag(),
+                        deliver.count(),
+                        deliver.deliveryCount(),
+                        deliver.queueId(),
+                        deliver.timestampMs(),
+                        deliver.settledFrames(),
+                        deliver.deadLetter(),
+                        content.slice(deliver.firstOrdinal(), deliver.count())));
+    }
+
+    /** Bodies cannot be had: the consumer is closed here and in the log. */
+    void giveUp(long origin, Effect.Deliver deliver, Exception failure) {
+        tell(origin, lanes.failures().bodiesLost(this, origin, deliver, failure));
+    }
+
+    private void perform(AddressedEffect addressed) {
+        Effect effect = addressed.effect();
+        if (effect instanceof Effect.Deliver deliver) {
+            perform(addressed, deliver);
+            return;
+        }
+        if (effect instanceof ShardEvent.ConsumerClosed) {
+            blocked().forget(addressed.origin(), effect.sender());
+        }
+        figures.performed(effect);
+        if (effect instanceof Effect.Settled settled) {
+            tell(
+                    addressed.origin(),
+                    new ShardEvent.Settled(settled.sender(), settled.epoch(), settled.settledFrames()));
+        } else if (effect instanceof ShardEvent event) {
+            tell(addressed.origin(), event);
+        }
+    }
+
+    private void perform(AddressedEffect addressed, Effect.Deliver deliver) {
+        BlockedDeliveries waiting = blocked();
+        if (!waiting.holds(addressed.origin(), deliver.sender())) {
+            EntryContent content = lane().bodies().inMemory(deliver.index());
+            if (content != null) {
+                deliver(addressed.origin(), deliver, content);
+                return;
+            }
+        }
+        waiting.add(addressed.origin(), deliver);
+    }
+
+    private void tell(long origin, ShardEvent event) {
+        lane().outbox().add(origin, event);
+    }
+
+    private DispatchLane lane() {
+        Place here = place;
+        if (here == null) {
+            throw new IllegalStateException("group " + groupId + " is not running");
+        }
+        return here.lane();
+    }
+
+    private BlockedDeliveries blocked() {
+        BlockedDeliveries here = blocked;
+        if (here == null) {
+            throw new IllegalStateException("group " + groupId + " is not running");
+        }
+        return here;
+    }
+}

@@ -1,0 +1,140 @@
+package io.sluice.queuegroups.shard.figures;
+
+import io.sluice.metrics.Event.Kind;
+import io.sluice.metrics.Events;
+import io.sluice.queuegroups.api.DropReason;
+import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.MoveStatus.Stage;
+import io.sluice.queuegroups.api.QueueCounters;
+import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.machine.ShardMachine;
+import it.unimi.dsi.fastutil.longs.LongOpenHashSet;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Counts the messages that left their queues without an ack, from the difference of the queues' counters between two
+ * looks, and tells people; also when a group is quarantined.
+ *
+ * <p><em>Confined to:</em> the user of the shard's machine.
+ */
+public final class DroppedMessages {
+    private static final Logger LOG = LoggerFactory.getLogger(DroppedMessages.class);
+
+    private final String shard;
+    private final NodeFigures figures;
+    private final Events events;
+    private final LongOpenHashSet quarantined = new LongOpenHashSet();
+    private final Map<Long, Deleted> deleted = new TreeMap<>();
+
+    /** Queues of one tenant that were deleted since the last look. */
+    private record Deleted(String firstQueue, int queues, long messages) {
+        Deleted and(Deleted next) {
+            return new Deleted(firstQueue, queues + next.queues, messages + next.messages);
+        }
+    }
+
+    public DroppedMessages(String shard, NodeFigures figures, Events events) {
+        this.shard = shard;
+        this.figures = figures;
+        this.events = events;
+    }
+
+    /** The look is over. */
+    void end() {
+        deleted.forEach((tenantId, all) -> LOG.info(
+                "{}: tenant {}: {} deleted queues held {} messages; the first was {}",
+                shard,
+                figures.nameOf(tenantId),
+                all.queues(),
+                all.messages(),
+                all.firstQueue()));
+        deleted.clear();
+    }
+
+    public void deleted(Effect.QueueDeleted queue) {
+        figures.tenant(queue.tenantId()).dropped(DropReason.DELETED, queue.messages());
+        deleted.merge(queue.tenantId(), new Deleted(queue.queue(), 1, queue.messages()), Deleted::and);
+    }
+
+    /** @param before null for a queue that was not here */
+    void count(
+            ShardMachine machine,
+            long groupId,
+            long queueId,
+            long tenantId,
+            @Nullable QueueStats before,
+            QueueStats now) {
+        // What a queue brought along from another shard was counted there.
+        boolean came = before == null && machine.moveStatus(groupId, 0).stage() == Stage.ADOPTED;
+        QueueCounters counted = before == null ? QueueCounters.NONE : before.counters();
+        if (!came && !now.counters().equals(counted)) {
+            count(machine, tenantId, groupId, queueId, now.counters().since(counted));
+        }
+    }
+
+    private void count(ShardMachine machine, long tenantId, long groupId, long queueId, QueueCounters since) {
+        TenantShardFigures tenant = figures.tenant(tenantId);
+        String queue = address(machine, groupId, queueId);
+        tenant.deadLettered(since.deadLettered(), since.deadLettersRefused());
+        for (DropReason reason : DropReason.values()) {
+            long dropped = since.dropped(reason);
+            if (dropped > 0) {
+                tenant.dropped(reason, dropped);
+                tell(Kind.MESSAGES_DROPPED, tenantId, queue, why(reason, queue), dropped);
+            }
+        }
+        if (since.deadLettersRefused() > 0) {
+            String text = "The dead-letter queue of " + queue
+                    + " takes no more: failed messages stay and are tried again. Consume or purge it, or raise its"
+                    + " bounds.";
+            tell(Kind.DEAD_LETTERS_REFUSED, tenantId, queue, text, since.deadLettersRefused());
+        }
+    }
+
+    /** As the tenant names it. */
+    static String address(ShardMachine machine, long groupId, long queueId) {
+        String withTenant = machine.queueAddress(groupId, queueId);
+        return withTenant.substring(withTenant.indexOf('/') + 1);
+    }
+
+    private static String why(DropReason reason, String queue) {
+        return switch (reason) {
+            case EXPIRED ->
+                "Messages of " + queue + " expired before they were consumed. More consumers or a longer ttlMs help.";
+            case OVERFLOW ->
+                queue + " is full and drops its oldest messages. More consumers help, or a larger maxMessages and"
+                        + " maxBytes.";
+            case PURGED -> "Messages of " + queue + " were purged.";
+            case DISCARDED -> "Consumers discarded messages of " + queue + ", which go to no dead-letter queue.";
+            case UNROUTED ->
+                "No subscription of " + queue
+                        + " wants some of its messages. Check the filters, or the keys of the messages.";
+            case DELETED -> queue + " was deleted with its messages.";
+        };
+    }
+
+    private void tell(Kind kind, long tenantId, String subject, String text, long count) {
+        String tenant = figures.nameOf(tenantId);
+        if (events.happened(kind, tenant, subject, text, count)) {
+            LOG.info("{}: tenant {}: {} ({} so far)", shard, tenant, text, count);
+        }
+    }
+
+    void lookForQuarantine(ShardMachine machine, long groupId) {
+        long index = machine.quarantinedIndex(groupId);
+        if (index > 0 && quarantined.add(groupId)) {
+            String group = address(machine, groupId, 0);
+            String text = "Queue group " + group
+                    + " is stopped after an error in Sluice: its commands are refused until it is deleted. The logs of"
+                    + " the nodes say more.";
+            String tenant = figures.nameOf(machine.tenantOf(groupId));
+            events.happened(Kind.GROUP_QUARANTINED, tenant, group, text, 1);
+            LOG.error(
+                    "{}: tenant {}: {} It was entry {}.", shard, tenant, text, index, machine.quarantineCause(groupId));
+        }
+    }
+}

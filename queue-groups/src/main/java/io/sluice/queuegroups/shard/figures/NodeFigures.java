@@ -1,0 +1,145 @@
+package io.sluice.queuegroups.shard.figures;
+
+import io.sluice.metrics.Meters;
+import io.sluice.queuegroups.api.TenantLookup;
+import io.sluice.queuegroups.api.UsageListener;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The meters of all tenants and what each holds over all shards that lead on this node. Safe for any thread. */
+public final class NodeFigures {
+    /** Stands for the tenants whose names this node does not know. */
+    private static final long UNKNOWN = -1;
+
+    private final Meters meters;
+    private final TenantLookup tenants;
+    private final BacklogMemory memory;
+    private final Map<Long, TenantShardFigures> byTenant = new ConcurrentHashMap<>();
+    private final Map<Integer, Map<Long, TenantHoldings>> byShard = new ConcurrentHashMap<>();
+    private final QueueTraffic traffic = new QueueTraffic(() -> System.nanoTime() / 1_000_000);
+    private final SubscriptionLags lags = new SubscriptionLags();
+    private final Set<Long> changed = ConcurrentHashMap.newKeySet();
+    /** Tenants whose gauges say that they hold something. */
+    private final Set<Long> shown = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean otherShards;
+
+    public NodeFigures(Meters meters, TenantLookup tenants, long heapBytes) {
+        this.memory = new BacklogMemory(heapBytes);
+        this.meters = meters;
+        this.tenants = tenants;
+        traffic.show(meters);
+        lags.show(meters);
+    }
+
+    /** Of all shards that this node holds, leading or not. */
+    public BacklogMemory memory() {
+        return memory;
+    }
+
+    /** Of the queues whose shards lead here. */
+    public QueueTraffic traffic() {
+        return traffic;
+    }
+
+    /** The same of the subscriptions of topics. */
+    SubscriptionLags lags() {
+        return lags;
+    }
+
+    /** Callers must not keep it: a shard can serve a new tenant before this node knows its name. */
+    public TenantShardFigures tenant(long tenantId) {
+        TenantShardFigures known = byTenant.get(tenantId);
+        return known != null
+                ? known
+                : byTenant.computeIfAbsent(
+                        isNamed(tenantId) ? tenantId : UNKNOWN, id -> TenantShardFigures.of(meters, nameOf(id)));
+    }
+
+    private boolean isNamed(long tenantId) {
+        return tenantId == 0 || !tenants.name(tenantId).isEmpty();
+    }
+
+    /** @param holdings of the shard's tenants, kept up to date by its owner */
+    void leading(int shard, Map<Long, TenantHoldings> holdings) {
+        byShard.put(shard, holdings);
+        otherShards = true;
+    }
+
+    /** What the shard holds is for another node to tell. */
+    void following(int shard) {
+        byShard.remove(shard);
+        traffic.following(shard);
+        lags.following(shard);
+        otherShards = true;
+    }
+
+    /** What the tenant holds in some shard that leads here is something else now. */
+    void changed(long tenantId) {
+        changed.add(tenantId);
+    }
+
+    /** Sets the gauges of tenants that hold something else now and tells the listener; called from one timer. */
+    public void publish(UsageListener listener) {
+        traffic.forgetQuiet();
+        if (otherShards) {
+            otherShards = false;
+            changed.addAll(shown);
+            byShard.values().forEach(holdings -> changed.addAll(holdings.keySet()));
+        }
+        List<Long> unnamed = new ArrayList<>();
+        for (Iterator<Long> each = changed.iterator(); each.hasNext(); ) {
+            Long tenantId = each.next();
+            // First, or else a change during the look would be forgotten.
+            each.remove();
+            if (!show(tenantId)) {
+                unnamed.add(tenantId);
+            }
+        }
+        changed.addAll(unnamed);
+        byTenant.keySet().removeIf(tenantId -> !shown.contains(tenantId) && !isNamed(tenantId));
+        byShard.forEach((shard, holdings) -> listener.usage(shard, uses(holdings)));
+    }
+
+    /** @return false if the tenant holds something, and its name is not known yet */
+    private boolean show(Long tenantId) {
+        TenantHoldings sum = TenantHoldings.NONE;
+        for (Map<Long, TenantHoldings> holdings : byShard.values()) {
+            sum = sum.plus(holdings.getOrDefault(tenantId, TenantHoldings.NONE));
+        }
+        if (!shown.contains(tenantId) && !isNamed(tenantId)) {
+            return sum.equals(TenantHoldings.NONE);
+        }
+        boolean wasShown = shown.remove(tenantId);
+        if (!sum.equals(TenantHoldings.NONE)) {
+            shown.add(tenantId);
+        }
+        if (wasShown || shown.contains(tenantId)) {
+            tenant(tenantId).holds(sum);
+        }
+        return true;
+    }
+
+    private static List<UsageListener.TenantUse> uses(Map<Long, TenantHoldings> holdings) {
+        List<UsageListener.TenantUse> uses = new ArrayList<>();
+        holdings.forEach((tenantId, holds) -> {
+            if (holds.storageBytes() > 0 || holds.unacked() > 0) {
+                uses.add(new UsageListener.TenantUse(tenantId, holds.storageBytes(), holds.unacked()));
+            }
+        });
+        return uses;
+    }
+
+    /** As it stands in metrics and log lines. */
+    String nameOf(long tenantId) {
+        if (tenantId == 0) {
+            return "_node";
+        }
+        String name = tenants.name(tenantId);
+        return name.isEmpty() ? "_unknown" : name;
+    }
+}

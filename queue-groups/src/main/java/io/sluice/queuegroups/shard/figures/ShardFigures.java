@@ -1,0 +1,168 @@
+package io.sluice.queuegroups.shard.figures;
+
+import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.SubscriptionStats;
+import io.sluice.queuegroups.machine.ChangeVisitor;
+import io.sluice.queuegroups.machine.ShardMachine;
+import it.unimi.dsi.fastutil.longs.Long2LongOpenHashMap;
+import it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One snapshot of what a shard's queues and tenants hold, brought up to date from what changed since. Every replica
+ * keeps one, so that a new leader does not have to look at all queues.
+ *
+ * <p><em>Confined to:</em> the reader of the machine, but for {@link #liveBytes}.
+ */
+public final class ShardFigures implements ChangeVisitor {
+    /** A consumer as the machine has it. */
+    public record Held(long origin, ShardEvent.ConsumerState state) {}
+
+    /** Queues and groups of one look: entries wait for about a millisecond. */
+    private static final int MOST_AT_ONCE = 500;
+
+    private final int shard;
+    private final NodeFigures node;
+    private final DroppedMessages dropped;
+    private final LongConsumer groupGone;
+    private final Long2ObjectOpenHashMap<QueueStats> queues = new Long2ObjectOpenHashMap<>();
+    private final Long2LongOpenHashMap queueHeapBytes = new Long2LongOpenHashMap();
+    private final Long2ObjectOpenHashMap<TenantHoldings> queueSums = new Long2ObjectOpenHashMap<>();
+    private final ConcurrentHashMap<Long, TenantHoldings> tenants = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Long, SubscriptionLags.Topic> topics = new ConcurrentHashMap<>();
+    private Map<Long, List<Held>> consumers = new LinkedHashMap<>();
+    private @Nullable ShardMachine machine;
+    private boolean looking;
+    private boolean leads;
+    /** Whether it is news what became of messages: other leaders counted what was before. */
+    private boolean counts;
+
+    private final AtomicLong liveBytes = new AtomicLong();
+
+    /** @param groupGone told of a group that no longer exists */
+    public ShardFigures(int shard, NodeFigures node, DroppedMessages dropped, LongConsumer groupGone) {
+        this.shard = shard;
+        this.node = node;
+        this.dropped = dropped;
+        this.groupGone = groupGone;
+    }
+
+    /** Message bytes that the state refers to. Any thread. */
+    public long liveBytes() {
+        return liveBytes.get();
+    }
+
+    public void leading() {
+        leads = true;
+        node.leading(shard, tenants);
+        node.lags().leading(shard, topics);
+    }
+
+    public void following() {
+        leads = false;
+        counts = false;
+        node.following(shard);
+    }
+
+    /**
+     * Takes note of some of what changed.
+     *
+     * @return whether there is more
+     */
+    public boolean update(ShardMachine now) {
+        if (now != machine) {
+            forget();
+            machine = now;
+        }
+        looking = now.tellChanges(MOST_AT_ONCE, this);
+        if (!looking) {
+            dropped.end();
+            counts = leads;
+        }
+        return looking;
+    }
+
+    /** The machine was replaced, or this node no longer holds the shard. */
+    public void forget() {
+        queues.keySet().forEach(queueId -> consumers.put(queueId, List.of()));
+        queues.clear();
+        queueSums.clear();
+        queueHeapBytes.clear();
+        tenants.forEach((tenantId, held) -> node.memory().add(tenantId, -held.heapBytes()));
+        tenants.clear();
+        topics.clear();
+        liveBytes.set(0);
+        counts = false;
+    }
+
+    /** The consumers that have messages checked out, of each queue that changed since the last call. */
+    public Map<Long, List<Held>> takeConsumers() {
+        Map<Long, List<Held>> taken = consumers;
+        consumers = new LinkedHashMap<>();
+        return taken;
+    }
+
+    @Override
+    public void queue(long tenantId, long groupId, long queueId, @Nullable QueueStats stats, long heapBytes) {
+        QueueStats before = stats == null ? queues.remove(queueId) : queues.put(queueId, stats);
+        long heapBefore = heapBytes == 0 ? queueHeapBytes.remove(queueId) : queueHeapBytes.put(queueId, heapBytes);
+        TenantHoldings more = TenantHoldings.of(stats, heapBytes).minus(TenantHoldings.of(before, heapBefore));
+        queueSums.merge(tenantId, more, TenantHoldings::plus);
+        if (counts && stats != null) {
+            dropped.count(machine(), groupId, queueId, tenantId, before, stats);
+        }
+        if (leads) {
+            node.traffic().changed(queueId, place(tenantId, groupId, queueId), before == null ? stats : before, stats);
+        }
+        List<SubscriptionStats> named = machine().subscriptions(groupId, queueId, "", SubscriptionLags.MOST_OF_A_TOPIC);
+        if (named.isEmpty()) {
+            topics.remove(queueId);
+        } else {
+            topics.put(
+                    queueId, new SubscriptionLags.Topic(place(tenantId, groupId, queueId), named, System.nanoTime()));
+        }
+        List<Held> held = new ArrayList<>();
+        machine().forEachConsumer(groupId, queueId, (state, origin) -> held.add(new Held(origin, state)));
+        consumers.put(queueId, held);
+    }
+
+    private QueueTraffic.Place place(long tenantId, long groupId, long queueId) {
+        String address = DroppedMessages.address(machine(), groupId, queueId);
+        return new QueueTraffic.Place(shard, node.nameOf(tenantId), address);
+    }
+
+    @Override
+    public void group(long tenantId, long groupId) {
+        TenantHoldings now = queueSums
+                .getOrDefault(tenantId, TenantHoldings.NONE)
+                .plus(TenantHoldings.of(machine().usage(tenantId)));
+        TenantHoldings before = now.equals(TenantHoldings.NONE) ? tenants.remove(tenantId) : tenants.put(tenantId, now);
+        liveBytes.addAndGet(now.storageBytes() - (before == null ? 0 : before.storageBytes()));
+        node.memory().add(tenantId, now.heapBytes() - (before == null ? 0 : before.heapBytes()));
+        if (now.equals(TenantHoldings.NONE)) {
+            queueSums.remove(tenantId);
+        }
+        if (leads && !now.equals(before)) {
+            node.changed(tenantId);
+        }
+        dropped.lookForQuarantine(machine(), groupId);
+        if (machine().tenantOf(groupId) == 0) {
+            groupGone.accept(groupId);
+        }
+    }
+
+    private ShardMachine machine() {
+        if (machine == null) {
+            throw new IllegalStateException("nothing was looked at yet");
+        }
+        return machine;
+    }
+}

@@ -1,0 +1,140 @@
+package io.sluice.queuegroups.shard.figures;
+
+import io.sluice.metrics.Meters;
+import io.sluice.metrics.Meters.Counter;
+import io.sluice.metrics.Meters.TenantMeters;
+import io.sluice.metrics.Meters.Timer;
+import io.sluice.queuegroups.api.DropReason;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * One tenant's meters over all shards of this node; what it holds is shown from when it first held something. Safe for
+ * any thread.
+ */
+public final class TenantShardFigures {
+    private final TenantMeters meters;
+    private final Counter published;
+    private final Counter confirmed;
+    private final Counter delivered;
+    private final Counter deliveredBytes;
+    private final Counter redelivered;
+    private final Counter acked;
+    private final Counter deadLettered;
+    private final Counter deadLettersRefused;
+    private final Map<DropReason, Counter> dropped = new EnumMap<>(DropReason.class);
+    private final Counter bodyReads;
+    private final Timer dwell;
+    private final Counter logWaitMs;
+    private final Counter logCommands;
+    private final Counter logBytes;
+    private final AtomicLong logWaitNs = new AtomicLong();
+    private volatile TenantHoldings holdings = TenantHoldings.NONE;
+    private boolean shown;
+
+    TenantShardFigures(TenantMeters meters) {
+        this.meters = meters;
+        published = meters.counter("sluice_published_total", "Messages handed to the log");
+        confirmed = meters.counter("sluice_confirmed_total", "Messages on disk on a majority");
+        delivered = meters.counter("sluice_delivered_total", "Messages delivered, redeliveries included");
+        deliveredBytes = meters.counter("sluice_delivered_bytes_total", "Bytes of delivered messages");
+        redelivered = meters.counter("sluice_redelivered_total", "Messages delivered again");
+        acked = meters.counter("sluice_acked_total", "Messages acked");
+        deadLettered = meters.counter("sluice_dead_lettered_total", "Messages moved to a dead-letter queue");
+        deadLettersRefused = meters.counter(
+                "sluice_dead_letters_refused_total", "Times a message stayed since its dead-letter queue took no more");
+        for (DropReason reason : DropReason.values()) {
+            String description = "Messages that left their queue without an ack or another queue";
+            dropped.put(reason, meters.counter("sluice_dropped_total", description, "reason", reason.label()));
+        }
+        bodyReads = meters.counter("sluice_body_reads_total", "Log entries read from disk for deliveries");
+        dwell = meters.timer("sluice_dwell_seconds", "Time from publish to first delivery");
+        logWaitMs = meters.counter("sluice_log_wait_ms_total", "Time for which commands waited for the log, summed up");
+        logCommands = meters.counter("sluice_log_commands_total", "Commands in the log");
+        logBytes = meters.counter("sluice_log_bytes_total", "Bytes of commands in the log");
+    }
+
+    public static TenantShardFigures of(Meters meters, String tenant) {
+        return new TenantShardFigures(meters.tenant(tenant));
+    }
+
+    public void published(long count) {
+        published.add(count);
+    }
+
+    /** Commands are in a shard's log. @param waitedNs sum of the times for which each of them waited for it */
+    public void logged(long count, long sizeBytes, long waitedNs) {
+        logCommands.add(count);
+        logBytes.add(sizeBytes);
+        long before = logWaitNs.getAndAdd(waitedNs);
+        // Most waits are shorter than the counter's unit.
+        logWaitMs.add((before + waitedNs) / 1_000_000 - before / 1_000_000);
+    }
+
+    void confirmed(long count) {
+        confirmed.add(count);
+    }
+
+    void acked(long count) {
+        acked.add(count);
+    }
+
+    void deadLettered(long moved, long refused) {
+        deadLettered.add(moved);
+        deadLettersRefused.add(refused);
+    }
+
+    void dropped(DropReason reason, long count) {
+        Objects.requireNonNull(dropped.get(reason)).add(count);
+    }
+
+    void bodyRead() {
+        bodyReads.add(1);
+    }
+
+    void delivered(long count, long bytes) {
+        delivered.add(count);
+        deliveredBytes.add(bytes);
+    }
+
+    void redelivered(long count) {
+        redelivered.add(count);
+    }
+
+    void dwelt(long durationNs, long count) {
+        dwell.record(durationNs, count);
+    }
+
+    /** Called by one thread. */
+    void holds(TenantHoldings now) {
+        holdings = now;
+        if (!shown && !now.equals(TenantHoldings.NONE)) {
+            shown = true;
+            show();
+        }
+    }
+
+    private void show() {
+        meters.gauge("sluice_storage_bytes", "Message bytes held in all queues", () -> holdings.storageBytes());
+        meters.gauge("sluice_unacked", "Messages checked out", () -> holdings.unacked());
+        meters.gauge("sluice_ready", "Messages that could be delivered now", () -> holdings.ready());
+        meters.gauge("sluice_delayed", "Messages that wait for their time", () -> holdings.delayed());
+        meters.gauge("sluice_failing", "Messages that failed maxDeliveries times and stay", () -> holdings.failing());
+        meters.gauge("sluice_blocked_keys", "Keys whose messages wait for a failing one", () -> holdings.blockedKeys());
+        meters.gauge(
+                "sluice_producer_bytes",
+                "Memory for what is remembered of producers, over all shards led here",
+                () -> holdings.producerBytes());
+        meters.gauge(
+                "sluice_loose_runs",
+                "Runs of messages that are checked out or wait for redelivery or for their key",
+                () -> holdings.looseRuns());
+        meters.gauge(
+                "sluice_backlog_memory_bytes",
+                "Heap for references to waiting messages, and for ids that find repeats",
+                () -> holdings.heapBytes());
+        meters.gauge("sluice_consumers", "Consumers subscribed", () -> holdings.consumers());
+    }
+}

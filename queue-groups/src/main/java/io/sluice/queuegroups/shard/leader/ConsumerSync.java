@@ -1,0 +1,72 @@
+package io.sluice.queuegroups.shard.leader;
+
+import io.sluice.queuegroups.shard.figures.ShardFigures.Held;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Finds the consumers that have messages checked out and do not move, so that their gateways can compare: a delivery or
+ * a settlement may have got lost.
+ *
+ * <p>A consumer that stays as it is is told of after one round, then two, four, eight, and every sixteenth: a slow one
+ * costs next to nothing.
+ *
+ * <p><em>Confined to:</em> the shard's context.
+ */
+final class ConsumerSync {
+    private static final int MOST_ROUNDS_APART = 16;
+
+    private final Map<Long, Map<Key, Seen>> byQueue = new LinkedHashMap<>();
+
+    private record Key(long origin, long sender) {}
+
+    private static final class Seen {
+        private final Held held;
+        private int rounds = -1;
+
+        Seen(Held held) {
+            this.held = held;
+        }
+    }
+
+    /** @param changed the consumers of some queues that have something checked out now, by queue */
+    void look(Map<Long, List<Held>> changed) {
+        changed.forEach((queueId, all) -> {
+            Map<Key, Seen> seen = byQueue.getOrDefault(queueId, Map.of());
+            Map<Key, Seen> next = new LinkedHashMap<>();
+            for (Held held : all) {
+                Key key = new Key(held.origin(), held.state().sender());
+                Seen before = seen.get(key);
+                next.put(key, before != null && before.held.equals(held) ? before : new Seen(held));
+            }
+            if (next.isEmpty()) {
+                byQueue.remove(queueId);
+            } else {
+                byQueue.put(queueId, next);
+            }
+        });
+    }
+
+    /** All that have something checked out. */
+    List<Held> all() {
+        List<Held> all = new ArrayList<>();
+        byQueue.values().forEach(seen -> seen.values().forEach(each -> all.add(each.held)));
+        return all;
+    }
+
+    /** Time passed; answers those to be told of. */
+    List<Held> round() {
+        List<Held> due = new ArrayList<>();
+        for (Map<Key, Seen> seen : byQueue.values()) {
+            for (Seen each : seen.values()) {
+                each.rounds++;
+                if (Integer.bitCount(each.rounds) == 1 || (each.rounds > 0 && each.rounds % MOST_ROUNDS_APART == 0)) {
+                    due.add(each.held);
+                }
+            }
+        }
+        return due;
+    }
+}

@@ -1,0 +1,117 @@
+package io.sluice.queuegroups.shard.leader;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.command.PublishCommand;
+import io.sluice.queuegroups.shard.append.FairQueue;
+import io.sluice.queuegroups.shard.append.Pending;
+import io.sluice.queuegroups.shard.figures.NodeFigures;
+
+/**
+ * Decides what becomes of a command that arrives at a shard's leader: it waits for the log, it waits as a refusal that
+ * uses up its sequences, or it fails at once.
+ *
+ * <p>Only a PUBLISH is refused for want of memory or disk; what frees both (settlements, unsubscribes, deletions) goes
+ * on up to a second bound, and past that one is answered, never dropped.
+ *
+ * <p><em>Confined to:</em> the shard's context.
+ */
+public final class Intake {
+    private final FairQueue queue;
+    private final Bounds bounds;
+    private final NodeFigures figures;
+    private String diskShort = "";
+
+    /**
+     * @param maxPendingBytes cost of a tenant's waiting commands beyond which its PUBLISH commands are refused; other
+     *     commands beyond twice as much
+     * @param maxCommandBytes largest command that fits into an entry
+     * @param reserveBytes free disk below which PUBLISH commands are refused
+     */
+    public record Bounds(long maxPendingBytes, int maxCommandBytes, long reserveBytes) {}
+
+    /** Told of a command that fails at once. */
+    interface Failed {
+        void failed(ShardCommand command, ErrorCode code, String message);
+    }
+
+    public Intake(FairQueue queue, Bounds bounds, NodeFigures figures) {
+        this.queue = queue;
+        this.bounds = bounds;
+        this.figures = figures;
+    }
+
+    /** Free disk as last seen, and whether too few of the other replicas have room. */
+    void disks(long freeBytes, boolean tooFewHaveRoom) {
+        if (freeBytes < bounds.reserveBytes()) {
+            diskShort = "disk reserve: the node is short of disk space; retry later";
+        } else {
+            diskShort = tooFewHaveRoom ? "disk reserve: too few nodes have disk space left; retry later" : "";
+        }
+    }
+
+    boolean isShortOfDisk() {
+        return !diskShort.isEmpty();
+    }
+
+    /** @param version format version in force in the shard */
+    void take(ShardCommand command, int version, Failed failed) {
+        if (!command.isKnownIn(version)) {
+            failed.failed(command, ErrorCode.UNAVAILABLE, ShardCommand.TOO_NEW);
+        } else if (command.type() == CommandType.PUBLISH) {
+            takePublish(command, failed);
+        } else if (command.sizeBytes() > bounds.maxCommandBytes()) {
+            failed.failed(
+                    command, ErrorCode.TOO_LARGE, "at most " + bounds.maxCommandBytes() + " bytes in one command");
+        } else {
+            takeOther(command, failed);
+        }
+    }
+
+    private void takePublish(ShardCommand publish, Failed failed) {
+        if (publish.sizeBytes() > bounds.maxCommandBytes()) {
+            refuse(
+                    publish,
+                    ErrorCode.TOO_LARGE,
+                    "at most " + bounds.maxCommandBytes() + " bytes in one publish",
+                    failed);
+        } else if (!diskShort.isEmpty()) {
+            refuse(publish, ErrorCode.THROTTLED, diskShort, failed);
+        } else if (figures.memory().isExceededBy(publish.tenantId())) {
+            String message = "backlog memory: this tenant holds too much; consume messages, or shorten dedupeWindowMs";
+            refuse(publish, ErrorCode.THROTTLED, message, failed);
+        } else if (exceeds(publish, publishBytes())) {
+            refuse(publish, ErrorCode.THROTTLED, "too much waits for the log already; retry later", failed);
+        } else {
+            figures.tenant(publish.tenantId()).published(PublishCommand.countOf(publish));
+            queue.add(new Pending(publish, null));
+        }
+    }
+
+    /**
+     * What a tenant's publishes may wait with: as much as is left of twice the bound, so that many tenants together are
+     * bounded too.
+     */
+    private long publishBytes() {
+        return Math.min(bounds.maxPendingBytes(), 2 * bounds.maxPendingBytes() - queue.pendingBytes());
+    }
+
+    private void refuse(ShardCommand publish, ErrorCode code, String message, Failed failed) {
+        takeOther(ShardRefusals.skip(publish, code, message), (skip, why, text) -> failed.failed(publish, why, text));
+    }
+
+    private void takeOther(ShardCommand command, Failed failed) {
+        if (exceeds(command, 2 * bounds.maxPendingBytes())) {
+            failed.failed(command, ErrorCode.UNAVAILABLE, "too much waits for the log already; retry later");
+            return;
+        }
+        queue.add(new Pending(command, null));
+    }
+
+    /** Whether the command would wait behind too much; a tenant with nothing waiting may always send one. */
+    private boolean exceeds(ShardCommand command, long bytes) {
+        long waiting = queue.pendingBytes(command.tenantId());
+        return waiting > 0 && waiting + command.costBytes() > bytes;
+    }
+}

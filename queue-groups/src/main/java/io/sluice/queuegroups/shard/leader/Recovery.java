@@ -1,0 +1,253 @@
+package io.sluice.queuegroups.shard.leader;
+
+import io.sluice.queuegroups.api.NodeIdentity;
+import io.sluice.queuegroups.api.Origin;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.command.GatewayLostCommand;
+import io.sluice.queuegroups.bus.LoopReport;
+import io.sluice.queuegroups.machine.ShardMachine;
+import io.sluice.queuegroups.shard.append.Pending;
+import io.sluice.queuegroups.shard.dispatch.EventOutbox;
+import io.sluice.queuegroups.shard.figures.ShardFigures;
+import io.sluice.queuegroups.shard.figures.ShardFigures.Held;
+import io.sluice.queuegroups.shard.leader.GatewayWatch.Lost;
+import io.sluice.queuegroups.shard.replica.ShardStateMachine;
+import io.vertx.core.Future;
+import io.vertx.core.WorkerExecutor;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A leader's share in finding what the bus lost: it answers gateways that live, gives up those that don't, and tells
+ * consumers' gateways where the log stands.
+ *
+ * <p><em>Confined to:</em> the shard's context.
+ */
+public final class Recovery {
+    private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
+
+    private final Reads reads;
+    private final EventOutbox outbox;
+    private final Leader leader;
+    private final LongSupplier steadyMs;
+    private final Origin self;
+    private final GatewayWatch watch;
+    private final long resumeGraceMs;
+    private final ConsumerSync sync = new ConsumerSync();
+    private long lookedCount = -1;
+    private Future<Void> looking = Future.succeededFuture();
+
+    /** What it needs of the leader. */
+    interface Leader {
+        boolean leads();
+
+        void propose(Pending pending);
+    }
+
+    /** What it knows of the machine, looked up on another thread and told on the shard's context. */
+    record Reads(WorkerExecutor worker, ShardStateMachine machine, ShardFigures figures) {
+        /** Brings the figures up to date, a piece at a time; answers what changed for consumers. */
+        Future<Map<Long, List<Held>>> refresh() {
+            return worker.executeBlocking(
+                    () -> {
+                        while (machine.read(figures::update)) {
+                            // Entries go on in between.
+                        }
+                        return machine.read(now -> figures.takeConsumers());
+                    },
+                    false);
+        }
+
+        Future<long[]> origins() {
+            return worker.executeBlocking(() -> machine.read(ShardMachine::origins), false);
+        }
+
+        /** Answers a gateway's questions about its consumers. */
+        Future<Void> answer(LoopReport report) {
+            return worker.executeBlocking(
+                    () -> {
+                        machine.answer((now, answers) ->
+                                report.asks().forEach(ask -> now.answer(report.origin(), ask, answers)));
+                        return null;
+                    },
+                    false);
+        }
+    }
+
+    /**
+     * How long gateways and their clients are waited for.
+     *
+     * @param lostAfterMs silence after which a gateway is given up
+     * @param resumeGraceMs for which a consumer is kept whose connection is lost
+     */
+    public record Patience(long lostAfterMs, long resumeGraceMs) {}
+
+    /** @param steadyMs a clock that never jumps */
+    Recovery(
+            Reads reads,
+            EventOutbox outbox,
+            Leader leader,
+            LongSupplier steadyMs,
+            NodeIdentity node,
+            Patience patience) {
+        this.reads = reads;
+        this.outbox = outbox;
+        this.leader = leader;
+        this.steadyMs = steadyMs;
+        this.self = new Origin(node.number(), node.boot(), 0);
+        this.resumeGraceMs = patience.resumeGraceMs();
+        this.watch = new GatewayWatch(patience.lostAfterMs(), patience.resumeGraceMs());
+    }
+
+    /**
+     * This replica leads: every gateway in the state is greeted, told what its consumers have, and expected to speak.
+     */
+    void leading() {
+        watch.reset(nowMs());
+        heard(self);
+        look().compose(looked -> reads.origins()).onSuccess(this::took).onFailure(Recovery::failed);
+    }
+
+    private void took(long[] origins) {
+        if (!leader.leads()) {
+            return;
+        }
+        for (long origin : origins) {
+            expect(Origin.unpack(origin));
+            outbox.greet(origin);
+        }
+        giveUpOlderBoots(origins);
+        tell(sync.all());
+    }
+
+    /**
+     * A group came to this shard, or continues after a hold: repeats the loss of gateways that were given up meanwhile.
+     */
+    void groupsCame() {
+        reads.origins().onSuccess(this::expectAgain).onFailure(Recovery::failed);
+    }
+
+    private void expectAgain(long[] origins) {
+        if (!leader.leads()) {
+            return;
+        }
+        for (long packed : origins) {
+            Origin origin = Origin.unpack(packed);
+            if (watch.isOutdated(origin)) {
+                give(new Lost(origin.node(), origin.boot(), resumeGraceMs), failure -> groupsCame());
+            } else {
+                watch.expectAgain(origin, nowMs());
+            }
+        }
+        giveUpOlderBoots(origins);
+    }
+
+    /**
+     * A group may have brought something of a boot after which a newer one had come to this shard already.
+     *
+     * @param origins sorted
+     */
+    private void giveUpOlderBoots(long[] origins) {
+        for (int i = 0; i + 1 < origins.length; i++) {
+            Origin origin = Origin.unpack(origins[i]);
+            Origin next = Origin.unpack(origins[i + 1]);
+            if (origin.node() == next.node() && origin.boot() < next.boot()) {
+                give(new Lost(origin.node(), origin.boot(), resumeGraceMs), failure -> groupsCame());
+            }
+        }
+    }
+
+    private void expect(Origin origin) {
+        if (!watch.isOutdated(origin)) {
+            watch.expect(origin, nowMs());
+        }
+    }
+
+    /**
+     * Something came from a gateway's loop. Answers whether it is worth looking at: not from a boot that a newer one
+     * follows.
+     */
+    boolean heard(Origin origin) {
+        if (!leader.leads()) {
+            return true;
+        }
+        if (watch.isOutdated(origin)) {
+            return false;
+        }
+        Lost outdated = watch.heard(origin, nowMs());
+        if (outdated != null) {
+            give(outdated, failure -> {});
+        }
+        return true;
+    }
+
+    /** A gateway loop is alive, and may have questions. */
+    void report(LoopReport report) {
+        if (!heard(Origin.unpack(report.origin())) || !leader.leads()) {
+            return;
+        }
+        if (!report.asks().isEmpty()) {
+            reads.answer(report).onFailure(Recovery::failed);
+        }
+        outbox.greet(report.origin());
+        outbox.flush();
+    }
+
+    /** Called about every half a second on every replica, since a new leader needs to know all consumers. */
+    void tick() {
+        if (leader.leads()) {
+            for (Lost lost : watch.look(nowMs())) {
+                give(lost, failure -> watch.notLogged(lost));
+            }
+        }
+        look().onFailure(Recovery::failed).onSuccess(looked -> {
+            if (leader.leads()) {
+                tell(sync.round());
+            }
+        });
+    }
+
+    /** Takes note of what changed, if anything did. */
+    private Future<Void> look() {
+        long count = reads.machine().changeCount();
+        if (count == lookedCount) {
+            return looking;
+        }
+        lookedCount = count;
+        looking = looking.transform(before -> reads.refresh())
+                .onFailure(failure -> lookedCount = -1)
+                .map(changed -> {
+                    sync.look(changed);
+                    return null;
+                });
+        return looking;
+    }
+
+    private static void failed(Throwable bug) {
+        LOG.error("looking at a shard's state failed, will try again", bug);
+    }
+
+    private void tell(List<Held> held) {
+        for (Held each : held) {
+            outbox.add(each.origin(), each.state());
+        }
+        outbox.flush();
+    }
+
+    private void give(Lost lost, Consumer<Throwable> notLogged) {
+        ShardCommand command = new GatewayLostCommand(lost.node(), lost.boot(), lost.graceMs()).forShard();
+        leader.propose(new Pending(command, failure -> {
+            if (failure != null) {
+                notLogged.accept(failure);
+            }
+        }));
+    }
+
+    private long nowMs() {
+        return steadyMs.getAsLong();
+    }
+}

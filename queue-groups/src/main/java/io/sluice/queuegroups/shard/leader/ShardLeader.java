@@ -1,0 +1,216 @@
+package io.sluice.queuegroups.shard.leader;
+
+import io.sluice.log.api.LogClock;
+import io.sluice.log.api.ReplicatedLog;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.queuegroups.api.NodeIdentity;
+import io.sluice.queuegroups.api.Origin;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.bus.CommandBatch;
+import io.sluice.queuegroups.bus.LoopReport;
+import io.sluice.queuegroups.machine.ShardMachine;
+import io.sluice.queuegroups.shard.append.FairQueue;
+import io.sluice.queuegroups.shard.append.Pending;
+import io.sluice.queuegroups.shard.append.Proposer;
+import io.sluice.queuegroups.shard.dispatch.EventOutbox;
+import io.sluice.queuegroups.shard.figures.ShardFigures;
+import io.sluice.queuegroups.shard.replica.ShardStateMachine;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.WorkerExecutor;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leading side of one shard: takes commands in, gets them into the log in fair turns, and answers those that did
+ * not get there.
+ *
+ * <p><em>Invariants:</em> every command taken gets an outcome: from the machine once it is applied, or {@code Failed}
+ * from here.
+ *
+ * <p><em>Confined to:</em> the shard's context.
+ */
+public final class ShardLeader implements Proposer.Listener, Recovery.Leader {
+    private final ReplicatedLog log;
+    private final ShardStateMachine machine;
+    private final Recovery recovery;
+    private final FairQueue queue;
+    private final Intake intake;
+    private final Proposer proposer;
+    private final Ticker ticker;
+    private final StateHashes hashes;
+    private final FanOuts fanOuts;
+    private final EventOutbox outbox;
+    private final ShardMeters meters;
+    private final WorkerExecutor worker;
+    private boolean closing;
+    private boolean limitsProposed;
+
+    /**
+     * What a leader works with.
+     *
+     * @param steadyMs a clock that never jumps
+     * @param worker looks at the machine for it
+     */
+    public record Parts(
+            FairQueue queue,
+            Intake intake,
+            EventOutbox outbox,
+            ShardMeters meters,
+            Proposer.Limits limits,
+            Recovery.Patience patience,
+            LongSupplier steadyMs,
+            ShardFigures figures,
+            WorkerExecutor worker) {}
+
+    public ShardLeader(
+            Context context,
+            ReplicatedLog log,
+            ShardStateMachine machine,
+            NodeIdentity node,
+            Parts parts,
+            LogClock clock) {
+        this.log = log;
+        this.machine = machine;
+        this.queue = parts.queue();
+        this.intake = parts.intake();
+        this.outbox = parts.outbox();
+        this.meters = parts.meters();
+        this.worker = parts.worker();
+        this.proposer = new Proposer(context, log, queue, parts.limits(), clock, this);
+        this.ticker = new Ticker(context.owner(), clock, this::propose);
+        Recovery.Reads reads = new Recovery.Reads(worker, machine, parts.figures());
+        this.recovery = new Recovery(reads, outbox, this, parts.steadyMs(), node, parts.patience());
+        this.hashes = new StateHashes(machine, parts.steadyMs(), this::propose);
+        this.fanOuts = new FanOuts(machine, this::propose);
+    }
+
+    /** Commands of a gateway loop. */
+    public void accept(CommandBatch batch) {
+        boolean leads = leads();
+        if (!recovery.heard(Origin.unpack(batch.origin()))) {
+            return;
+        }
+        for (ShardCommand command : batch.commands()) {
+            if (leads) {
+                intake.take(command, machine.machineVersion(), this::fail);
+            } else {
+                fail(command, ErrorCode.UNAVAILABLE, "the queue group's shard does not lead here; retry");
+            }
+        }
+        proposer.pump();
+        outbox.flush();
+    }
+
+    /** A gateway loop is alive, and may have questions. */
+    public void accept(LoopReport report) {
+        recovery.report(report);
+    }
+
+    /** Called about every half a second on every replica: updates figures and detects lost bus messages. */
+    public void lookAfterGateways() {
+        recovery.tick();
+    }
+
+    /** As {@link ShardStateMachine#read}, on another thread. */
+    public <T> Future<T> ask(Function<ShardMachine, T> question) {
+        return worker.executeBlocking(() -> machine.read(question), false);
+    }
+
+    /** A group came to this shard, or goes on in it. */
+    public void groupsCame() {
+        recovery.groupsCame();
+    }
+
+    /** Whether publishes, and groups from other shards, have to wait for room on disk. */
+    public boolean isShortOfDisk() {
+        return intake.isShortOfDisk();
+    }
+
+    /** A command of the node's own; {@code done} reports its outcome. */
+    @Override
+    public void propose(Pending pending) {
+        if (leads()) {
+            queue.add(pending);
+            proposer.pump();
+        } else {
+            tell(pending, new IllegalStateException("the shard does not lead here"));
+        }
+    }
+
+    @Override
+    public boolean leads() {
+        return !closing && log.isLeader();
+    }
+
+    /** This replica leads from now on. */
+    public void leading() {
+        recovery.leading();
+        ticker.due(machine.nextDueMs());
+        proposeLimits();
+    }
+
+    /** The limits of the node that leads hold on every replica, once they are applied. */
+    private void proposeLimits() {
+        ShardCommand command = machine.limitsToSet();
+        if (command != null && !limitsProposed && leads()) {
+            limitsProposed = true;
+            propose(new Pending(command, failure -> limitsProposed = false));
+        }
+    }
+
+    /** About once a second: what events alone would miss. */
+    public void lookAround(long freeDiskBytes, boolean tooFewHaveRoom) {
+        intake.disks(freeDiskBytes, tooFewHaveRoom);
+        if (leads()) {
+            ticker.due(machine.nextDueMs());
+            fanOuts.proposeIfDue();
+            hashes.proposeIfDue();
+            proposeLimits();
+        }
+    }
+
+    /** Takes nothing more; what waits still goes into the log. */
+    public void close() {
+        closing = true;
+        ticker.stop();
+    }
+
+    public boolean isIdle() {
+        return proposer.isIdle();
+    }
+
+    @Override
+    public void completed(List<Pending> commands, Proposer.Entry entry, @Nullable Throwable failure) {
+        if (failure == null) {
+            meters.applied(entry, commands);
+            hashes.applied(entry.sizeBytes());
+            machine.takeConsumerWork(queue::applied);
+        } else {
+            meters.failed(commands.size());
+        }
+        for (Pending pending : commands) {
+            tell(pending, failure);
+        }
+        outbox.flush();
+        if (leads()) {
+            ticker.due(machine.nextDueMs());
+            fanOuts.proposeIfDue();
+        }
+    }
+
+    private void tell(Pending pending, @Nullable Throwable failure) {
+        Pending.Done done = pending.done();
+        if (done != null) {
+            done.done(failure);
+        } else if (failure != null) {
+            fail(pending.command(), ErrorCode.UNAVAILABLE, "could not be logged now; retry");
+        }
+    }
+
+    private void fail(ShardCommand command, ErrorCode code, String message) {
+        outbox.add(command.origin(), ShardRefusals.failed(command, code, message));
+    }
+}

@@ -1,0 +1,87 @@
+package io.sluice.queuegroups.shard.leader;
+
+import io.sluice.metrics.Meters;
+import io.sluice.metrics.Meters.Counter;
+import io.sluice.metrics.Meters.Timer;
+import io.sluice.queuegroups.shard.append.Pending;
+import io.sluice.queuegroups.shard.append.Proposer;
+import io.sluice.queuegroups.shard.figures.NodeFigures;
+import io.sluice.queuegroups.shard.replica.ShardStateMachine;
+import java.util.List;
+
+/** A shard's own meters. Safe for any thread. */
+public final class ShardMeters {
+    private final NodeFigures tenants;
+    private final Counter entries;
+    private final Counter commands;
+    private final Counter bytes;
+    private final Counter failedCommands;
+    private final Timer append;
+
+    public ShardMeters(Meters meters, int shard, NodeFigures tenants) {
+        this.tenants = tenants;
+        String number = Integer.toString(shard);
+        entries = meters.counter("sluice_shard_entries_total", "Entries applied", "shard", number);
+        commands = meters.counter("sluice_shard_commands_total", "Commands applied", "shard", number);
+        bytes = meters.counter("sluice_shard_entry_bytes_total", "Bytes of applied entries", "shard", number);
+        failedCommands = meters.counter(
+                "sluice_shard_failed_commands_total", "Commands that could not be logged", "shard", number);
+        append = meters.timer("sluice_shard_append_seconds", "Time from append to applied", "shard", number);
+    }
+
+    /** What every replica shows, leader or not. */
+    public static void watch(Meters meters, int shard, ShardStateMachine machine) {
+        String number = Integer.toString(shard);
+        meters.gauge(
+                "sluice_shard_state_hash_index",
+                "Log index at which replicas last compared their states",
+                () -> machine.loggedHash().index(),
+                "shard",
+                number);
+        meters.gauge(
+                "sluice_shard_state_differs",
+                "1 once this replica was found to differ from the leader",
+                () -> machine.diverged() ? 1 : 0,
+                "shard",
+                number);
+        meters.gauge(
+                "sluice_shard_moves_groups",
+                "1 while a queue group arrives, or is held to leave",
+                () -> machine.fixedFrom() == Long.MAX_VALUE ? 0 : 1,
+                "shard",
+                number);
+    }
+
+    void applied(Proposer.Entry entry, List<Pending> logged) {
+        entries.add(1);
+        commands.add(logged.size());
+        bytes.add(entry.sizeBytes());
+        append.record(entry.latencyNs());
+        int first = 0;
+        for (int next = 1; next <= logged.size(); next++) {
+            if (next == logged.size() || tenantId(logged, next) != tenantId(logged, first)) {
+                countUse(entry, logged.subList(first, next));
+                first = next;
+            }
+        }
+    }
+
+    private static long tenantId(List<Pending> logged, int at) {
+        return logged.get(at).command().tenantId();
+    }
+
+    /** @param logged of one tenant */
+    private void countUse(Proposer.Entry entry, List<Pending> logged) {
+        long sizeBytes = 0;
+        long waitedNs = 0;
+        for (Pending each : logged) {
+            sizeBytes += each.command().sizeBytes();
+            waitedNs += entry.sinceNs() - each.sinceNs();
+        }
+        tenants.tenant(tenantId(logged, 0)).logged(logged.size(), sizeBytes, waitedNs);
+    }
+
+    void failed(int commandCount) {
+        failedCommands.add(commandCount);
+    }
+}

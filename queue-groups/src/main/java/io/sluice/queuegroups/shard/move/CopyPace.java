@@ -1,0 +1,30 @@
+package io.sluice.queuegroups.shard.move;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Spreads over time what is copied of all groups that leave a shard. <em>Confined to:</em> the shard's context.
+ */
+final class CopyPace {
+    private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final long bytesPerSecond;
+    private final LongSupplier steadyMs;
+    /** When all that was counted so far may have been sent. */
+    private long paidNs;
+
+    /** @param steadyMs a clock that never jumps */
+    CopyPace(long bytesPerSecond, LongSupplier steadyMs) {
+        this.bytesPerSecond = bytesPerSecond;
+        this.steadyMs = steadyMs;
+    }
+
+    /** Counts so many bytes. @return ms to wait before they are sent */
+    long count(long bytes) {
+        long nowNs = TimeUnit.MILLISECONDS.toNanos(steadyMs.getAsLong());
+        long waitNs = Math.max(0, paidNs - nowNs);
+        paidNs = nowNs + waitNs + bytes * SECOND_NS / bytesPerSecond;
+        return TimeUnit.NANOSECONDS.toMillis(waitNs);
+    }
+}

@@ -1,0 +1,156 @@
+package io.sluice.queuegroups.shard.move;
+
+import io.sluice.queuegroups.api.MoveOrder;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.command.ImportMessagesCommand;
+import io.sluice.queuegroups.api.command.ImportStateCommand;
+import io.sluice.queuegroups.api.command.Payload;
+import io.sluice.queuegroups.machine.move.CopyPlan;
+import io.sluice.queuegroups.machine.move.CopyPlan.Piece;
+import io.sluice.queuegroups.machine.move.GroupImage;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+
+/**
+ * Sends a group's messages, and its state once it is held, to the shard that it goes to, piece by piece.
+ *
+ * <p>All of it fails where the other shard does not take a piece, this one leads no longer, or a message left its queue
+ * and the disk after it was planned to be sent. Whoever asks the other shard what is missing can go on.
+ * <em>Confined to:</em> the shard's context.
+ */
+final class GroupCopy {
+    private final GroupMover.Here here;
+    private final MoveOrder order;
+    private final CopyPace pace;
+    private final MovingBodies bodies;
+    private final long beganMs;
+    private boolean hurried;
+    private long sentBytes;
+    private long takenMs;
+
+    GroupCopy(GroupMover.Here here, MoveOrder order, CopyPace pace) {
+        this.here = here;
+        this.order = order;
+        this.pace = pace;
+        this.bodies = new MovingBodies(here.reader().get());
+        this.beganMs = here.steadyMs().getAsLong();
+    }
+
+    /** From now on it does not wait for its turn, since clients wait for it; others wait for longer. */
+    void hurry() {
+        hurried = true;
+    }
+
+    long sentBytes() {
+        return sentBytes;
+    }
+
+    /** What it sends in that time, going by what it did so far. */
+    long bytesIn(long ms) {
+        return sentBytes * ms / Math.max(1, here.steadyMs().getAsLong() - beganMs);
+    }
+
+    /** When the other shard took something last, 0 if it never did. */
+    long takenMs() {
+        return takenMs;
+    }
+
+    /**
+     * Sends messages in the order of the log.
+     *
+     * @param from place from which on they are missing
+     * @param enough told about how many bytes are left, whether to stop there
+     * @return the bytes left then
+     */
+    Future<Long> sendMessages(long from, LongPredicate enough) {
+        Promise<Long> done = Promise.promise();
+        goOn(from, enough, done);
+        return done.future();
+    }
+
+    /** Futures that are composed for as long as this may take would be a chain without end. */
+    private void goOn(long from, LongPredicate enough, Promise<Long> done) {
+        here.leader()
+                .ask(now -> now.copyPlan(order.groupId(), from, here.pieceBytes()))
+                .onFailure(done::fail)
+                .onSuccess(plan -> {
+                    if (enough.test(plan.leftBytes())) {
+                        done.complete(plan.leftBytes());
+                    } else {
+                        send(plan.pieces(), from).onFailure(done::fail).onSuccess(end -> goOn(end, enough, done));
+                    }
+                });
+    }
+
+    /** @return the place behind the last of them */
+    private Future<Long> send(List<Piece> pieces, long from) {
+        List<Callable<Payload>> payloads = new ArrayList<>();
+        long end = from;
+        for (Piece piece : pieces) {
+            long before = end;
+            payloads.add(() ->
+                    new ImportMessagesCommand(order.moveId(), before, piece.ranges(), bodies.read(piece.ranges())));
+            end = piece.end();
+        }
+        return send(payloads).map(end);
+    }
+
+    /** @param offset from which on bytes are missing */
+    Future<Void> sendState(GroupImage image, long offset) {
+        Promise<Void> done = Promise.promise();
+        goOn(image, offset, done);
+        return done.future();
+    }
+
+    private void goOn(GroupImage image, long offset, Promise<Void> done) {
+        List<Callable<Payload>> payloads = new ArrayList<>();
+        long next = offset;
+        while (next < image.state().sizeBytes() && payloads.size() < CopyPlan.PIECES) {
+            long at = next;
+            payloads.add(() ->
+                    new ImportStateCommand(order.moveId(), image.state(), at, image.slice(at, here.pieceBytes())));
+            next += here.pieceBytes();
+        }
+        if (payloads.isEmpty()) {
+            done.complete();
+        } else {
+            long end = next;
+            send(payloads).onFailure(done::fail).onSuccess(sent -> goOn(image, end, done));
+        }
+    }
+
+    /** Sends them in this order, but does not wait for one to be taken before it sends the next. */
+    private Future<?> send(List<Callable<Payload>> payloads) {
+        List<Future<Void>> taken = new ArrayList<>();
+        Future<ShardCommand> sent = Future.succeededFuture();
+        for (Callable<Payload> payload : payloads) {
+            sent = sent.compose(before -> here.context().executeBlocking(payload))
+                    .compose(this::inTurn)
+                    .onSuccess(command -> taken.add(tell(command)));
+        }
+        return sent.compose(last -> Future.join(taken));
+    }
+
+    private Future<ShardCommand> inTurn(Payload payload) {
+        ShardCommand command = payload.forGroup(order.tenantId(), order.groupId());
+        long waitMs = pace.count(command.sizeBytes());
+        return waitMs <= 0 || hurried
+                ? Future.succeededFuture(command)
+                : here.context().owner().timer(waitMs, TimeUnit.MILLISECONDS).map(command);
+    }
+
+    private Future<Void> tell(ShardCommand command) {
+        if (!here.leader().leads()) {
+            return Future.failedFuture("the shard leads here no longer");
+        }
+        return here.router().tell(order.toShard(), command).onSuccess(taken -> {
+            sentBytes += command.sizeBytes();
+            takenMs = here.steadyMs().getAsLong();
+        });
+    }
+}

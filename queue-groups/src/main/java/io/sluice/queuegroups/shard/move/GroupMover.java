@@ -1,0 +1,78 @@
+package io.sluice.queuegroups.shard.move;
+
+import io.sluice.log.api.LogReader;
+import io.sluice.queuegroups.api.MoveOrder;
+import io.sluice.queuegroups.api.MoveProgress;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.ShardRouter;
+import io.sluice.queuegroups.shard.leader.ShardLeader;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The groups that a shard's leader is moving away. The control shard asks until a move has ended, so a new leader
+ * continues it from the state of both logs.
+ *
+ * <p><em>Confined to:</em> the shard's context.
+ */
+public final class GroupMover {
+    private static final long ANSWER_WITHIN_MS = 1_000;
+
+    private final Here here;
+    private final CopyPace pace;
+    private final Map<MoveOrder, Future<MoveProgress>> running = new LinkedHashMap<>();
+
+    /**
+     * The shard that groups leave.
+     *
+     * @param context of the shard
+     * @param log logs a command of the node's own and says how it went
+     * @param router the way to other shards
+     * @param pieceBytes message bytes of one command, about
+     * @param steadyMs a clock that never jumps
+     */
+    public record Here(
+            int shard,
+            Context context,
+            ShardLeader leader,
+            Function<ShardCommand, Future<Void>> log,
+            Supplier<LogReader> reader,
+            ShardRouter router,
+            int pieceBytes,
+            LongSupplier steadyMs) {}
+
+    /** @param bytesPerSecond copied at most, of all groups together */
+    public GroupMover(Here here, long bytesPerSecond) {
+        this.here = here;
+        this.pace = new CopyPace(bytesPerSecond, here.steadyMs());
+    }
+
+    /**
+     * Begins the move, or goes on with it, and answers soon how far it is. Fails where this replica cannot tell: ask
+     * the leader again.
+     */
+    public Future<MoveProgress> move(MoveOrder order) {
+        Future<MoveProgress> work = running.get(order);
+        if (work == null) {
+            work = new GroupMove(here, order, pace).run();
+            running.put(order, work);
+            work.onComplete(ended -> running.remove(order));
+        }
+        Promise<MoveProgress> answer = Promise.promise();
+        work.onSuccess(answer::tryComplete).onFailure(answer::tryFail);
+        if (!work.isComplete()) {
+            here.context()
+                    .owner()
+                    .setTimer(
+                            ANSWER_WITHIN_MS,
+                            fired -> answer.tryComplete(new MoveProgress(MoveProgress.State.WORKING, "")));
+        }
+        return answer.future();
+    }
+}

@@ -1,0 +1,288 @@
+package io.sluice.queuegroups.shard.replica;
+
+import io.sluice.log.api.LogClock;
+import io.sluice.log.api.LogStateMachine;
+import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.machine.ShardMachine;
+import io.sluice.queuegroups.machine.context.Effects;
+import io.sluice.queuegroups.machine.context.MachineLimits;
+import io.sluice.queuegroups.machine.entry.CommandReader;
+import io.sluice.queuegroups.machine.state.Snapshot;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The shard's machine as the log sees it: applies entries and, while this replica leads, hands the effects to the
+ * verticles of their groups.
+ *
+ * <p><em>Invariants:</em> nothing is performed of an entry at which this replica was found to differ from the leader's
+ * state; the node ends.
+ *
+ * <p><em>Confined to:</em> the shard's apply thread, but for what says that any thread may call it. Others read the
+ * machine between two entries.
+ */
+public final class ShardStateMachine implements LogStateMachine {
+    private static final String SNAPSHOT_FILE = "machine";
+
+    private final MachineLimits limits;
+    private final EffectSink sink;
+    private final Leadership leadership;
+    private final LogClock clock;
+    /** Held by users of the machine. Fair, since readers could otherwise wait while entries follow each other. */
+    private final ReentrantLock lock = new ReentrantLock(true);
+
+    private final ConcurrentHashMap<Long, Integer> consumerWork = new ConcurrentHashMap<>();
+    private ShardMachine machine;
+    private Effects effects = Effects.DROP;
+    private volatile long nextDueMs = Long.MAX_VALUE;
+    private volatile long changeCount;
+    private volatile boolean wantsLimits;
+    private volatile long term;
+    private volatile LoggedHash loggedHash = LoggedHash.NONE;
+    private volatile int machineVersion = 1;
+    private volatile boolean diverged;
+    private volatile long fixedFrom = Long.MAX_VALUE;
+    private volatile List<ShardCommand> fanOuts = List.of();
+    private long changes;
+
+    /** What the last STATE_HASH left. @param index its log index, 0 if there was none */
+    public record LoggedHash(long index, long hash) {
+        static final LoggedHash NONE = new LoggedHash(0, 0);
+    }
+
+    /** Takes the effects of one entry. */
+    public interface EffectSink {
+        void emit(long groupId, long origin, Effect effect);
+
+        /** The entry is done. */
+        void flush();
+    }
+
+    /** Told on the apply thread when this replica begins and ceases to lead. */
+    public interface Leadership {
+        void leading(ShardMachine machine);
+
+        void following();
+    }
+
+    /** @param clock follows the entries that are applied */
+    public ShardStateMachine(MachineLimits limits, EffectSink sink, Leadership leadership, LogClock clock) {
+        this.limits = limits;
+        this.sink = sink;
+        this.leadership = leadership;
+        this.clock = clock;
+        this.machine = new ShardMachine(MachineLimits.DEFAULT);
+    }
+
+    @Override
+    public void apply(long index, ByteBuffer entry) {
+        alone(() -> applyNow(index, entry));
+    }
+
+    private void applyNow(long index, ByteBuffer entry) {
+        long malformedCount = machine.malformedCount();
+        machine.apply(index, entry, effects);
+        if (machine.malformedCount() != malformedCount) {
+            refuseNewer(index, entry);
+        }
+        if (machine.divergedIndex() != 0) {
+            diverged = true;
+            throw new StateDivergedException(machine.divergedIndex());
+        }
+        publishFigures();
+        if (effects != Effects.DROP) {
+            machine.consumerWork().forEach((tenantId, runs) -> consumerWork.merge(tenantId, runs, Math::max));
+        }
+        changeCount = ++changes;
+        flush();
+    }
+
+    @Override
+    public void onLeading(long newTerm) {
+        alone(() -> {
+            effects = sink::emit;
+            term = newTerm;
+            leadership.leading(machine);
+        });
+    }
+
+    @Override
+    public void onFollowing(String leader) {
+        alone(() -> {
+            effects = Effects.DROP;
+            term = 0;
+            leadership.following();
+        });
+    }
+
+    @Override
+    public Capture capture() {
+        Snapshot snapshot = read(ShardMachine::capture);
+        return (directory, pace) -> write(snapshot, directory.resolve(SNAPSHOT_FILE), pace);
+    }
+
+    @Override
+    public void restore(Path directory) throws IOException {
+        ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(directory.resolve(SNAPSHOT_FILE)));
+        try {
+            ShardMachine restored = ShardMachine.restore(bytes);
+            alone(() -> {
+                machine = restored;
+                publishFigures();
+                changeCount = ++changes;
+            });
+        } catch (IllegalArgumentException e) {
+            throw new IOException("snapshot " + directory + " cannot be restored: " + e.getMessage(), e);
+        }
+    }
+
+    /** Others did apply what this release cannot read. */
+    private static void refuseNewer(long index, ByteBuffer entry) {
+        String newer = CommandReader.newerIn(entry);
+        if (newer != null) {
+            throw new IllegalStateException("entry " + index + ": " + newer + ": upgrade this node");
+        }
+    }
+
+    private void publishFigures() {
+        clock.applied(machine.timeMs());
+        nextDueMs = machine.nextDueMs();
+        wantsLimits = wantsLimits(machine);
+        machineVersion = machine.machineVersion();
+        fixedFrom = machine.fixedFrom();
+        fanOuts = machine.fanOuts();
+        if (machine.loggedHashIndex() != loggedHash.index()) {
+            loggedHash = new LoggedHash(machine.loggedHashIndex(), machine.loggedHash());
+        }
+    }
+
+    private boolean wantsLimits(ShardMachine of) {
+        return !of.limits().equals(limits);
+    }
+
+    /**
+     * What this node is configured with, to be proposed where it leads and other limits are in force; null where they
+     * are. Any thread.
+     */
+    @Nullable
+    public ShardCommand limitsToSet() {
+        return wantsLimits ? limits.forShard() : null;
+    }
+
+    @Override
+    public LivePins livePins() {
+        return machine::liveBytes;
+    }
+
+    /**
+     * Looks something up between two entries, without a new one. Any thread that may wait for the entry that is being
+     * applied; the next one waits for the look, so that must be short.
+     */
+    public <T> T read(Function<ShardMachine, T> question) {
+        lock.lock();
+        try {
+            return question.apply(machine);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** As {@link #read}, for answers that are effects; they are dropped unless this replica leads. */
+    public void answer(BiConsumer<ShardMachine, Effects> question) {
+        alone(() -> {
+            question.accept(machine, effects);
+            flush();
+        });
+    }
+
+    private void alone(Runnable use) {
+        lock.lock();
+        try {
+            use.run();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Hands over, once, what {@link ShardMachine#consumerWork} said since the last call, while this replica led. Any
+     * thread.
+     */
+    public void takeConsumerWork(BiConsumer<Long, Integer> taker) {
+        for (Long tenantId : consumerWork.keySet()) {
+            Integer runs = consumerWork.remove(tenantId);
+            if (runs != null) {
+                taker.accept(tenantId, runs);
+            }
+        }
+    }
+
+    /** Raft term in which this replica leads, 0 while it does not. Any thread. */
+    public long term() {
+        return term;
+    }
+
+    /** Machine time from which on a TICK has something to do. Any thread. */
+    public long nextDueMs() {
+        return nextDueMs;
+    }
+
+    /** What the last STATE_HASH left here. Any thread. */
+    public LoggedHash loggedHash() {
+        return loggedHash;
+    }
+
+    /** Whether this replica was found to differ from the leader's state. Any thread. */
+    public boolean diverged() {
+        return diverged;
+    }
+
+    /** See {@link ShardMachine#fixedFrom}. Any thread. */
+    public long fixedFrom() {
+        return fixedFrom;
+    }
+
+    /** See {@link ShardMachine#fanOuts}. Any thread. */
+    public List<ShardCommand> fanOuts() {
+        return fanOuts;
+    }
+
+    /** Behaviour in force. Any thread. */
+    public int machineVersion() {
+        return machineVersion;
+    }
+
+    /** Entries applied and snapshots installed since the start. Any thread. */
+    public long changeCount() {
+        return changeCount;
+    }
+
+    private void flush() {
+        if (effects != Effects.DROP) {
+            sink.flush();
+        }
+    }
+
+    private static void write(Snapshot snapshot, Path file, WritePace pace) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            for (ByteBuffer part : snapshot.parts()) {
+                pace.await(part.remaining());
+                while (part.hasRemaining()) {
+                    channel.write(part);
+                }
+            }
+            channel.force(true);
+        }
+    }
+}

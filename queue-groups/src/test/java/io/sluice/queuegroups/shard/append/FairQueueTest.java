@@ -1,0 +1,347 @@
+package io.sluice.queuegroups.shard.append;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.command.SettleCommand;
+import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
+import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class FairQueueTest {
+    private static final int ENTRY_BYTES = 256 * 1024;
+
+    private final Map<Long, Integer> weights = new HashMap<>();
+    private long nowMs;
+    private final FairQueue queue = new FairQueue(16 * 1024, tenant -> weights.getOrDefault(tenant, 1), () -> nowMs);
+
+    @Test
+    void keepsTheOrderOfOneTenant() {
+        for (int sender = 0; sender < 100; sender++) {
+            add(7, sender, 1000);
+        }
+
+        assertThat(entry()).extracting(ShardCommand::sender).isSorted().hasSize(100);
+    }
+
+    @Test
+    void takesAVictimsCommandIntoTheNextEntryHoweverMuchAFloodHasWaiting() {
+        for (int i = 0; i < 10_000; i++) {
+            add(1, i, 1000);
+        }
+        entry();
+        add(2, 42, 300);
+
+        assertThat(entry()).extracting(ShardCommand::tenantId).contains(2L);
+    }
+
+    @Test
+    void sharesAnEntryByWeight() {
+        weights.put(1L, 3);
+        for (int i = 0; i < 5_000; i++) {
+            add(1, i, 960);
+            add(2, i, 960);
+        }
+
+        Map<Long, Long> bytes = bytesByTenant(20);
+
+        assertThat(bytes.get(1L) / (double) bytes.get(2L)).isBetween(2.7, 3.3);
+    }
+
+    @Test
+    void aChangedWeightHoldsForATenantThatAlwaysHasSomethingWaiting() {
+        for (int i = 0; i < 10_000; i++) {
+            add(1, i, 960);
+            add(2, i, 960);
+        }
+        bytesByTenant(2);
+        weights.put(2L, 4);
+
+        Map<Long, Long> bytes = bytesByTenant(20);
+
+        assertThat(bytes.get(2L) / (double) bytes.get(1L)).isBetween(3.5, 4.5);
+    }
+
+    @Test
+    void sharesBytesNotCommands() {
+        for (int i = 0; i < 20_000; i++) {
+            add(1, i, 100);
+        }
+        for (int i = 0; i < 200; i++) {
+            add(2, i, 50_000);
+        }
+
+        Map<Long, Long> cost = bytesByTenant(8);
+
+        assertThat(cost.get(1L) / (double) cost.get(2L)).isBetween(0.7, 1.4);
+    }
+
+    @Test
+    void aCommandLargerThanManyGrantsGetsItsTurn() {
+        add(1, 1, 4_000_000);
+        for (int i = 0; i < 3_000; i++) {
+            add(2, i, 1000);
+        }
+
+        List<ShardCommand> taken = new ArrayList<>();
+        for (int i = 0; i < 30; i++) {
+            taken.addAll(entry());
+        }
+
+        assertThat(taken).extracting(ShardCommand::tenantId).contains(1L);
+        assertThat(taken).filteredOn(c -> c.tenantId() == 2).hasSize(3_000);
+    }
+
+    @Test
+    void leavesWhatDoesNotFitFirstInTurn() {
+        add(1, 1, 100);
+        add(1, 2, 2000);
+
+        assertThat(take(1000)).extracting(ShardCommand::sender).containsExactly(1L);
+        assertThat(take(5000)).extracting(ShardCommand::sender).containsExactly(2L);
+    }
+
+    @Test
+    void aTenantThatWasIdleBringsNoSavingsAlong() {
+        for (int round = 0; round < 50; round++) {
+            add(2, round, 100);
+            entry();
+        }
+        for (int i = 0; i < 2_000; i++) {
+            add(1, i, 960);
+            add(2, i, 960);
+        }
+
+        Map<Long, Long> bytes = bytesByTenant(2);
+
+        assertThat(bytes.get(2L) / (double) bytes.get(1L)).isBetween(0.8, 1.25);
+    }
+
+    @Test
+    void tenantThatHadNothingWaitingGoesFirst() {
+        flood(1, 2, 3, 4);
+        entry();
+        add(5, 42, 300);
+
+        assertThat(entry().get(0).tenantId()).isEqualTo(5);
+    }
+
+    @Test
+    void newTenantHasOneGrantAndThenItsTurnInTheRing() {
+        flood(1, 2);
+        entry();
+        flood(5);
+
+        List<Long> tenants = entry().stream().map(ShardCommand::tenantId).toList();
+
+        assertThat(tenants.subList(0, 15)).containsOnly(5L);
+        assertThat(tenants.subList(15, 30)).doesNotContain(5L);
+        assertThat(tenants.subList(30, 60)).contains(5L);
+    }
+
+    /** It sends again as soon as its lane is empty: it must get no more than those who keep something waiting. */
+    @Test
+    void tenantThatKeepsEmptyingItsLaneIsNotNewAgainBeforeARoundHasPassed() {
+        flood(1, 2, 3);
+        Map<Long, Long> bytes = new HashMap<>();
+        for (int taken = 0; taken < 3_000; taken++) {
+            if (queue.pendingBytes(5) == 0) {
+                add(5, taken, 960);
+            }
+            ShardCommand next = queue.poll(Integer.MAX_VALUE).command();
+            bytes.merge(next.tenantId(), (long) next.costBytes(), Long::sum);
+        }
+
+        assertThat(bytes.get(5L)).isLessThanOrEqualTo(bytes.get(1L));
+    }
+
+    @Test
+    void consumersCommandsAndDefinitionsGoBeforePublishesOfTheirTenant() {
+        for (int i = 0; i < 5; i++) {
+            add(1, i, 100, CommandType.PUBLISH);
+            add(1, 10 + i, 100, i == 2 ? CommandType.DEFINE_QUEUE : CommandType.SETTLE);
+        }
+
+        assertThat(entry())
+                .extracting(ShardCommand::sender)
+                .containsExactly(10L, 11L, 12L, 13L, 14L, 0L, 1L, 2L, 3L, 4L);
+    }
+
+    @Test
+    void servesBelowShareForASecondAfterATenantThatSendsLittleBesideAFlood() {
+        flood(1);
+        add(2, 1, 300);
+        entry();
+        assertThat(queue.servesBelowShare()).isFalse();
+
+        nowMs += 250;
+        add(2, 1, 300);
+        entry();
+        assertThat(queue.servesBelowShare()).isTrue();
+        assertThat(queue.sharing().fairBytes()).isGreaterThan(2 * 300);
+
+        nowMs += 1_000;
+        assertThat(queue.servesBelowShare()).isFalse();
+    }
+
+    @Test
+    void equalFloodsAndTheNodesOwnCommandsAreNotBelowTheirShare() {
+        flood(1, 2, 3, 4, 5, 6, 7, 8);
+        for (int i = 0; i < 100; i++) {
+            nowMs += 10;
+            add(0, i, 100);
+            entry();
+        }
+        assertThat(queue.servesBelowShare()).isFalse();
+    }
+
+    /** After a tenant below its share was served, producers keep little waiting, so their lanes often run empty. */
+    @Test
+    void equalFloodsThatKeepLittleWaitingAreNotBelowTheirShare() {
+        Random random = new Random(1);
+        for (int i = 0; i < 2_000; i++) {
+            nowMs += 1;
+            for (long tenant = 1; tenant <= 8; tenant++) {
+                for (int left = random.nextInt(10); left > 0; left--) {
+                    add(tenant, i, 960);
+                }
+            }
+            take(64 << 10);
+            assertThat(queue.servesBelowShare()).isFalse();
+        }
+    }
+
+    @Test
+    void tenantAloneIsNotBelowItsShare() {
+        add(1, 1, 300);
+        add(0, 1, 300);
+        entry();
+
+        assertThat(queue.servesBelowShare()).isFalse();
+    }
+
+    /** Subscribing and leaving in a loop: a hundred bytes each, a thousand messages given out and taken back. */
+    @Test
+    void commandsThatMakeMuchWorkFillAnEntryAndUseUpTheirTenantsShare() {
+        for (int i = 0; i < 2_000; i++) {
+            add(1, i, 60, CommandType.SUBSCRIBE);
+            add(2, i, 960, CommandType.PUBLISH);
+        }
+        queue.applied(1, 1_000);
+
+        List<ShardCommand> taken = new ArrayList<>();
+        for (int i = 0; i < 8; i++) {
+            List<ShardCommand> entry = entry();
+            assertThat(entry).filteredOn(c -> c.tenantId() == 1).hasSizeLessThanOrEqualTo(4);
+            taken.addAll(entry);
+        }
+        long subscribes = taken.stream().filter(c -> c.tenantId() == 1).count();
+        long publishes = taken.size() - subscribes;
+        assertThat(subscribes * 64_000.0 / (publishes * 1_064)).isBetween(0.7, 1.4);
+    }
+
+    /** A few bytes may ack or return everything that a consumer has. */
+    @Test
+    void aSettlementCostsAsMuchAsTheMessagesThatItNames() {
+        queue.applied(1, 1_000);
+        assertThat(queue.entryBytes(settle(1_000_000))).isGreaterThan(1_000 * ExpectedWork.RUN_BYTES);
+        assertThat(queue.entryBytes(settle(1))).isLessThan(4 * ExpectedWork.RUN_BYTES);
+    }
+
+    private static ShardCommand settle(int tags) {
+        List<Settlement> acks = List.of(new Settlement(Outcome.ACK, 0, 1, tags));
+        return new SettleCommand(1, 1, 1, acks).from(1, 1, 1, 1);
+    }
+
+    @Test
+    void lightCommandsAfterAHeavyOneAreSoonTakenByTheHundredAgain() {
+        queue.applied(1, 1_000);
+        for (int i = 0; i < 100; i++) {
+            queue.applied(1, 1);
+        }
+        for (int i = 0; i < 1_000; i++) {
+            add(1, i, 60, CommandType.SUBSCRIBE);
+        }
+
+        assertThat(entry()).hasSizeGreaterThan(500);
+    }
+
+    @Test
+    void losesAndDoublesNothingUnderRandomLoad() {
+        Random random = new Random(4711);
+        int added = 0;
+        List<ShardCommand> taken = new ArrayList<>();
+        for (int step = 0; step < 3_000; step++) {
+            if (random.nextInt(3) > 0) {
+                add(random.nextInt(5), added++, random.nextInt(60_000));
+            } else {
+                taken.addAll(entry());
+            }
+        }
+        while (!queue.isEmpty()) {
+            taken.addAll(entry());
+        }
+
+        assertThat(taken)
+                .extracting(ShardCommand::sender)
+                .doesNotHaveDuplicates()
+                .hasSize(added);
+        for (long tenant = 0; tenant < 5; tenant++) {
+            long id = tenant;
+            assertThat(taken)
+                    .filteredOn(c -> c.tenantId() == id)
+                    .extracting(ShardCommand::sender)
+                    .isSorted();
+            assertThat(queue.pendingBytes(tenant)).isZero();
+        }
+    }
+
+    private void flood(long... tenants) {
+        for (long tenant : tenants) {
+            for (int i = 0; i < 5_000; i++) {
+                add(tenant, i, 960);
+            }
+        }
+    }
+
+    private void add(long tenant, long sender, int bytes) {
+        add(tenant, sender, bytes, CommandType.SETTLE);
+    }
+
+    private void add(long tenant, long sender, int bytes, CommandType type) {
+        queue.add(new Pending(command(tenant, sender, bytes, type), null));
+    }
+
+    private Map<Long, Long> bytesByTenant(int entries) {
+        Map<Long, Long> bytes = new HashMap<>();
+        for (int i = 0; i < entries; i++) {
+            entry().forEach(c -> bytes.merge(c.tenantId(), (long) c.costBytes(), Long::sum));
+        }
+        return bytes;
+    }
+
+    private List<ShardCommand> entry() {
+        return take(ENTRY_BYTES);
+    }
+
+    /** As the proposer does: the first command whatever its size, then what fits. */
+    private List<ShardCommand> take(int room) {
+        List<ShardCommand> commands = new ArrayList<>();
+        for (Pending next = queue.poll(Integer.MAX_VALUE); next != null; next = queue.poll(room)) {
+            commands.add(next.command());
+            room -= next.command().sizeBytes();
+        }
+        return commands;
+    }
+
+    private static ShardCommand command(long tenant, long sender, int bytes, CommandType type) {
+        return new ShardCommand(type, 1, 0, tenant, 5, 0, sender, ByteBuffer.allocate(bytes), ByteBuffer.allocate(0));
+    }
+}

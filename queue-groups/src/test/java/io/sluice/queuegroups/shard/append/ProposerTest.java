@@ -1,0 +1,132 @@
+package io.sluice.queuegroups.shard.append;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.log.api.ReplicatedLog;
+import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.command.SettleCommand;
+import io.vertx.core.Context;
+import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+class ProposerTest {
+    private static final long FLOOD = 1;
+    private static final long VICTIM = 2;
+
+    private long nowMs;
+    private final List<Integer> entryBytes = new ArrayList<>();
+    private final List<CompletableFuture<Long>> appended = new ArrayList<>();
+    private final FairQueue queue = new FairQueue(16 << 10, tenant -> 1, () -> nowMs);
+    private final List<Runnable> timers = new ArrayList<>();
+    private final Vertx vertx = fake(Vertx.class, this::setTimer);
+    private final Proposer proposer = new Proposer(
+            fake(Context.class, arguments -> arguments == null ? vertx : run(arguments[0])),
+            fake(ReplicatedLog.class, arguments -> append(arguments[0])),
+            queue,
+            new Proposer.Limits(256 << 10, 2),
+            () -> nowMs,
+            (commands, entry, failure) -> {});
+
+    @Test
+    void floodsAloneGetLargeEntriesTwoAtATime() {
+        flood();
+        proposer.pump();
+
+        assertThat(entryBytes).hasSize(2).allMatch(bytes -> bytes > 250 << 10);
+    }
+
+    @Test
+    void entriesAreSmallAndOneAtATimeForASecondAfterATenantThatSendsLittle() {
+        flood();
+        proposer.pump();
+        nowMs += 250;
+        add(VICTIM, 300);
+        finishOne();
+        finishOne();
+        assertThat(appended).hasSize(1);
+
+        finishOne();
+        assertThat(appended).hasSize(1);
+        assertThat(entryBytes.get(entryBytes.size() - 1)).isBetween(60 << 10, 64 << 10);
+
+        nowMs += 1_000;
+        finishOne();
+        assertThat(appended).hasSize(2);
+        assertThat(entryBytes.get(entryBytes.size() - 1)).isGreaterThan(250 << 10);
+    }
+
+    @Test
+    void acksThatMayWaitGoWithTheNextPublishOrAfterSomeTime() {
+        ack();
+        proposer.pump();
+        ack();
+        proposer.pump();
+        assertThat(entryBytes).isEmpty();
+        assertThat(timers).hasSize(1);
+
+        add(VICTIM, 300);
+        proposer.pump();
+        assertThat(entryBytes).hasSize(1);
+        assertThat(queue.isEmpty()).isTrue();
+
+        ack();
+        timers.remove(0).run();
+        assertThat(entryBytes).hasSize(2);
+    }
+
+    private void ack() {
+        ShardCommand settle = new SettleCommand(1, 1, 1, List.of()).from(VICTIM, 5, 0, 1);
+        queue.add(new Pending(settle.thatMayWait(), null));
+    }
+
+    private void flood() {
+        for (int i = 0; i < 3_000; i++) {
+            add(FLOOD, 1_000);
+        }
+    }
+
+    private void add(long tenant, int bytes) {
+        ByteBuffer payload = ByteBuffer.allocate(bytes);
+        queue.add(new Pending(
+                new ShardCommand(CommandType.PUBLISH, 1, 0, tenant, 5, 0, 1, payload, ByteBuffer.allocate(0)), null));
+    }
+
+    private void finishOne() {
+        appended.remove(0).complete(1L);
+    }
+
+    /** A proxy answers whatever the method returns. */
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private Object append(Object entry) {
+        entryBytes.add(((ByteBuffer) entry).remaining());
+        CompletableFuture<Long> index = new CompletableFuture<>();
+        appended.add(index);
+        return index;
+    }
+
+    @SuppressWarnings("unchecked")
+    private Object setTimer(Object[] delayAndHandler) {
+        timers.add(() -> ((Handler<Long>) delayAndHandler[1]).handle(0L));
+        return 0L;
+    }
+
+    @SuppressWarnings("unchecked")
+    private Object run(Object task) {
+        ((Handler<Void>) task).handle(null);
+        return null;
+    }
+
+    /** Every method does the same. */
+    private static <T> T fake(Class<T> type, Function<Object[], Object> answer) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> answer.apply(arguments)));
+    }
+}

@@ -1,0 +1,96 @@
+package io.sluice.queuegroups.shard.leader;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.TenantLookup;
+import io.sluice.queuegroups.shard.RecordingMeters;
+import io.sluice.queuegroups.shard.append.FairQueue;
+import io.sluice.queuegroups.shard.figures.NodeFigures;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class IntakeTest {
+    private static final int MAX_PENDING = 1 << 20;
+    private static final int PIECE = 10_000;
+    /** A refused publish waits too, without its messages. */
+    private static final int REFUSALS = 1_000 * 200;
+
+    private final FairQueue queue = new FairQueue(16 << 10, tenant -> 1, () -> 0);
+    private final NodeFigures figures = new NodeFigures(new RecordingMeters(), new Names(), 600 << 20);
+    private final Intake intake = new Intake(queue, new Intake.Bounds(MAX_PENDING, 1 << 20, 0), figures);
+
+    private static final class Names implements TenantLookup {
+        @Override
+        public int weight(long tenantId) {
+            return 1;
+        }
+
+        @Override
+        public String name(long tenantId) {
+            return "t" + tenantId;
+        }
+    }
+
+    private void publish(long tenant) {
+        ByteBuffer head = ByteBuffer.allocate(100);
+        intake.take(
+                new ShardCommand(CommandType.PUBLISH, 1, 0, tenant, 1, 1, 1, head, ByteBuffer.allocate(PIECE)),
+                1,
+                (command, code, message) -> {});
+    }
+
+    @Test
+    void whatAFollowerCouldNotReadFailsAtOnce() {
+        ShardCommand newer = new ShardCommand(
+                CommandType.PUBLISH, 2, 0, 1, 1, 1, 1, ByteBuffer.allocate(100), ByteBuffer.allocate(PIECE));
+        List<ErrorCode> failed = new ArrayList<>();
+        intake.take(newer, 1, (command, code, message) -> failed.add(code));
+        assertThat(failed).containsExactly(ErrorCode.UNAVAILABLE);
+        assertThat(queue.pendingBytes()).isZero();
+        intake.take(newer, 2, (command, code, message) -> failed.add(code));
+        assertThat(failed).hasSize(1);
+        assertThat(queue.pendingBytes()).isPositive();
+    }
+
+    private boolean isTaken(long tenant) {
+        long before = queue.pendingBytes(tenant);
+        publish(tenant);
+        return queue.pendingBytes(tenant) > before + PIECE;
+    }
+
+    @Test
+    void tenantsWhoseBacklogsFillTheHeapAreRefusedAndOthersAreNot() {
+        figures.memory().add(1, 45 << 20);
+        assertThat(isTaken(1)).isTrue();
+        figures.memory().add(2, 20 << 20);
+        assertThat(isTaken(1)).isFalse();
+        assertThat(isTaken(2)).isTrue();
+
+        figures.memory().add(2, 40 << 20);
+        figures.memory().add(3, 100 << 10);
+        assertThat(isTaken(2)).isFalse();
+        assertThat(isTaken(3)).as("a small backlog on a full node").isTrue();
+
+        figures.memory().add(2, -(60 << 20));
+        assertThat(isTaken(1)).isTrue();
+        assertThat(isTaken(2)).isTrue();
+    }
+
+    @Test
+    void publishesOfManyTenantsAreBoundedTogetherAndTheNextTenantHasRoom() {
+        for (int round = 0; round < 20; round++) {
+            for (long tenant = 1; tenant <= 50; tenant++) {
+                publish(tenant);
+            }
+        }
+        assertThat(queue.pendingBytes()).isLessThan(2 * MAX_PENDING + 50 * PIECE + REFUSALS);
+        long before = queue.pendingBytes(99);
+        publish(99);
+        assertThat(queue.pendingBytes(99)).isGreaterThan(before + PIECE);
+    }
+}

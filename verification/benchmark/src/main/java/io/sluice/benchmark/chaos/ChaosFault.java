@@ -1,0 +1,119 @@
+package io.sluice.benchmark.chaos;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** What can be done to a cluster. */
+public enum ChaosFault {
+    /** SIGKILL of any node, which starts again after a while. */
+    KILL_NODE,
+    /** SIGKILL of the node that leads a shard. */
+    KILL_LEADER,
+    /** SIGKILL of the node that leads the control shard. */
+    KILL_CONTROL,
+    /** SIGKILL of one node, and of another while the first one catches up. */
+    KILL_IN_TURN,
+    /**
+     * SIGKILL of the node that leads a shard which a queue group is leaving or coming to, in the middle of the move.
+     */
+    KILL_IN_MOVE,
+    /** SIGTERM of any node, which starts again after a while. */
+    STOP_NODE,
+    /** Every node stopped in order and started again, one after the other. */
+    ROLLING,
+    /** SIGSTOP of any node, for 3 to 25 s. */
+    FREEZE_NODE,
+    /** SIGSTOP of the node that leads a shard, for 3 to 25 s. */
+    FREEZE_LEADER,
+    /** SIGKILL of so many nodes that no majority is left. */
+    KILL_MAJORITY,
+    /** SIGSTOP of so many nodes that no majority is left. */
+    FREEZE_MAJORITY,
+    /** The connections of all clients to a node are aborted. */
+    CUT_CLIENTS,
+    /** Limits changed and a queue made by REST. */
+    REST,
+    /** A node and the others do not reach each other; clients reach all. */
+    CUT_BOTH,
+    /** What a node sends to the others is dropped. */
+    CUT_OUT,
+    /** What the others send to a node is dropped. */
+    CUT_IN,
+    /** Queue groups go to another shard and back while they are used. */
+    MOVE_GROUP,
+    /** SIGKILL of a node, which comes back without its folder. */
+    REPLACE_NODE,
+    /** A node is added to the cluster, and removed again. */
+    GROW,
+    /** The disk of a node is filled to below {@code log.reserveBytes}. */
+    DISK_LOW,
+    /** The disk of a node is filled to the last byte. */
+    DISK_FULL,
+    /** Each force on a node that leads a shard takes 50 to 500 ms. */
+    DISK_SLOW,
+    /** A force fails on any node, which ends itself. */
+    DISK_FAILS,
+    /** The power of any node is cut: it is gone, and so is any part of what was written and not forced. */
+    POWER_CUT,
+    /** The power of all nodes is cut at once. */
+    BLACKOUT,
+    /** The clock of any node jumps by up to two days, forwards or back, and later returns. */
+    CLOCK_JUMP,
+    /** The clocks of all nodes but one do, by the same time. */
+    CLOCKS_JUMP,
+    /** Packets between a node and the others take 20 to 100 ms longer. */
+    DELAY,
+    /** A node goes on with half of its heap for a while. */
+    LITTLE_MEMORY;
+
+    static final long UNBOUNDED_US = Long.MAX_VALUE / 4;
+
+    /** As it is written on the command line, for example {@code kill-node}. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** @throws IllegalArgumentException naming what there is */
+    public static ChaosFault of(String label) {
+        return Arrays.stream(values())
+                .filter(fault -> fault.label().equals(label))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("no fault \"" + label + "\": there are " + labels()));
+    }
+
+    static String labels() {
+        return Arrays.stream(values()).map(ChaosFault::label).collect(Collectors.joining(","));
+    }
+
+    /**
+     * Within which confirms and deliveries go on, while a majority is there: 3 s after a node dies or goes, 5 s where
+     * it just falls silent.
+     */
+    long boundUs() {
+        return switch (this) {
+            case FREEZE_NODE, FREEZE_LEADER, FREEZE_MAJORITY, CUT_BOTH, CUT_IN, CUT_OUT, DISK_SLOW -> 5_000_000;
+            // Where the leader's disk is short, publishes are refused until there is room.
+            case DISK_LOW, DISK_FULL -> UNBOUNDED_US;
+            default -> 3_000_000;
+        };
+    }
+
+    boolean needsNetwork() {
+        return this == CUT_BOTH || this == CUT_IN || this == CUT_OUT || this == DELAY;
+    }
+
+    boolean needsClock() {
+        return this == CLOCK_JUMP || this == CLOCKS_JUMP;
+    }
+
+    boolean needsSmallDisk() {
+        return this == DISK_FULL || this == DISK_LOW;
+    }
+
+    /** Mild ones, which go together with any other. */
+    static List<ChaosFault> companions() {
+        return List.of(CUT_CLIENTS, REST, MOVE_GROUP);
+    }
+}

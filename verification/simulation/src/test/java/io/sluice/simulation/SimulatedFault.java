@@ -1,0 +1,30 @@
+package io.sluice.simulation;
+
+/** What the simulation does to a cluster. */
+enum SimulatedFault {
+    /** Another replica leads, though nothing is wrong. */
+    MOVE_LEADER,
+    /** A node is killed and starts again, with a higher boot number. */
+    KILL,
+    /** A node is frozen for a while, then continues. */
+    FREEZE,
+    /** Two nodes do not hear each other. */
+    CUT_PAIR,
+    /** One node is not heard by the others, but hears them; or the other way round. */
+    CUT_ONE_WAY,
+    /** One node and the others do not hear each other. */
+    ISOLATE,
+    /** The event bus loses messages between nodes. */
+    BUS_LOSS,
+    /** The event bus brings messages between nodes twice. */
+    BUS_REPEAT,
+    /** A client's connection breaks. */
+    DROP_CLIENT,
+    /**
+     * A node's wall clock jumps, or those of a majority do: by seconds, hours or days, forward or back, for a while or
+     * for good.
+     */
+    CLOCK,
+    /** A tenant's queue group is moved to the other shard. This is no fault, but makes the others harder. */
+    MOVE_GROUP
+}
