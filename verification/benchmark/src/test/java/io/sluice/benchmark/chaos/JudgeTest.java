@@ -1,6 +1,5 @@
 package io.sluice.benchmark.chaos;
 
-import static io.sluice.benchmark.chaos.ChaosBody.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.benchmark.chaos.Custody.Grace;
@@ -70,7 +69,7 @@ final class JudgeTest {
     }
 
     private Held take(Hand hand, ProducerHistory lane, int number, int count) {
-        return Objects.requireNonNull(judge.delivered(hand, body(lane, number), key(number), count));
+        return Objects.requireNonNull(judge.delivered(hand, body(lane, number), ChaosBody.key(number), count));
     }
 
     private static ByteBuffer body(ProducerHistory lane, int number) {
@@ -174,10 +173,11 @@ final class JudgeTest {
     @Test
     void findsBodiesThatNobodyPublishedSo() {
         publish(plain, 2);
-        assertThat(judge.delivered(plainHand, body(plain, 2), key(2), 1)).isNull();
+        assertThat(judge.delivered(plainHand, body(plain, 2), ChaosBody.key(2), 1))
+                .isNull();
         ByteBuffer changed = body(plain, 0);
         changed.put(BODY_BYTES - 1, (byte) (changed.get(BODY_BYTES - 1) ^ 1));
-        judge.discarded(Objects.requireNonNull(judge.delivered(plainHand, changed, key(0), 1)));
+        judge.discarded(Objects.requireNonNull(judge.delivered(plainHand, changed, ChaosBody.key(0), 1)));
         judge.discarded(Objects.requireNonNull(judge.delivered(plainHand, body(plain, 1), "another key", 1)));
         assertThat(judge.delivered(plainHand, ByteBuffer.allocate(3), "", 1)).isNull();
         hasOnly(Kind.INVENTED, 4);
@@ -278,13 +278,12 @@ final class JudgeTest {
             timed.confirmed(lane, timed.published(lane));
             clockUs.addAndGet(60_000_000);
             Hand dead = new Hand(timed.seat("dead", "red", "plain/q"));
-            assertThat(timed.delivered(dead, body(lane, number), key(number), 1))
-                    .isNotNull();
+            String key = ChaosBody.key(number);
+            assertThat(timed.delivered(dead, body(lane, number), key, 1)).isNotNull();
             timed.gone(dead, JavaLife.GRACE);
             clockUs.addAndGet(10_000_000 + number);
             assertThat(timed.isClean()).isTrue();
-            assertThat(timed.delivered(heir, body(lane, number), key(number), 2))
-                    .isNotNull();
+            assertThat(timed.delivered(heir, body(lane, number), key, 2)).isNotNull();
         }
         assertThat(timed.count(Kind.LATE)).isEqualTo(1);
     }
