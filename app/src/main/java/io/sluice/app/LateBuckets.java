@@ -3,11 +3,11 @@ package io.sluice.app;
 import com.hazelcast.core.HazelcastInstance;
 import io.sluice.tenantmanager.api.Limits;
 import io.sluice.tenantmanager.spi.ClusterBuckets;
+import io.vertx.core.Future;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The buckets of a grid that may not be joined yet: until then every call fails, and this node stands alone. Safe for
@@ -15,33 +15,28 @@ import org.jspecify.annotations.Nullable;
  */
 final class LateBuckets implements ClusterBuckets {
     private final NodeCount nodes;
-    private final LongSupplier clusterMs;
-    private volatile @Nullable ClusterBuckets joined;
+    private final CompletableFuture<ClusterBuckets> joined = new CompletableFuture<>();
 
-    LateBuckets(NodeCount nodes, LongSupplier clusterMs) {
-        this.clusterMs = clusterMs;
+    LateBuckets(Future<HazelcastInstance> grid, NodeCount nodes, LongSupplier clusterMs) {
         this.nodes = nodes;
-    }
-
-    void joined(HazelcastInstance grid) {
-        joined = new GridBuckets(grid, nodes, clusterMs);
+        grid.onSuccess(member -> joined.complete(new GridBuckets(member, nodes, clusterMs)));
     }
 
     @Override
     public ClusterBucket open(String key, Limits.Rate rate) {
-        ClusterBuckets grid = joined;
+        ClusterBuckets grid = joined.getNow(null);
         return grid == null ? new Late(key, rate) : grid.open(key, rate);
     }
 
     @Override
     public int gridNodes() {
-        ClusterBuckets grid = joined;
+        ClusterBuckets grid = joined.getNow(null);
         return grid == null ? 0 : grid.gridNodes();
     }
 
     @Override
     public int liveNodes() {
-        ClusterBuckets grid = joined;
+        ClusterBuckets grid = joined.getNow(null);
         return grid == null ? Math.max(1, nodes.heard()) : grid.liveNodes();
     }
 
@@ -58,7 +53,6 @@ final class LateBuckets implements ClusterBuckets {
     private final class Late implements ClusterBucket {
         private final String key;
         private volatile Limits.Rate rate;
-        private volatile @Nullable ClusterBucket bucket;
 
         Late(String key, Limits.Rate rate) {
             this.key = key;
@@ -66,16 +60,11 @@ final class LateBuckets implements ClusterBuckets {
         }
 
         private <T> CompletionStage<T> with(Function<ClusterBucket, CompletionStage<T>> call) {
-            ClusterBuckets grid = joined;
+            ClusterBuckets grid = joined.getNow(null);
             if (grid == null) {
                 return CompletableFuture.failedFuture(new IllegalStateException("the grid is not joined yet"));
             }
-            ClusterBucket opened = bucket;
-            if (opened == null) {
-                opened = grid.open(key, rate);
-                bucket = opened;
-            }
-            return call.apply(opened);
+            return call.apply(grid.open(key, rate));
         }
 
         @Override

@@ -28,6 +28,7 @@ import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.spi.TenantManagerEnvironment;
 import io.sluice.tenantmanager.spi.TokenSource;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
@@ -92,7 +93,8 @@ final class NodeStarter {
         Vertx vertx = startBus();
         LogNode logs = parts.add("logs", LogNodes.start(logOptions(data), meters, Shutdown::fatal));
         logs.onRemoved(NodeStarter::removed);
-        RoutedShards shards = new RoutedShards();
+        Promise<RoutedShards.Open> shardsOpen = Promise.promise();
+        RoutedShards shards = new RoutedShards(shardsOpen.future());
         ClusterReports reports = parts.add("reports", reports(vertx, logs));
         ClusterOverview cluster = new ClusterOverview(config.node().id(), reports);
         TokenSource tokens = tokens(vertx, meters, reports);
@@ -110,7 +112,8 @@ final class NodeStarter {
         readiness.require("a shard has no leader", () -> haveLeaders(groups, tenants.clusterMap()));
         reports.own().holds(groups::shards);
         reports.inform(groups);
-        shards.connect(groups.router(), () -> tenants.clusterMap().usableShards());
+        shardsOpen.complete(new RoutedShards.Open(
+                groups.router(), () -> tenants.clusterMap().usableShards()));
         Handler<HttpServerRequest> admin = StartStep.await("the admin interface", tenants.adminRoutes())::handle;
         OperatorRoutes routes = new OperatorRoutes(vertx, readiness, registry, token, tenants::admits, admin);
         startOperatorListener(vertx, routes);
@@ -304,8 +307,7 @@ final class NodeStarter {
         if (membership.isAlone()) {
             return TenantManager.localTokens();
         }
-        LateBuckets buckets = new LateBuckets(reports, clock::nowMs);
-        Grid.directory(vertx).joined().onSuccess(buckets::joined);
+        LateBuckets buckets = new LateBuckets(Grid.directory(vertx).joined(), reports, clock::nowMs);
         return parts.add("rate limits", TenantManager.leasedTokens(buckets, meters));
     }
 

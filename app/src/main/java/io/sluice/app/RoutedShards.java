@@ -40,25 +40,24 @@ import org.jspecify.annotations.Nullable;
  * because it knows which shards there are; until they are up, each call fails and is tried again. Safe for any thread.
  */
 final class RoutedShards implements DataShards {
-    private volatile @Nullable ShardRouter router;
-    private volatile IntSupplier count = () -> 0;
+    private final Future<Open> open;
 
-    /** The shards are up from now on. */
-    void connect(ShardRouter opened, IntSupplier shardCount) {
-        count = shardCount;
-        router = opened;
+    /** The shards, once they are up. */
+    record Open(ShardRouter router, IntSupplier count) {}
+
+    RoutedShards(Future<Open> open) {
+        this.open = open;
     }
 
     private <T> Future<T> ask(Function<ShardRouter, Future<T>> question) {
-        ShardRouter opened = router;
-        return opened == null
-                ? Future.failedFuture(new IllegalStateException("the shards of this node are not open yet"))
-                : question.apply(opened);
+        return open.succeeded()
+                ? question.apply(open.result().router())
+                : Future.failedFuture(new IllegalStateException("the shards of this node are not open yet"));
     }
 
     @Override
     public int count() {
-        return count.getAsInt();
+        return open.succeeded() ? open.result().count().getAsInt() : 0;
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.sluice.config.ConfigLoader;
 import io.sluice.config.Resources;
 import io.sluice.tenantmanager.api.Limits.Rate;
 import io.sluice.tenantmanager.spi.ClusterBuckets.ClusterBucket;
+import io.vertx.core.Promise;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
@@ -16,16 +17,18 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 final class LateBucketsIT {
+    private final Promise<HazelcastInstance> joined = Promise.promise();
+
     @Test
     void fewerThanHalfOfTheNodesAreThereUntilTheGridIsJoined() {
-        LateBuckets buckets = new LateBuckets(() -> 3, System::currentTimeMillis);
+        LateBuckets buckets = new LateBuckets(joined.future(), () -> 3, System::currentTimeMillis);
         assertThat(buckets.gridNodes()).isZero();
         assertThat(buckets.allNodes()).isEqualTo(3);
     }
 
     @Test
     void aBucketOpenedBeforeTheGridIsJoinedIsTheGridsAfterwardsWithTheRateOfThen() throws Exception {
-        LateBuckets buckets = new LateBuckets(() -> 1, System::currentTimeMillis);
+        LateBuckets buckets = new LateBuckets(joined.future(), () -> 1, System::currentTimeMillis);
         ClusterBucket early = buckets.open("acme/publish", new Rate(1, 10));
         assertThatThrownBy(() -> early.settle(0, 1).toCompletableFuture().join())
                 .isInstanceOf(CompletionException.class)
@@ -39,7 +42,7 @@ final class LateBucketsIT {
                 .config()
                 .cluster()));
         try {
-            buckets.joined(grid);
+            joined.complete(grid);
             long granted = early.settle(0, 5_000)
                     .toCompletableFuture()
                     .get(30, TimeUnit.SECONDS)

@@ -22,18 +22,17 @@ import org.junit.jupiter.api.Test;
 
 class RoutedShardsTest {
     /** Answers each question so. */
-    private static ShardRouter router(Future<?> answer) {
-        return (ShardRouter) Proxy.newProxyInstance(
+    private static RoutedShards answering(Future<?> answer) {
+        ShardRouter router = (ShardRouter) Proxy.newProxyInstance(
                 RoutedShardsTest.class.getClassLoader(),
                 new Class<?>[] {ShardRouter.class},
-                (router, method, arguments) -> answer);
+                (self, method, arguments) -> answer);
+        return new RoutedShards(Future.succeededFuture(new RoutedShards.Open(router, () -> 1)));
     }
 
     private static RoutedShards refusing(ErrorCode code) {
-        RoutedShards shards = new RoutedShards();
         ReplyException refusal = new ReplyException(ReplyFailure.RECIPIENT_FAILURE, code.wire(), "refused");
-        shards.connect(router(Future.failedFuture(refusal)), () -> 1);
-        return shards;
+        return answering(Future.failedFuture(refusal));
     }
 
     /** Or else the control shard would ask for it for ever, where the answer to its first attempt was lost. */
@@ -49,14 +48,13 @@ class RoutedShardsTest {
 
     @Test
     void tellsEveryFigureOfAQueue() {
-        RoutedShards shards = new RoutedShards();
         QueueCounters counters = new QueueCounters(10, 11, 12, 13, 14, 15, 16);
         QueueStats stats = new QueueStats(100, 91, 2, 3, 4, 5, 6, 7, 8, 9, counters);
         List<QueueDetails.Lane> lanes = List.of(new QueueDetails.Lane(16, 17, 18, 19));
         QueueDetails details =
                 new QueueDetails(stats, lanes, new RedriveStatus("paid", 20, 21, 22, 23, RedriveState.STOPPED));
         QueueReports.Report report = new QueueReports.Report(details, 1.5, 2.5, true);
-        shards.connect(router(Future.succeededFuture(new QueueReports(Map.of(7L, report)))), () -> 1);
+        RoutedShards shards = answering(Future.succeededFuture(new QueueReports(Map.of(7L, report))));
         Map<String, Long> dropped =
                 Map.of("expired", 10L, "overflow", 11L, "purged", 12L, "discarded", 13L, "unrouted", 14L);
         DataShards.Stats expected = new DataShards.Stats(

@@ -119,7 +119,8 @@ final class ClientScript implements AutoCloseable {
 
     /** Asks it to end, as Ctrl-C does. */
     void terminate() {
-        process.destroy();
+        // Process.destroy() would also close its output, and lose its last lines.
+        process.toHandle().destroy();
     }
 
     @Override

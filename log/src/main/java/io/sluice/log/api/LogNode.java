@@ -1,5 +1,7 @@
 package io.sluice.log.api;
 
+import java.io.IOException;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The replicated logs of one node, over one RPC endpoint. Made by {@code LogNodes.start}. */
@@ -9,9 +11,9 @@ public interface LogNode extends AutoCloseable {
      * known to be committed can be applied (it need not lead yet).
      *
      * @param name {@code control} or {@code shard-<n>}; also its folder
-     * @throws java.io.IOException with a message that names file and offset for damage, or the cause for anything else
+     * @throws IOException with a message that names file and offset for damage, or the cause for anything else
      */
-    ReplicatedLog open(String name, LogStateMachine machine) throws java.io.IOException;
+    ReplicatedLog open(String name, LogStateMachine machine) throws IOException;
 
     /**
      * As {@link #open(String, LogStateMachine)}, where not every peer has a vote, or a replica at all.
@@ -21,9 +23,9 @@ public interface LogNode extends AutoCloseable {
      * unless {@link LogNodeOptions#replace}; a node that {@code members} does not name as a voter joins without a vote.
      *
      * @param members of the group when it is formed; once it has a log, what stands there counts
-     * @throws java.io.IOException also when this node's replica has lost its vote or log
+     * @throws IOException also when this node's replica has lost its vote or log
      */
-    default ReplicatedLog open(String name, LogMembers members, LogStateMachine machine) throws java.io.IOException {
+    default ReplicatedLog open(String name, LogMembers members, LogStateMachine machine) throws IOException {
         return open(name, machine);
     }
 
@@ -33,9 +35,7 @@ public interface LogNode extends AutoCloseable {
      *
      * <p>The caller must be certain that this node never had a replica of the log that it has lost.
      */
-    default void create(String name) throws java.io.IOException {
-        throw new UnsupportedOperationException("this node takes no further logs");
-    }
+    void create(String name) throws IOException;
 
     /** The members of a log that is open here, or null. */
     default @Nullable LogMembership membership(String name) {
@@ -43,9 +43,7 @@ public interface LogNode extends AutoCloseable {
     }
 
     /** Closes a log, if it is open here, and deletes what there is of it: others hold it now. */
-    default void drop(String name) throws java.io.IOException {
-        throw new UnsupportedOperationException("this node keeps its logs");
-    }
+    void drop(String name) throws IOException;
 
     /** Where a node that {@link LogNodeOptions#peers} does not name, or names otherwise, is reached. */
     default void know(String node, String host, int raftPort) {}
@@ -54,7 +52,7 @@ public interface LogNode extends AutoCloseable {
      * @param listener told, on any thread, when a log's leader says that this node is not among its members any more,
      *     and why
      */
-    default void onRemoved(java.util.function.BiConsumer<String, String> listener) {}
+    default void onRemoved(BiConsumer<String, String> listener) {}
 
     /** The port its RPC server is bound to. */
     int port();

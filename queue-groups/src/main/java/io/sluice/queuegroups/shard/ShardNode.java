@@ -1,6 +1,5 @@
 package io.sluice.queuegroups.shard;
 
-import io.sluice.log.api.LogStatus;
 import io.sluice.log.api.ReplicatedLog;
 import io.sluice.queuegroups.api.QueueGroups;
 import io.sluice.queuegroups.api.QueueGroupsEnvironment;
@@ -34,8 +33,8 @@ public final class ShardNode implements QueueGroups {
     private final NodeFigures figures;
     private final ReplicaDisks disks;
     private final BusRouter router;
-    /** Those that this node holds. */
-    private final NavigableMap<Integer, ShardParts> shards = new ConcurrentSkipListMap<>();
+    /** The open logs of the shards that this node holds. */
+    private final NavigableMap<Integer, ReplicatedLog> shards = new ConcurrentSkipListMap<>();
     /** Leaders of the other shards, as last reported. */
     private final Map<Integer, String> leadersElsewhere = new ConcurrentHashMap<>();
 
@@ -80,13 +79,8 @@ public final class ShardNode implements QueueGroups {
     @Override
     public List<ShardStatus> shards() {
         List<ShardStatus> statuses = new ArrayList<>();
-        for (ShardParts parts : shards.values()) {
-            ReplicatedLog log = parts.log();
-            if (log != null) {
-                LogStatus status = log.status();
-                statuses.add(new ShardStatus(parts.name(), log.leader(), log.isLeader(), status));
-            }
-        }
+        shards.forEach((shard, log) ->
+                statuses.add(new ShardStatus(ShardReplica.name(shard), log.leader(), log.isLeader(), log.status())));
         return statuses;
     }
 
@@ -119,26 +113,13 @@ public final class ShardNode implements QueueGroups {
         if (shards.containsKey(shard)) {
             return deploy(shard + 1);
         }
-        ShardParts parts = new ShardParts(shard, env, figures, threads, disks, router);
-        shards.put(shard, parts);
+        NodeParts parts = new NodeParts(env, figures, threads, disks, router);
         return env.vertx()
-                .deployVerticle(new ShardVerticle(parts))
-                .recover(failure -> abandon(parts, failure))
+                .deployVerticle(new ShardVerticle(shard, parts, log -> shards.put(shard, log)))
                 .compose(id -> {
                     deploymentIds.put(shard, id);
                     return deploy(shard + 1);
                 });
-    }
-
-    /** The shard could not be opened, for example on a full disk. The next attempt begins anew. */
-    private Future<String> abandon(ShardParts parts, Throwable failure) {
-        shards.remove(parts.shard());
-        return env.vertx()
-                .executeBlocking(() -> {
-                    parts.close();
-                    return null;
-                })
-                .transform(closed -> Future.failedFuture(failure));
     }
 
     /** Of a shard that others hold now, nothing stays; until they all do, this node's replica counts. */
@@ -147,12 +128,11 @@ public final class ShardNode implements QueueGroups {
             return Future.succeededFuture();
         }
         String deployed = deploymentIds.remove(shard);
-        ShardParts parts = shards.remove(shard);
-        Future<Void> closed = deployed == null || parts == null
-                ? Future.succeededFuture()
-                : env.vertx().undeploy(deployed);
+        shards.remove(shard);
+        Future<Void> closed =
+                deployed == null ? Future.succeededFuture() : env.vertx().undeploy(deployed);
         return closed.compose(done -> env.vertx().executeBlocking(() -> {
-            env.logs().drop(ShardParts.name(shard));
+            env.logs().drop(ShardReplica.name(shard));
             return null;
         }));
     }
@@ -164,7 +144,7 @@ public final class ShardNode implements QueueGroups {
     }
 
     private Future<Void> awaitLeaders(int pollsLeft) {
-        if (pollsLeft == 0 || shards.values().stream().allMatch(ShardNode::hasLeader)) {
+        if (pollsLeft == 0 || shards.values().stream().allMatch(this::hasLeader)) {
             return Future.succeededFuture();
         }
         Promise<Void> polled = Promise.promise();
@@ -172,11 +152,9 @@ public final class ShardNode implements QueueGroups {
         return polled.future().compose(again -> awaitLeaders(pollsLeft - 1));
     }
 
-    private static boolean hasLeader(ShardParts parts) {
-        ReplicatedLog log = parts.log();
-        return log != null
-                && !log.leader().isEmpty()
-                && (log.isLeader() || !log.leader().equals(parts.nodeId()));
+    private boolean hasLeader(ReplicatedLog log) {
+        return !log.leader().isEmpty()
+                && (log.isLeader() || !log.leader().equals(env.node().id()));
     }
 
     @Override
@@ -196,13 +174,12 @@ public final class ShardNode implements QueueGroups {
             return BusRouter.shardAddress(
                     shard, leadersElsewhere.getOrDefault(shard, env.node().id()));
         }
-        ShardParts parts = shards.get(shard);
-        if (parts == null || !env.placement().of(shard).contains(env.node().id())) {
+        ReplicatedLog log = shards.get(shard);
+        if (log == null || !env.placement().of(shard).contains(env.node().id())) {
             String first = env.placement().of(shard).get(0);
             return BusRouter.shardAddress(shard, leadersElsewhere.getOrDefault(shard, first));
         }
-        ReplicatedLog log = parts.log();
-        String leader = log == null ? "" : log.leader();
+        String leader = log.leader();
         return BusRouter.shardAddress(shard, leader.isEmpty() ? env.node().id() : leader);
     }
 }

@@ -2,22 +2,17 @@ package io.sluice.queuegroups.shard;
 
 import io.sluice.config.LogSettings;
 import io.sluice.log.api.LogClock;
-import io.sluice.log.api.LogMembers;
 import io.sluice.log.api.ReplicatedLog;
 import io.sluice.protocol.FormatVersion;
-import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueGroupsEnvironment;
-import io.sluice.queuegroups.api.QueueId;
-import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.queuegroups.api.ShardCommand;
-import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.queuegroups.bus.BusCodecs;
 import io.sluice.queuegroups.bus.BusRouter;
 import io.sluice.queuegroups.bus.ShardAsk;
 import io.sluice.queuegroups.machine.ShardMachine;
-import io.sluice.queuegroups.machine.context.MachineLimits;
 import io.sluice.queuegroups.machine.entry.ShardEntry;
 import io.sluice.queuegroups.shard.append.FairQueue;
+import io.sluice.queuegroups.shard.append.Pending;
 import io.sluice.queuegroups.shard.append.Proposer;
 import io.sluice.queuegroups.shard.dispatch.Bodies;
 import io.sluice.queuegroups.shard.dispatch.BodyFailures;
@@ -27,7 +22,6 @@ import io.sluice.queuegroups.shard.dispatch.GroupDispatch;
 import io.sluice.queuegroups.shard.dispatch.GroupVerticles;
 import io.sluice.queuegroups.shard.dispatch.InternalAnswers;
 import io.sluice.queuegroups.shard.dispatch.Lanes;
-import io.sluice.queuegroups.shard.dispatch.PeekReader;
 import io.sluice.queuegroups.shard.dispatch.QueueGroupVerticle;
 import io.sluice.queuegroups.shard.figures.DroppedMessages;
 import io.sluice.queuegroups.shard.figures.GroupFigures;
@@ -35,150 +29,113 @@ import io.sluice.queuegroups.shard.figures.NodeFigures;
 import io.sluice.queuegroups.shard.figures.ShardFigures;
 import io.sluice.queuegroups.shard.leader.Intake;
 import io.sluice.queuegroups.shard.leader.Recovery;
-import io.sluice.queuegroups.shard.leader.ReplicaDisks;
 import io.sluice.queuegroups.shard.leader.ShardLeader;
 import io.sluice.queuegroups.shard.leader.ShardMeters;
 import io.sluice.queuegroups.shard.leader.VersionRaiser;
-import io.sluice.queuegroups.shard.move.GroupMover;
 import io.sluice.queuegroups.shard.relocation.Relocator;
 import io.sluice.queuegroups.shard.replica.ShardStateMachine;
 import io.vertx.core.Context;
-import io.vertx.core.Future;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
-import java.io.IOException;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Puts one shard together: the machine behind its log, the group verticles behind the machine, the leader in front of
- * it.
+ * Puts a shard together around its open replica: the group verticles behind the machine, the leader before the log.
  *
- * <p>Made by the node; the callbacks are set before {@link #open}.
+ * <p><em>Confined to:</em> the shard's context, but for the methods that block.
  */
 final class ShardParts {
     private static final int QUANTUM_BYTES = 16 * 1024;
     private static final int NODE_WEIGHT = 100;
     private static final long LANE_CACHE_BYTES = 4L << 20;
     private static final long VERSION_TIMEOUT_MS = 3_000;
-    /** A loose run takes up to 500 B, and all tenants may have twice as many as one: an eighth of the heap. */
-    private static final long HEAP_BYTES_PER_LOOSE_RUN = 8_192;
-
-    private static final long LEAST_LOOSE_RUNS = 24_576;
-
     private final int shard;
     private final QueueGroupsEnvironment env;
-    private final NodeFigures figures;
-    private final ReplicaDisks disks;
-    private final ShardRouter router;
-    private final InternalAnswers internalAnswers = new InternalAnswers();
-    private final LateReader reader = new LateReader();
-    private final ShardThreads threads;
+    private final NodeParts node;
+    private final Context context;
+    private final ReplicatedLog log;
     private final LogClock clock;
     private final FairQueue queue;
     private final ShardStateMachine machine;
     private final GroupVerticles verticles;
     private final ShardFigures shardFigures;
-    private volatile Runnable onLeading = () -> {};
-    private volatile Consumer<ShardCommand> internalCommands = command -> {};
-    private volatile @Nullable ReplicatedLog log;
+    private final GroupDispatch dispatch;
+    private final ShardLeader leader;
+    private final Relocator relocator;
+    private final VersionRaiser versions;
+    private final ShardRequests requests;
 
-    ShardParts(
-            int shard,
-            QueueGroupsEnvironment env,
-            NodeFigures figures,
-            ShardThreads threads,
-            ReplicaDisks disks,
-            ShardRouter router) {
-        this.shard = shard;
-        this.router = router;
-        this.threads = threads;
-        this.disks = disks;
-        this.env = env;
-        this.figures = figures;
-        this.clock = new LogClock(name(), env.clocks().clusterMs());
-        BodyFailures failures = new BodyFailures(name(), env.fatal(), command -> internalCommands.accept(command));
+    /** @param deployer a context that belongs to no verticle; it deploys the group verticles */
+    ShardParts(ShardReplica replica, NodeParts node, Context context, Context deployer) {
+        this.shard = replica.shard();
+        this.log = replica.log();
+        this.machine = replica.machine();
+        this.clock = replica.clock();
+        this.node = node;
+        this.env = node.env();
+        this.context = context;
+        NodeFigures figures = node.figures();
+        String name = ShardReplica.name(shard);
+        BodyFailures failures = new BodyFailures(name, env.fatal(), this::propose);
         Lanes lanes = new Lanes(
                 () -> new DispatchLane(
                         outbox(),
-                        new Bodies(reader, threads.bodies(), LANE_CACHE_BYTES),
+                        new Bodies(log.reader(), node.threads().bodies(), LANE_CACHE_BYTES),
                         () -> TimeUnit.MILLISECONDS.toNanos(
                                 env.clocks().steadyMs().getAsLong())),
                 failures);
         this.queue = new FairQueue(QUANTUM_BYTES, this::weight, env.clocks().steadyMs());
         this.verticles = new GroupVerticles(
-                env.vertx(),
+                deployer,
                 (groupId, tenantId) -> new QueueGroupVerticle(
                         groupId, tenantId, lanes, new GroupFigures(() -> figures.tenant(tenantId), clock)),
                 this::tenantOf);
         DroppedMessages dropped =
-                new DroppedMessages(name(), figures, env.meters().events());
+                new DroppedMessages(name, figures, env.meters().events());
         this.shardFigures = new ShardFigures(shard, figures, dropped, verticles::gone);
-        this.machine = new ShardStateMachine(
-                limits(env), new GroupDispatch(verticles, internalAnswers, dropped), new Leading(), clock);
+        InternalAnswers internalAnswers = new InternalAnswers();
+        this.dispatch = new GroupDispatch(verticles, internalAnswers, dropped);
+        this.leader = newLeader();
+        this.relocator = newRelocator();
+        this.versions = newVersionRaiser();
+        this.requests = new ShardRequests(context, replica, node, leader, internalAnswers);
         ShardMeters.watch(env.meters(), shard, machine);
     }
 
-    int shard() {
-        return shard;
+    /** Connects these parts to the machine; blocks while an entry is being applied. */
+    void attach() {
+        machine.attach(dispatch, new Leading());
     }
 
-    String name() {
-        return name(shard);
+    ShardLeader leader() {
+        return leader;
     }
 
-    static String name(int shard) {
-        return "shard-" + shard;
+    ShardRequests requests() {
+        return requests;
     }
 
-    String nodeId() {
-        return env.node().id();
+    /** Called about once a second. */
+    void housekeeping() {
+        if (leader.leads()) {
+            relocator.step(shardFigures.liveBytes());
+            versions.lookAround();
+        }
+        lookAround();
     }
 
-    ShardStateMachine machine() {
-        return machine;
+    void lookAround() {
+        boolean tooFewHaveRoom =
+                node.disks().areTooFewLeft(env.placement().of(shard), env.node().id());
+        leader.lookAround(log.status().freeDiskBytes(), tooFewHaveRoom);
     }
 
-    /** What a tenant or the operator wants to know, looked up between two entries on another thread. */
-    <T> Future<T> ask(Function<ShardMachine, T> question) {
-        return threads.questions().executeBlocking(() -> machine.read(question), false);
+    /** Any thread. */
+    private void propose(ShardCommand command) {
+        context.runOnContext(now -> leader.propose(new Pending(command, null)));
     }
 
-    InternalAnswers internalAnswers() {
-        return internalAnswers;
-    }
-
-    /** @param leading told on the apply thread each time this replica begins to lead */
-    void onLeading(Runnable leading) {
-        onLeading = leading;
-    }
-
-    /** @param propose takes commands that the group verticles want logged; any thread */
-    void onInternalCommand(Consumer<ShardCommand> propose) {
-        internalCommands = propose;
-    }
-
-    /** Opens and recovers the log; blocks. */
-    ReplicatedLog open() throws IOException {
-        ReplicatedLog opened =
-                env.logs().open(name(), new LogMembers(env.placement().founders(shard, nodeId()), List.of()), machine);
-        log = opened;
-        reader.opened(opened.reader());
-        return opened;
-    }
-
-    /** The log opened by {@link #open}, null before. Any thread. */
-    @Nullable
-    ReplicatedLog log() {
-        return log;
-    }
-
-    ShardLeader leader(Context context, ReplicatedLog opened) {
+    private ShardLeader newLeader() {
         LogSettings settings = env.log();
         Intake.Bounds bounds = new Intake.Bounds(
                 env.groups().maxPendingBytesPerTenant(),
@@ -186,105 +143,47 @@ final class ShardParts {
                 settings.reserveBytes());
         ShardLeader.Parts parts = new ShardLeader.Parts(
                 queue,
-                new Intake(queue, bounds, figures),
+                new Intake(queue, bounds, node.figures()),
                 outbox(),
-                new ShardMeters(env.meters(), shard, figures),
+                new ShardMeters(env.meters(), shard, node.figures()),
                 new Proposer.Limits(settings.batchBytes(), settings.inFlightEntries()),
                 new Recovery.Patience(env.groups().gatewayLostMs(), env.resumeGraceMs()),
                 env.clocks().steadyMs(),
                 shardFigures,
-                threads.leaders());
-        return new ShardLeader(context, opened, machine, env.node(), parts, clock);
+                node.threads().leaders());
+        return new ShardLeader(context, log, machine, env.node(), parts, clock);
     }
 
-    /** Asked by those who have the machine. */
-    QueueReports report(ShardMachine now, List<QueueId> queues) {
-        Map<Long, QueueReports.Report> reports = new HashMap<>();
-        for (QueueId queue : queues) {
-            QueueDetails details = now.details(queue.groupId(), queue.queueId());
-            if (details != null) {
-                reports.put(
-                        queue.queueId(),
-                        new QueueReports.Report(
-                                details,
-                                figures.traffic().in(queue.queueId(), details.stats()),
-                                figures.traffic().out(queue.queueId(), details.stats()),
-                                now.quarantinedIndex(queue.groupId()) > 0));
-            }
-        }
-        return new QueueReports(reports);
-    }
-
-    /** Whether so many of the other replicas are short of disk space that no majority has room. Any thread. */
-    boolean tooFewHaveRoom() {
-        return disks.areTooFewLeft(env.placement().of(shard), nodeId());
-    }
-
-    Relocator relocator(Context context, ReplicatedLog opened, ShardLeader leader) {
+    private Relocator newRelocator() {
         Relocator.Limits limits = new Relocator.Limits(
                 env.log().relocateBytesPerSecond(),
                 env.log().batchBytes(),
                 env.log().segmentBytes());
-        return new Relocator(context, opened, machine, leader, limits, env.fatal());
+        return new Relocator(context, log, machine, leader, limits, env.fatal());
     }
 
-    GroupMover mover(
-            Context context, ReplicatedLog opened, ShardLeader leader, Function<ShardCommand, Future<Void>> log) {
-        GroupMover.Here here = new GroupMover.Here(
-                shard,
-                context,
-                leader,
-                log,
-                opened::reader,
-                router,
-                env.log().batchBytes(),
-                env.clocks().steadyMs());
-        return new GroupMover(here, env.groups().moveBytesPerSecond());
-    }
-
-    PeekReader peeks() {
-        return new PeekReader(reader, threads.bodies());
-    }
-
-    VersionRaiser versions(ShardLeader leader) {
+    private VersionRaiser newVersionRaiser() {
         DeliveryOptions options = BusCodecs.forAsk().setSendTimeout(VERSION_TIMEOUT_MS);
         return new VersionRaiser(
                 FormatVersion.NEWEST,
                 machine::machineVersion,
                 () -> env.placement().of(shard),
-                node -> env.vertx()
+                holder -> env.vertx()
                         .eventBus()
-                        .<Integer>request(BusRouter.shardAddress(shard, node), new ShardAsk.Versions(), options)
+                        .<Integer>request(BusRouter.shardAddress(shard, holder), new ShardAsk.Versions(), options)
                         .map(Message::body),
                 leader::propose);
     }
 
-    /** Message bytes that the state refers to, as last seen. Any thread. */
-    long liveBytes() {
-        return shardFigures.liveBytes();
-    }
-
     /** Closes the log, then the verticles; blocks. Nothing is applied any more after it. */
     void close() {
-        ReplicatedLog opened = log;
-        if (opened != null) {
-            opened.close();
-        }
+        log.close();
         verticles.undeployAll();
         machine.answer((now, effects) -> shardFigures.forget());
     }
 
-    /** The shard's own verticle is deployed while the machine is being made, so it can't be bound to the machine. */
-    private long term() {
-        return machine.term();
-    }
-
-    private int machineVersion() {
-        return machine.machineVersion();
-    }
-
     private EventOutbox outbox() {
-        return new EventOutbox(env.vertx().eventBus(), shard, this::term, this::machineVersion, queue::sharing);
+        return new EventOutbox(env.vertx().eventBus(), shard, machine::term, machine::machineVersion, queue::sharing);
     }
 
     private int weight(long tenantId) {
@@ -296,31 +195,13 @@ final class ShardParts {
         return machine.read(now -> now.tenantOf(groupId));
     }
 
-    private static MachineLimits limits(QueueGroupsEnvironment env) {
-        long heapBytes = Runtime.getRuntime().maxMemory() / env.placement().shardCount();
-        MachineLimits rest = MachineLimits.DEFAULT;
-        long fitting = Math.max(LEAST_LOOSE_RUNS, heapBytes / HEAP_BYTES_PER_LOOSE_RUN);
-        int looseRuns = (int) Math.min(rest.maxLooseRunsPerTenant(), fitting);
-        return new MachineLimits(
-                env.groups().maxProducersPerGroup(),
-                env.groups().producerExpiryMs(),
-                rest.maxConsumersPerQueue(),
-                looseRuns / 2,
-                looseRuns,
-                rest.maxRejectedRangesPerProducer(),
-                env.groups().maxProducerBytesPerTenant(),
-                rest.tickWorkCount(),
-                env.groups().maxSubscriptionsPerTenant(),
-                rest.maxDedupeIdsPerTenant());
-    }
-
-    /** On the apply thread. */
+    /** Called with the machine locked. */
     private final class Leading implements ShardStateMachine.Leadership {
         @Override
         public void leading(ShardMachine now) {
             clock.leading(now.timeMs());
             shardFigures.leading();
-            onLeading.run();
+            context.runOnContext(task -> leader.leading());
         }
 
         @Override

@@ -20,7 +20,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -53,18 +52,23 @@ public final class ControlService implements AutoCloseable {
     private final SecretUpkeep upkeep;
     private final Proposals proposals;
     private final LeaderWatch leaderWatch;
-    private volatile @Nullable ReplicatedLog log;
+    private final ReplicatedLog log;
 
-    private ControlService(TenantManagerEnvironment parts, String node) {
+    private ControlService(TenantManagerEnvironment parts, String node, @Nullable LogMembers members)
+            throws IOException {
         this.vertx = parts.vertx();
         this.clock = new LogClock(LOG_NAME, parts.cluster()::nowMs);
         this.secrets = new SigningSecrets(parts.keys());
         this.directory = new TenantDirectory(state, secrets);
         this.node = node;
-        this.proposals = new Proposals(vertx, node);
+        ControlShard shard = new ControlShard(state, machine, directory);
+        LogNode logs = parts.logs();
+        this.log = members == null ? logs.open(LOG_NAME, shard) : logs.open(LOG_NAME, members, shard);
+        this.proposals = new Proposals(vertx, node, log);
         this.leaderWatch = new LeaderWatch(vertx, directory);
         this.reconciler = new Reconciler(vertx, state, parts.shards(), this::confirm, this::callOff);
         this.upkeep = new SecretUpkeep(vertx, state, secrets, this::nowMs, command -> propose(command, "sluice", ""));
+        shard.listen(listener());
     }
 
     /** As a group of one node. */
@@ -80,13 +84,7 @@ public final class ControlService implements AutoCloseable {
      */
     public static ControlService open(TenantManagerEnvironment parts, String node, @Nullable LogMembers members)
             throws IOException {
-        LogNode logs = parts.logs();
-        ControlService service = new ControlService(parts, node);
-        ControlShard shard = new ControlShard(service.state, service.machine, service.directory, service.listener());
-        ReplicatedLog opened = members == null ? logs.open(LOG_NAME, shard) : logs.open(LOG_NAME, members, shard);
-        service.log = opened;
-        service.proposals.opened(opened);
-        return service;
+        return new ControlService(parts, node, members);
     }
 
     private ControlShard.Listener listener() {
@@ -130,9 +128,8 @@ public final class ControlService implements AutoCloseable {
         return leaderWatch.staleMs();
     }
 
-    /** The control log, once it is open. */
     public ReplicatedLog log() {
-        return Objects.requireNonNull(log, "the control log is not open yet");
+        return log;
     }
 
     public ControlState state() {
@@ -235,9 +232,6 @@ public final class ControlService implements AutoCloseable {
         reconciler.close();
         upkeep.close();
         proposals.close();
-        ReplicatedLog open = log;
-        if (open != null) {
-            open.close();
-        }
+        log.close();
     }
 }

@@ -10,6 +10,8 @@ import io.sluice.tenantmanager.directory.TenantDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * The control machine as the log sees it: decodes, applies, lets the directory follow, tells the node's own proposers.
@@ -32,15 +34,24 @@ final class ControlShard implements LogStateMachine {
     private final ControlState state;
     private final ControlMachine machine;
     private final TenantDirectory directory;
-    private final Listener listener;
+
     private final EntryCodec codec = new EntryCodec();
     private final SnapshotFile snapshots = new SnapshotFile();
+    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+    private boolean leads;
 
-    ControlShard(ControlState state, ControlMachine machine, TenantDirectory directory, Listener listener) {
+    ControlShard(ControlState state, ControlMachine machine, TenantDirectory directory) {
         this.state = state;
         this.machine = machine;
         this.directory = directory;
-        this.listener = listener;
+    }
+
+    /** Tells the listener at once if this replica leads already. Any thread. */
+    synchronized void listen(Listener listener) {
+        listeners.add(listener);
+        if (leads) {
+            listener.leading();
+        }
     }
 
     @Override
@@ -48,21 +59,23 @@ final class ControlShard implements LogStateMachine {
         ControlEntry entry = codec.decode(bytes);
         ControlMachine.Applied applied = machine.apply(index, entry);
         applied.tenants().forEach(directory::update);
-        listener.applied(entry.requestId(), applied);
+        listeners.forEach(listener -> listener.applied(entry.requestId(), applied));
     }
 
     @Override
-    public void onLeading(long term) {
+    public synchronized void onLeading(long term) {
         directory.caughtUp();
-        listener.leading();
+        leads = true;
+        listeners.forEach(Listener::leading);
     }
 
     @Override
-    public void onFollowing(String leader) {
+    public synchronized void onFollowing(String leader) {
         if (!leader.isEmpty()) {
             directory.caughtUp();
         }
-        listener.following();
+        leads = false;
+        listeners.forEach(Listener::following);
     }
 
     @Override

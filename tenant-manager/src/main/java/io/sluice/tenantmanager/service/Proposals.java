@@ -14,7 +14,6 @@ import io.vertx.core.eventbus.ReplyFailure;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Gets entries into the control log from any node: here where this node leads it, else over the bus at
@@ -37,22 +36,19 @@ final class Proposals implements AutoCloseable {
     private final Vertx vertx;
     private final String node;
     private final DeliveryOptions options = new DeliveryOptions().setSendTimeout(REQUEST_TIMEOUT_MS);
-    private volatile @Nullable ReplicatedLog log;
-    private volatile @Nullable MessageConsumer<Buffer> consumer;
-    private volatile @Nullable MessageConsumer<Long> barrier;
+    private final ReplicatedLog log;
+    private final List<MessageConsumer<?>> consumers;
 
     /** @param node id of this node; empty where there is no other */
-    Proposals(Vertx vertx, String node) {
+    Proposals(Vertx vertx, String node, ReplicatedLog log) {
         this.vertx = vertx;
         this.node = node;
-    }
-
-    void opened(ReplicatedLog opened) {
-        log = opened;
-        if (!node.isEmpty()) {
-            consumer = vertx.eventBus().consumer(address(node), this::received);
-            barrier = vertx.eventBus().consumer(barrierAddress(node), this::awaited);
-        }
+        this.log = log;
+        this.consumers = node.isEmpty()
+                ? List.of()
+                : List.of(
+                        vertx.eventBus().<Buffer>consumer(address(node), this::received),
+                        vertx.eventBus().<Long>consumer(barrierAddress(node), this::awaited));
     }
 
     /** Where a node says when it has applied the control log up to an index. */
@@ -78,8 +74,7 @@ final class Proposals implements AutoCloseable {
     }
 
     private void awaited(Message<Long> message, long deadlineNs) {
-        ReplicatedLog target = log;
-        if (target != null && target.status().appliedIndex() >= message.body()) {
+        if (log.status().appliedIndex() >= message.body()) {
             message.reply(null);
         } else if (System.nanoTime() - deadlineNs < 0) {
             vertx.setTimer(SPREAD_POLL_MS, any -> awaited(message, deadlineNs));
@@ -100,13 +95,10 @@ final class Proposals implements AutoCloseable {
     }
 
     private Future<Void> propose(ByteBuffer entry, long deadlineNs) {
-        ReplicatedLog target = log;
-        if (target == null) {
-            return Future.failedFuture(new LogUnavailableException("the control log is not open yet"));
-        }
-        String leader = target.leader();
+
+        String leader = log.leader();
         boolean elsewhere = !node.isEmpty() && !leader.isEmpty() && !leader.equals(node);
-        Future<Void> attempt = elsewhere ? send(leader, entry) : append(target, entry.duplicate());
+        Future<Void> attempt = elsewhere ? send(leader, entry) : append(entry.duplicate());
         return attempt.recover(failure -> {
             boolean again =
                     failure instanceof NotLeaderException && !node.isEmpty() && System.nanoTime() - deadlineNs < 0;
@@ -116,9 +108,9 @@ final class Proposals implements AutoCloseable {
         });
     }
 
-    private static Future<Void> append(ReplicatedLog target, ByteBuffer entry) {
+    private Future<Void> append(ByteBuffer entry) {
         try {
-            return Future.fromCompletionStage(target.append(entry)).mapEmpty();
+            return Future.fromCompletionStage(log.append(entry)).mapEmpty();
         } catch (IllegalArgumentException tooLarge) {
             return Future.failedFuture(tooLarge);
         }
@@ -168,12 +160,11 @@ final class Proposals implements AutoCloseable {
         if (message.body().length() == 0) {
             return;
         }
-        ReplicatedLog target = log;
-        if (target == null || !target.isLeader()) {
-            message.fail(NOT_LEADER, target == null ? "" : target.leader());
+        if (!log.isLeader()) {
+            message.fail(NOT_LEADER, log.leader());
             return;
         }
-        append(target, ByteBuffer.wrap(message.body().getBytes())).onComplete(done -> answer(message, done));
+        append(ByteBuffer.wrap(message.body().getBytes())).onComplete(done -> answer(message, done));
     }
 
     private static void answer(Message<Buffer> message, io.vertx.core.AsyncResult<Void> done) {
@@ -191,13 +182,6 @@ final class Proposals implements AutoCloseable {
 
     @Override
     public void close() {
-        MessageConsumer<Buffer> listening = consumer;
-        if (listening != null) {
-            listening.unregister();
-        }
-        MessageConsumer<Long> answering = barrier;
-        if (answering != null) {
-            answering.unregister();
-        }
+        consumers.forEach(MessageConsumer::unregister);
     }
 }

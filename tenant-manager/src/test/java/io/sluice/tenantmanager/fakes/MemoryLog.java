@@ -63,6 +63,14 @@ public final class MemoryLog implements LogNode {
     }
 
     @Override
+    public void create(String name) {}
+
+    @Override
+    public void drop(String name) {
+        entries.clear();
+    }
+
+    @Override
     public int port() {
         return 0;
     }

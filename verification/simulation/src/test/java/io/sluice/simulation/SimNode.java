@@ -199,6 +199,16 @@ final class SimNode {
         }
 
         @Override
+        public void create(String name) {
+            throw new AssertionError("the simulation adds no shards");
+        }
+
+        @Override
+        public void drop(String name) {
+            throw new AssertionError("each simulated node holds all shards");
+        }
+
+        @Override
         public int port() {
             return 0;
         }

@@ -40,9 +40,9 @@ public final class GroupVerticles {
     private record Deployed(QueueGroupVerticle verticle, Future<String> id) {}
 
     /** @param tenantOf answers the tenant of a group that the machine has now, else 0 */
-    public GroupVerticles(Vertx vertx, Maker maker, LongUnaryOperator tenantOf) {
-        this.vertx = vertx;
-        this.context = vertx.getOrCreateContext();
+    public GroupVerticles(Context context, Maker maker, LongUnaryOperator tenantOf) {
+        this.vertx = context.owner();
+        this.context = context;
         this.maker = maker;
         this.tenantOf = tenantOf;
         this.shardItself = deploy(maker.make(SHARD_ITSELF, 0));

@@ -36,14 +36,15 @@ public final class ShardStateMachine implements LogStateMachine {
     private static final String SNAPSHOT_FILE = "machine";
 
     private final MachineLimits limits;
-    private final EffectSink sink;
-    private final Leadership leadership;
+
     private final LogClock clock;
     /** Held by users of the machine. Fair, since readers could otherwise wait while entries follow each other. */
     private final ReentrantLock lock = new ReentrantLock(true);
 
     private final ConcurrentHashMap<Long, Integer> consumerWork = new ConcurrentHashMap<>();
     private ShardMachine machine;
+    private @Nullable EffectSink sink;
+    private @Nullable Leadership leadership;
     private Effects effects = Effects.DROP;
     private volatile long nextDueMs = Long.MAX_VALUE;
     private volatile long changeCount;
@@ -69,7 +70,7 @@ public final class ShardStateMachine implements LogStateMachine {
         void flush();
     }
 
-    /** Told on the apply thread when this replica begins and ceases to lead. */
+    /** Told, with the machine locked, when this replica begins and ceases to lead. */
     public interface Leadership {
         void leading(ShardMachine machine);
 
@@ -77,12 +78,25 @@ public final class ShardStateMachine implements LogStateMachine {
     }
 
     /** @param clock follows the entries that are applied */
-    public ShardStateMachine(MachineLimits limits, EffectSink sink, Leadership leadership, LogClock clock) {
+    public ShardStateMachine(MachineLimits limits, LogClock clock) {
         this.limits = limits;
-        this.sink = sink;
-        this.leadership = leadership;
+
         this.clock = clock;
         this.machine = new ShardMachine(MachineLimits.DEFAULT);
+    }
+
+    /**
+     * Passes effects and changes of leadership on from now on. Reports at once if this replica leads already. Call it
+     * before this replica appends its first entry. Any thread that may wait.
+     */
+    public void attach(EffectSink effectSink, Leadership listener) {
+        alone(() -> {
+            sink = effectSink;
+            leadership = listener;
+            if (term != 0) {
+                onLeading(term);
+            }
+        });
     }
 
     @Override
@@ -111,9 +125,11 @@ public final class ShardStateMachine implements LogStateMachine {
     @Override
     public void onLeading(long newTerm) {
         alone(() -> {
-            effects = sink::emit;
             term = newTerm;
-            leadership.leading(machine);
+            if (sink != null && leadership != null) {
+                effects = sink::emit;
+                leadership.leading(machine);
+            }
         });
     }
 
@@ -122,7 +138,9 @@ public final class ShardStateMachine implements LogStateMachine {
         alone(() -> {
             effects = Effects.DROP;
             term = 0;
-            leadership.following();
+            if (leadership != null) {
+                leadership.following();
+            }
         });
     }
 
@@ -269,7 +287,7 @@ public final class ShardStateMachine implements LogStateMachine {
     }
 
     private void flush() {
-        if (effects != Effects.DROP) {
+        if (sink != null && effects != Effects.DROP) {
             sink.flush();
         }
     }

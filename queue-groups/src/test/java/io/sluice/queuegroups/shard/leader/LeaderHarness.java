@@ -74,7 +74,8 @@ final class LeaderHarness implements AutoCloseable {
     LeaderHarness(Intake.Bounds bounds) throws Exception {
         BusCodecs.register(vertx.eventBus());
         LogClock clock = new LogClock("shard-0", System::currentTimeMillis);
-        machine = new ShardStateMachine(MachineLimits.DEFAULT, new Gatherer(), new Nobody(), clock);
+        machine = new ShardStateMachine(MachineLimits.DEFAULT, clock);
+        machine.attach(new Gatherer(), new Nobody());
         log = new MemoryLog(machine);
         vertx.eventBus().<EventBatch>consumer(ORIGIN.address(), m -> {
             batches.add(m.body());

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.log.api.LogClock;
 import io.sluice.protocol.GroupForm;
-import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.StateHashCommand;
@@ -145,21 +144,6 @@ class StateHashesTest {
     }
 
     private static ShardStateMachine machine() {
-        return new ShardStateMachine(
-                MachineLimits.DEFAULT, new Nothing(), new Nothing(), new LogClock("shard-0", () -> 0));
-    }
-
-    private static final class Nothing implements ShardStateMachine.EffectSink, ShardStateMachine.Leadership {
-        @Override
-        public void emit(long groupId, long origin, Effect effect) {}
-
-        @Override
-        public void flush() {}
-
-        @Override
-        public void leading(ShardMachine machine) {}
-
-        @Override
-        public void following() {}
+        return new ShardStateMachine(MachineLimits.DEFAULT, new LogClock("shard-0", () -> 0));
     }
 }

@@ -1,0 +1,14 @@
+package io.sluice.queuegroups.shard;
+
+import io.sluice.queuegroups.api.QueueGroupsEnvironment;
+import io.sluice.queuegroups.api.ShardRouter;
+import io.sluice.queuegroups.shard.figures.NodeFigures;
+import io.sluice.queuegroups.shard.leader.ReplicaDisks;
+
+/** The parts that all shards of a node share. Safe for any thread. */
+record NodeParts(
+        QueueGroupsEnvironment env,
+        NodeFigures figures,
+        ShardThreads threads,
+        ReplicaDisks disks,
+        ShardRouter router) {}

@@ -1,0 +1,49 @@
+package io.sluice.queuegroups.shard;
+
+import io.sluice.log.api.LogClock;
+import io.sluice.log.api.LogMembers;
+import io.sluice.log.api.ReplicatedLog;
+import io.sluice.queuegroups.api.QueueGroupsEnvironment;
+import io.sluice.queuegroups.machine.context.MachineLimits;
+import io.sluice.queuegroups.shard.replica.ShardStateMachine;
+import java.io.IOException;
+import java.util.List;
+
+/** A shard's open log on this node, and the machine that follows it. Safe for any thread. */
+record ShardReplica(int shard, ReplicatedLog log, ShardStateMachine machine, LogClock clock) {
+    /** A loose run takes up to 500 B, and all tenants may have twice as many as one: an eighth of the heap. */
+    private static final long HEAP_BYTES_PER_LOOSE_RUN = 8_192;
+
+    private static final long LEAST_LOOSE_RUNS = 24_576;
+
+    /** Opens and recovers the log; blocks. */
+    static ShardReplica open(int shard, QueueGroupsEnvironment env) throws IOException {
+        LogClock clock = new LogClock(name(shard), env.clocks().clusterMs());
+        ShardStateMachine machine = new ShardStateMachine(limits(env), clock);
+        LogMembers founders =
+                new LogMembers(env.placement().founders(shard, env.node().id()), List.of());
+        return new ShardReplica(shard, env.logs().open(name(shard), founders, machine), machine, clock);
+    }
+
+    static String name(int shard) {
+        return "shard-" + shard;
+    }
+
+    private static MachineLimits limits(QueueGroupsEnvironment env) {
+        long heapBytes = Runtime.getRuntime().maxMemory() / env.placement().shardCount();
+        MachineLimits rest = MachineLimits.DEFAULT;
+        long fitting = Math.max(LEAST_LOOSE_RUNS, heapBytes / HEAP_BYTES_PER_LOOSE_RUN);
+        int looseRuns = (int) Math.min(rest.maxLooseRunsPerTenant(), fitting);
+        return new MachineLimits(
+                env.groups().maxProducersPerGroup(),
+                env.groups().producerExpiryMs(),
+                rest.maxConsumersPerQueue(),
+                looseRuns / 2,
+                looseRuns,
+                rest.maxRejectedRangesPerProducer(),
+                env.groups().maxProducerBytesPerTenant(),
+                rest.tickWorkCount(),
+                env.groups().maxSubscriptionsPerTenant(),
+                rest.maxDedupeIdsPerTenant());
+    }
+}

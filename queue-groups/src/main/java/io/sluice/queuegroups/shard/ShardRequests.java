@@ -1,0 +1,213 @@
+package io.sluice.queuegroups.shard;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatVersion;
+import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.MoveOrder;
+import io.sluice.queuegroups.api.Peek;
+import io.sluice.queuegroups.api.QueueDetails;
+import io.sluice.queuegroups.api.QueueGroupsEnvironment;
+import io.sluice.queuegroups.api.QueueId;
+import io.sluice.queuegroups.api.QueueReports;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.SubscriptionList;
+import io.sluice.queuegroups.bus.BusCodecs;
+import io.sluice.queuegroups.bus.CommandBatch;
+import io.sluice.queuegroups.bus.LoopReport;
+import io.sluice.queuegroups.bus.ShardAsk;
+import io.sluice.queuegroups.machine.ShardMachine;
+import io.sluice.queuegroups.machine.queue.StoredMessage;
+import io.sluice.queuegroups.shard.append.Pending;
+import io.sluice.queuegroups.shard.dispatch.InternalAnswers;
+import io.sluice.queuegroups.shard.dispatch.PeekReader;
+import io.sluice.queuegroups.shard.leader.ShardLeader;
+import io.sluice.queuegroups.shard.move.GroupMover;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.eventbus.ReplyFailure;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Answers the bus messages for one replica of a shard. <em>Confined to:</em> the shard's context. */
+final class ShardRequests {
+    private final DeliveryOptions statsOptions = BusCodecs.forStats();
+    private final DeliveryOptions statusOptions = BusCodecs.forMoveStatus();
+    private final DeliveryOptions progressOptions = BusCodecs.forMoveProgress();
+    private final DeliveryOptions peekedOptions = BusCodecs.forPeeked();
+    private final DeliveryOptions subscriptionsOptions = BusCodecs.forSubscriptions();
+    private final PeekReader peeks;
+    private final ShardReplica replica;
+    private final NodeParts node;
+    private final ShardLeader leader;
+    private final InternalAnswers internalAnswers;
+    private final GroupMover mover;
+    private long nextInternalSender;
+
+    ShardRequests(
+            Context context,
+            ShardReplica replica,
+            NodeParts node,
+            ShardLeader leader,
+            InternalAnswers internalAnswers) {
+        this.replica = replica;
+        this.node = node;
+        this.leader = leader;
+        this.internalAnswers = internalAnswers;
+        this.peeks = new PeekReader(replica.log().reader(), node.threads().bodies());
+        QueueGroupsEnvironment env = node.env();
+        GroupMover.Here here = new GroupMover.Here(
+                replica.shard(),
+                context,
+                leader,
+                command -> logOwn(command).mapEmpty(),
+                replica.log()::reader,
+                node.router(),
+                env.log().batchBytes(),
+                env.clocks().steadyMs());
+        this.mover = new GroupMover(here, env.groups().moveBytesPerSecond());
+    }
+
+    void received(Message<Object> message) {
+        Object body = message.body();
+        if (body instanceof CommandBatch batch) {
+            leader.accept(batch);
+        } else if (body instanceof LoopReport report) {
+            leader.accept(report);
+        } else if (body instanceof ShardAsk.Versions) {
+            message.reply(FormatVersion.NEWEST);
+        } else if (!leader.leads()) {
+            message.fail(ErrorCode.UNAVAILABLE.wire(), "shard " + replica.shard() + " does not lead here");
+        } else if (body instanceof ShardAsk.Define define) {
+            define(define.command(), message);
+        } else if (body instanceof ShardAsk.Stats stats) {
+            stats(stats, message);
+        } else if (body instanceof ShardAsk.Subscriptions list) {
+            subscriptions(list, message);
+        } else if (body instanceof ShardAsk.Look look) {
+            peek(look.peek(), message);
+        } else if (body instanceof ShardAsk.Move move) {
+            move(move.order(), message);
+        } else if (body instanceof ShardAsk.MoveState state) {
+            moveState(state, message);
+        }
+    }
+
+    private void define(ShardCommand command, Message<Object> message) {
+        boolean brings = command.type() == CommandType.IMPORT_STATE || command.type() == CommandType.IMPORT_MESSAGES;
+        if (brings && leader.isShortOfDisk()) {
+            message.fail(ErrorCode.UNAVAILABLE.wire(), "disk reserve: nodes are short of disk space");
+        } else {
+            logOwn(command).onSuccess(message::reply).onFailure(failure -> fail(message, failure));
+        }
+    }
+
+    private static void fail(Message<Object> message, Throwable failure) {
+        int code = failure instanceof ReplyException refused ? refused.failureCode() : ErrorCode.UNAVAILABLE.wire();
+        message.fail(code, failure.getMessage());
+    }
+
+    /**
+     * Logs a command of the node's own, and answers how many messages go from queue to queue; fails with a
+     * ReplyException that has the code where it is refused.
+     */
+    private Future<Long> logOwn(ShardCommand command) {
+        if (!command.isKnownIn(replica.machine().machineVersion())) {
+            return Future.failedFuture(refusal(ErrorCode.UNAVAILABLE, ShardCommand.TOO_NEW));
+        }
+        long sender = ++nextInternalSender;
+        ShardCommand numbered = command.withSender(sender);
+        Promise<Long> logged = Promise.promise();
+        leader.propose(new Pending(numbered, failure -> applied(numbered, failure, logged)));
+        return logged.future();
+    }
+
+    private void applied(ShardCommand command, @Nullable Throwable failure, Promise<Long> logged) {
+        Effect answer = internalAnswers.remove(command.sender());
+        if (failure != null) {
+            logged.fail(refusal(ErrorCode.UNAVAILABLE, "could not be logged now"));
+        } else if (answer instanceof ShardEvent.Failed refused) {
+            logged.fail(refusal(refused.code(), refused.message()));
+        } else {
+            if (command.type() == CommandType.ADOPT_GROUP || command.type() == CommandType.HOLD_GROUP) {
+                leader.groupsCame();
+            }
+            logged.complete(answer instanceof Effect.Redriven redriven ? redriven.messages() : 0L);
+        }
+    }
+
+    private static ReplyException refusal(ErrorCode code, String message) {
+        return new ReplyException(ReplyFailure.RECIPIENT_FAILURE, code.wire(), message);
+    }
+
+    private void move(MoveOrder order, Message<Object> message) {
+        mover.move(order)
+                .onSuccess(progress -> message.reply(progress, progressOptions))
+                .onFailure(failure -> fail(message, failure));
+    }
+
+    private void moveState(ShardAsk.MoveState ask, Message<Object> message) {
+        leader.ask(machine -> machine.moveStatus(ask.groupId(), ask.moveId()))
+                .onSuccess(status -> message.reply(status, statusOptions))
+                .onFailure(failure -> fail(message, failure));
+    }
+
+    private void stats(ShardAsk.Stats ask, Message<Object> message) {
+        ask(machine -> report(machine, ask.queues()))
+                .onSuccess(reports -> message.reply(reports, statsOptions))
+                .onFailure(failure -> fail(message, failure));
+    }
+
+    private void subscriptions(ShardAsk.Subscriptions ask, Message<Object> message) {
+        ask(machine -> machine.subscriptions(ask.groupId(), ask.queueId(), ask.after(), ask.most()))
+                .onSuccess(found -> message.reply(new SubscriptionList(found), subscriptionsOptions))
+                .onFailure(failure -> fail(message, failure));
+    }
+
+    private void peek(Peek peek, Message<Object> message) {
+        ask(machine -> Optional.ofNullable(machine.peek(peek)))
+                .onSuccess(stored -> stored.ifPresentOrElse(
+                        found -> peek(peek, found, message),
+                        () -> message.fail(ErrorCode.NOT_FOUND.wire(), "no such queue")))
+                .onFailure(failure -> fail(message, failure));
+    }
+
+    private void peek(Peek peek, List<StoredMessage> stored, Message<Object> message) {
+        peeks.read(peek, stored)
+                .onSuccess(peeked -> message.reply(peeked, peekedOptions))
+                .onFailure(failure -> fail(message, failure));
+    }
+
+    /** What a tenant or the operator wants to know, looked up between two entries on another thread. */
+    private <T> Future<T> ask(Function<ShardMachine, T> question) {
+        return node.threads()
+                .questions()
+                .executeBlocking(() -> replica.machine().read(question), false);
+    }
+
+    private QueueReports report(ShardMachine now, List<QueueId> queues) {
+        Map<Long, QueueReports.Report> reports = new HashMap<>();
+        for (QueueId queue : queues) {
+            QueueDetails details = now.details(queue.groupId(), queue.queueId());
+            if (details != null) {
+                reports.put(
+                        queue.queueId(),
+                        new QueueReports.Report(
+                                details,
+                                node.figures().traffic().in(queue.queueId(), details.stats()),
+                                node.figures().traffic().out(queue.queueId(), details.stats()),
+                                now.quarantinedIndex(queue.groupId()) > 0));
+            }
+        }
+        return new QueueReports(reports);
+    }
+}
