@@ -10,6 +10,9 @@ import io.sluice.gateway.ClientTransport;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetServer;
+import io.vertx.junit5.ProvidedBy;
+import io.vertx.junit5.VertxProvider;
+import io.vertx.junit5.VertxTest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -24,14 +27,21 @@ import org.slf4j.LoggerFactory;
  * A connection that its peer resets is no error. This holds on the event bus too, where we cannot set an exception
  * handler.
  */
+@VertxTest
 class BrokenConnectionsIT {
     private static final String HOST = "127.0.0.1";
 
-    private final Vertx vertx =
-            Vertx.builder().withTransport(ClientTransport.best()).build();
     private final ListAppender<ILoggingEvent> errors = new ListAppender<>();
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.vertx");
     private final Promise<Void> closed = Promise.promise();
+
+    /** With the transport of a node. */
+    public static final class NodeVertx implements VertxProvider {
+        @Override
+        public Vertx get() {
+            return Vertx.builder().withTransport(ClientTransport.best()).build();
+        }
+    }
 
     @BeforeEach
     void listen() {
@@ -41,9 +51,8 @@ class BrokenConnectionsIT {
     }
 
     @AfterEach
-    void stop() throws Exception {
+    void stop() {
         logger.detachAppender(errors);
-        vertx.close().await(60, TimeUnit.SECONDS);
     }
 
     private void assertClosedWithoutAnError() throws Exception {
@@ -58,7 +67,7 @@ class BrokenConnectionsIT {
 
     /** As an event bus accepts them. */
     @Test
-    void anAcceptedConnectionIsReset() throws Exception {
+    void anAcceptedConnectionIsReset(@ProvidedBy(NodeVertx.class) Vertx vertx) throws Exception {
         Promise<Void> accepted = Promise.promise();
         NetServer server = vertx.createNetServer().connectHandler(socket -> {
             socket.closeHandler(closed::complete);
@@ -73,7 +82,7 @@ class BrokenConnectionsIT {
 
     /** As an event bus opens them. */
     @Test
-    void anOpenedConnectionIsReset() throws Exception {
+    void anOpenedConnectionIsReset(@ProvidedBy(NodeVertx.class) Vertx vertx) throws Exception {
         try (ServerSocket peer = new ServerSocket(0, 1, InetAddress.getByName(HOST))) {
             vertx.createNetClient()
                     .connect(peer.getLocalPort(), HOST)

@@ -14,6 +14,8 @@ import io.sluice.protocol.frame.Ranges;
 import io.sluice.protocol.frame.ResumeConsumer;
 import io.sluice.protocol.frame.Subscribe;
 import io.sluice.protocol.frame.Unsubscribe;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxTest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -29,13 +31,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Publishers, consumers and clients that are closed at odd moments and from odd threads. */
+@VertxTest
 class CloseIT {
     private FakeServer server;
     private SluiceClient client;
 
     @BeforeEach
-    void connect() throws Exception {
-        server = new FakeServer();
+    void connect(Vertx vertx) throws Exception {
+        server = new FakeServer(vertx);
         client = SluiceClient.connect(options(10_000));
     }
 

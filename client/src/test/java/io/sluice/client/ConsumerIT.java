@@ -21,6 +21,8 @@ import io.sluice.protocol.frame.SetPrefetch;
 import io.sluice.protocol.frame.Settled;
 import io.sluice.protocol.frame.Subscribe;
 import io.sluice.protocol.frame.Unsubscribe;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxTest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,14 +35,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+@VertxTest
 class ConsumerIT {
     private final BlockingQueue<Delivery> deliveries = new LinkedBlockingQueue<>();
     private FakeServer server;
     private SluiceClient client;
 
     @BeforeEach
-    void connect() throws Exception {
-        server = new FakeServer();
+    void connect(Vertx vertx) throws Exception {
+        server = new FakeServer(vertx);
         client = SluiceClient.connect(
                 server.options().backoffMs(5, 50).maxBodyBytes(10_000).build());
     }

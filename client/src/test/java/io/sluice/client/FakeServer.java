@@ -60,7 +60,6 @@ final class FakeServer implements AutoCloseable {
     /** Of every message delivered. */
     static final long TIMESTAMP_MS = 77;
 
-    private final Vertx vertx = Vertx.vertx();
     private final NetServer server;
     private final Map<String, Long> lastSequences = new ConcurrentHashMap<>();
     private final Map<Long, Boolean> resumable = new ConcurrentHashMap<>();
@@ -80,11 +79,11 @@ final class FakeServer implements AutoCloseable {
     volatile boolean ordersByKey;
     volatile List<String> endpoints = List.of();
 
-    FakeServer() throws Exception {
-        this(new NetServerOptions());
+    FakeServer(Vertx vertx) throws Exception {
+        this(vertx, new NetServerOptions());
     }
 
-    FakeServer(NetServerOptions options) throws Exception {
+    FakeServer(Vertx vertx, NetServerOptions options) throws Exception {
         server = vertx.createNetServer(options);
         server.connectHandler(socket -> peers.add(new Peer(socket)));
         server.listen(0, "127.0.0.1").toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
@@ -128,7 +127,7 @@ final class FakeServer implements AutoCloseable {
 
     @Override
     public void close() {
-        vertx.close().toCompletionStage().toCompletableFuture().join();
+        server.close().toCompletionStage().toCompletableFuture().join();
     }
 
     /** One connection as the server has it. */

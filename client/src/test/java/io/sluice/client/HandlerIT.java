@@ -16,6 +16,8 @@ import io.sluice.protocol.frame.SetPrefetch;
 import io.sluice.protocol.frame.Settled;
 import io.sluice.protocol.frame.Subscribe;
 import io.sluice.protocol.frame.Unsubscribe;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxTest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * What becomes of messages whose handler throws, and of those that no handler had begun with when the consumer was
  * closed.
  */
+@VertxTest
 class HandlerIT {
     private static final String FAILED = Outcome.REQUEUE + " " + Nack.QUEUE_BACKOFF;
 
@@ -44,8 +47,8 @@ class HandlerIT {
     private SluiceClient client;
 
     @BeforeEach
-    void connect() throws Exception {
-        server = new FakeServer();
+    void connect(Vertx vertx) throws Exception {
+        server = new FakeServer(vertx);
         client = SluiceClient.connect(server.options().build());
     }
 

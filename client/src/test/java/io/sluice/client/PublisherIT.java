@@ -12,6 +12,8 @@ import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.ProducerClosed;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.PublishCredit;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,14 +25,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+@VertxTest
 class PublisherIT {
     private static final int LOSSY_FRAMES = 20;
     private FakeServer server;
     private SluiceClient client;
 
     @BeforeEach
-    void connect() throws Exception {
-        server = new FakeServer();
+    void connect(Vertx vertx) throws Exception {
+        server = new FakeServer(vertx);
         client = SluiceClient.connect(options().build());
     }
 

@@ -16,6 +16,8 @@ import io.sluice.protocol.frame.Received;
 import io.sluice.protocol.frame.Received.Item;
 import io.sluice.protocol.frame.SettleReceipts;
 import io.sluice.protocol.frame.SettleReceipts.Action;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxTest;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+@VertxTest
 class ReceiverIT {
     private static final byte[] RECEIPT = {1, 2, -3};
 
@@ -34,8 +37,8 @@ class ReceiverIT {
     private Receiver receiver;
 
     @BeforeEach
-    void connect() throws Exception {
-        server = new FakeServer();
+    void connect(Vertx vertx) throws Exception {
+        server = new FakeServer(vertx);
         client = SluiceClient.connect(server.options().backoffMs(5, 50).build());
         receiver = client.receiver("orders/created");
     }

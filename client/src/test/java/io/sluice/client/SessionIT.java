@@ -50,8 +50,8 @@ class SessionIT {
     private FakeServer server;
 
     @BeforeEach
-    void start() throws Exception {
-        server = new FakeServer();
+    void start(Vertx vertx) throws Exception {
+        server = new FakeServer(vertx);
     }
 
     @AfterEach
@@ -222,8 +222,8 @@ class SessionIT {
     }
 
     @Test
-    void movesWhereTheServerSays() throws Exception {
-        try (FakeServer other = new FakeServer()) {
+    void movesWhereTheServerSays(Vertx vertx) throws Exception {
+        try (FakeServer other = new FakeServer(vertx)) {
             SluiceClient client = SluiceClient.connect(options(server.address()).build());
             Publisher publisher = client.publisher("orders");
             publisher.publish("q", Message.of("before")).get(60, TimeUnit.SECONDS);
@@ -238,8 +238,8 @@ class SessionIT {
     }
 
     @Test
-    void staysWhereItIsToldToGoFromUntilAnotherServerTakesIt() throws Exception {
-        try (FakeServer other = new FakeServer()) {
+    void staysWhereItIsToldToGoFromUntilAnotherServerTakesIt(Vertx vertx) throws Exception {
+        try (FakeServer other = new FakeServer(vertx)) {
             other.script = (peer, frame) -> {
                 if (frame instanceof Connect) {
                     peer.send(new Failure(0, ErrorCode.UNAVAILABLE, "no leader either"));
@@ -261,9 +261,9 @@ class SessionIT {
     }
 
     @Test
-    void leavesAServerThatDoesNotAnswerForOneThatDoes() throws Exception {
+    void leavesAServerThatDoesNotAnswerForOneThatDoes(Vertx vertx) throws Exception {
         server.heartbeatMs = 600_000;
-        try (FakeServer other = new FakeServer()) {
+        try (FakeServer other = new FakeServer(vertx)) {
             SluiceClient client = SluiceClient.connect(
                     options(server.address(), other.address()).build());
             Publisher publisher = client.publisher("orders");
@@ -279,9 +279,9 @@ class SessionIT {
     }
 
     @Test
-    void staysWithAServerThatConfirmsNothingButAnswersHeartbeats() throws Exception {
+    void staysWithAServerThatConfirmsNothingButAnswersHeartbeats(Vertx vertx) throws Exception {
         server.heartbeatMs = 400;
-        try (FakeServer other = new FakeServer()) {
+        try (FakeServer other = new FakeServer(vertx)) {
             SluiceClient client = SluiceClient.connect(
                     options(server.address(), other.address()).build());
             Publisher publisher = client.publisher("orders");
@@ -313,6 +313,7 @@ class SessionIT {
         VertxSluice.connect(vertx, options(server.address()).build()).close();
     }
 
+    /** Closing Vert.x is the subject here, so the test owns these instances. */
     @Test
     void endsQuietlyWithTheVertxThatItWasGiven() throws Exception {
         List<Throwable> unhandled = new CopyOnWriteArrayList<>();

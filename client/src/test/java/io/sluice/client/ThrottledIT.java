@@ -8,6 +8,8 @@ import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.Subscribe;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxTest;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -15,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A tenant over its rate of operations. */
+@VertxTest
 class ThrottledIT {
     private static final int REFUSALS = 3;
 
@@ -23,8 +26,8 @@ class ThrottledIT {
     private final AtomicInteger refused = new AtomicInteger();
 
     @BeforeEach
-    void start() throws Exception {
-        server = new FakeServer();
+    void start(Vertx vertx) throws Exception {
+        server = new FakeServer(vertx);
         client = SluiceClient.connect(ClientOptions.builder()
                 .seeds(server.address())
                 .tenant("acme")

@@ -7,9 +7,11 @@ import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.frame.Connect;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.PemKeyCertOptions;
+import io.vertx.junit5.VertxTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,15 +22,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which servers the client takes for the right one, over real TLS. */
+@VertxTest(instrumentVertx = false) // A server without TLS throws when it gets a handshake.
 final class TlsIT {
     @TempDir
     Path folder;
 
     private X509Bundle ca;
     private Path trusted;
+    private Vertx vertx;
 
     @BeforeEach
-    void makeAuthority() throws Exception {
+    void makeAuthority(Vertx vertx) throws Exception {
+        this.vertx = vertx;
         ca = authority("CN=ours");
         trusted = Files.writeString(folder.resolve("ca.pem"), ca.getCertificatePEM());
     }
@@ -41,13 +46,15 @@ final class TlsIT {
                 .buildSelfSigned();
     }
 
-    private static FakeServer server(CertificateBuilder certificate, X509Bundle issuer) throws Exception {
+    private FakeServer server(CertificateBuilder certificate, X509Bundle issuer) throws Exception {
         X509Bundle own = certificate.ecp256().subject("CN=server").buildIssuedBy(issuer);
-        return new FakeServer(new NetServerOptions()
-                .setSsl(true)
-                .setKeyCertOptions(new PemKeyCertOptions()
-                        .addCertValue(Buffer.buffer(own.getCertificatePathPEM()))
-                        .addKeyValue(Buffer.buffer(own.getPrivateKeyPEM()))));
+        return new FakeServer(
+                vertx,
+                new NetServerOptions()
+                        .setSsl(true)
+                        .setKeyCertOptions(new PemKeyCertOptions()
+                                .addCertValue(Buffer.buffer(own.getCertificatePathPEM()))
+                                .addKeyValue(Buffer.buffer(own.getPrivateKeyPEM()))));
     }
 
     private static CertificateBuilder loopback() {
@@ -123,7 +130,7 @@ final class TlsIT {
 
     @Test
     void refusesAServerThatSpeaksPlainly() throws Exception {
-        try (FakeServer server = new FakeServer()) {
+        try (FakeServer server = new FakeServer(vertx)) {
             assertThatThrownBy(() -> SluiceClient.connect(options(server.address())
                             .tls(trusted)
                             .connectTimeoutMs(2_000)

@@ -2,8 +2,12 @@ package io.sluice.lines;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.gateway.testkit.GatewayVertx;
 import io.sluice.gateway.testkit.TestGateway;
 import io.sluice.gateway.testkit.TestSettings;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.ProvidedBy;
+import io.vertx.junit5.VertxTest;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.InputStreamReader;
@@ -14,27 +18,28 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A protocol that knows the gateway's SPI only, over real sockets. */
+@VertxTest
 final class LineProtocolIT {
     private static final int PATIENCE_MS = 20_000;
 
-    private static TestGateway node;
+    private TestGateway node;
 
-    @BeforeAll
-    static void start() throws Exception {
-        node = new TestGateway(TestSettings.plain(), 2, List.of(new LineProtocol()));
+    @BeforeEach
+    void start(@ProvidedBy(GatewayVertx.class) Vertx vertx) throws Exception {
+        node = new TestGateway(vertx, TestSettings.plain(), 2, List.of(new LineProtocol()));
     }
 
-    @AfterAll
-    static void stop() throws Exception {
+    @AfterEach
+    void stop() throws Exception {
         node.close();
     }
 
-    private static final class Client implements AutoCloseable {
+    private final class Client implements AutoCloseable {
         private final Socket socket;
         private final BufferedReader in;
 
@@ -55,12 +60,12 @@ final class LineProtocolIT {
         }
     }
 
-    private static URI uri(String key, String queue) {
+    private URI uri(String key, String queue) {
         String query = "tenant=beta&key=" + key + "&queue=" + queue;
         return URI.create("http://127.0.0.1:" + node.gateway.httpPort() + "/lines?" + query);
     }
 
-    private static HttpResponse<String> post(String key, String queue, String text) throws Exception {
+    private HttpResponse<String> post(String key, String queue, String text) throws Exception {
         return send(HttpRequest.newBuilder(uri(key, queue))
                 .POST(HttpRequest.BodyPublishers.ofString(text))
                 .build());

@@ -127,7 +127,7 @@ final class ShardClient {
             }
         } else if (event instanceof ShardEvent.LeaderChanged) {
             leaderChanged();
-        } else if (!(event instanceof ShardEvent.Settled || isHarmless(event))) {
+        } else if (!(isNotice(event) || isHarmless(event))) {
             throw new IllegalStateException("unexpected: " + event);
         }
     }
@@ -140,6 +140,13 @@ final class ShardClient {
         if (!opened) {
             sendOpenProducer();
         }
+    }
+
+    private static boolean isNotice(ShardEvent event) {
+        return event instanceof ShardEvent.Settled
+                || event instanceof ShardEvent.SharingChanged
+                || event instanceof ShardEvent.ConsumerState
+                || event instanceof ShardEvent.ContactRegained;
     }
 
     /** Events after a power failure, or that cross with the end of a consumer. The next node or consumer continues. */

@@ -3,6 +3,7 @@ package io.sluice.gateway.server;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.gateway.testkit.GatewayVertx;
 import io.sluice.gateway.testkit.SocketClient;
 import io.sluice.gateway.testkit.TestClient;
 import io.sluice.gateway.testkit.TestGateway;
@@ -11,45 +12,41 @@ import io.sluice.protocol.frame.Connected;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.ProducerOpened;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.ProvidedBy;
+import io.vertx.junit5.VertxTest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
 import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What strangers may cost, on real sockets. */
+@VertxTest
 final class BeforeLoginIT {
     private static final String UPGRADE = "GET /ws HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
             + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\nSec-WebSocket-Version: 13\r\n"
             + "Sec-WebSocket-Protocol: %s\r\n\r\n";
     private static final int PATIENCE_MS = 20_000;
 
-    private static TestGateway node;
-    /** Closes who does not connect soon: it might do that to slow clients of the other tests, too. */
-    private static TestGateway impatient;
+    private TestGateway node;
 
-    @BeforeAll
-    static void start() throws Exception {
-        node = new TestGateway(TestSettings.plain(), 1);
-        impatient = new TestGateway(TestSettings.impatient("", ""), 1);
+    @BeforeEach
+    void start(@ProvidedBy(GatewayVertx.class) Vertx vertx) throws Exception {
+        node = new TestGateway(vertx, TestSettings.plain(), 1);
     }
 
-    @AfterAll
-    static void stop() throws Exception {
+    @AfterEach
+    void stop() throws Exception {
         node.close();
-        impatient.close();
     }
 
-    private static Socket http(String sent) throws IOException {
-        return http(node, sent);
-    }
-
-    private static Socket http(TestGateway to, String sent) throws IOException {
-        Socket socket = new Socket("127.0.0.1", to.gateway.httpPort());
+    private Socket http(String sent) throws IOException {
+        Socket socket = new Socket("127.0.0.1", node.gateway.httpPort());
         socket.setSoTimeout(PATIENCE_MS);
         socket.getOutputStream().write(sent.getBytes(US_ASCII));
         return socket;
@@ -71,10 +68,10 @@ final class BeforeLoginIT {
 
     @Test
     void httpClientsThatNeverSendAWholeRequestAreClosed() throws Exception {
-        assertThat(untilClosed(http(impatient, ""))).isEmpty();
-        assertThat(untilClosed(http(impatient, "GET /v1/x HTTP/1.1\r\nHost: x\r\n")))
-                .isEmpty();
-        try (Socket trickling = http(impatient, "GET /v1/x HTTP/1.1\r\n")) {
+        node = node.restart(TestSettings.impatient("", ""), 1);
+        assertThat(untilClosed(http(""))).isEmpty();
+        assertThat(untilClosed(http("GET /v1/x HTTP/1.1\r\nHost: x\r\n"))).isEmpty();
+        try (Socket trickling = http("GET /v1/x HTTP/1.1\r\n")) {
             boolean open = true;
             while (open) {
                 try {
@@ -95,11 +92,11 @@ final class BeforeLoginIT {
 
     @Test
     void webSocketThatNeverConnectsIsToldAndClosed() throws Exception {
-        assertThat(untilClosed(http(impatient, UPGRADE.formatted("sluice.v1"))))
+        node = node.restart(TestSettings.impatient("", ""), 1);
+        assertThat(untilClosed(http(UPGRADE.formatted("sluice.v1"))))
                 .contains("101")
                 .contains("no CONNECT within");
-        assertThat(untilClosed(http(impatient, UPGRADE.formatted("sluice.v1.json"))))
-                .contains("no CONNECT within");
+        assertThat(untilClosed(http(UPGRADE.formatted("sluice.v1.json")))).contains("no CONNECT within");
     }
 
     @Test
@@ -138,15 +135,14 @@ final class BeforeLoginIT {
     @Test
     void silentSocketsOfBothListenersCountTogether() throws Exception {
         List<Socket> crowd = new ArrayList<>();
-        try (TestGateway patient = new TestGateway(TestSettings.plain(), 1);
-                Socket first = new Socket("127.0.0.1", patient.gateway.tcpPort())) {
+        try (Socket first = new Socket("127.0.0.1", node.gateway.tcpPort())) {
             first.getOutputStream().write(new byte[2]);
-            try (SocketClient next = SocketClient.to(patient.gateway.tcpPort()).send(TestClient.connect("acme"))) {
+            try (SocketClient next = SocketClient.to(node.gateway.tcpPort()).send(TestClient.connect("acme"))) {
                 next.next(Connected.class);
             }
             for (int i = 0; i < TestSettings.SOCKETS_PER_ADDRESS; i++) {
                 boolean tcp = i % 2 == 0;
-                crowd.add(new Socket("127.0.0.1", tcp ? patient.gateway.tcpPort() : patient.gateway.httpPort()));
+                crowd.add(new Socket("127.0.0.1", tcp ? node.gateway.tcpPort() : node.gateway.httpPort()));
             }
             assertThat(untilClosed(first)).isEmpty();
         } finally {

@@ -2,17 +2,22 @@ package io.sluice.gateway.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.gateway.testkit.GatewayVertx;
 import io.sluice.gateway.testkit.TestGateway;
 import io.sluice.gateway.testkit.TestSettings;
 import io.sluice.gateway.testkit.WebSocketTester;
+import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.ProvidedBy;
+import io.vertx.junit5.VertxTest;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever stands in its objects, a JSON client keeps its session. */
+@VertxTest
 final class JsonFuzzIT {
     private static final List<String> OPS = List.of(
             "connect",
@@ -48,9 +53,10 @@ final class JsonFuzzIT {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void objectsOfAnyContentNeverEndTheSession(long seed) throws Exception {
+    void objectsOfAnyContentNeverEndTheSession(long seed, @ProvidedBy(GatewayVertx.class) Vertx vertx)
+            throws Exception {
         Random random = new Random(seed);
-        try (TestGateway node = new TestGateway(TestSettings.plain(), 1)) {
+        try (TestGateway node = new TestGateway(vertx, TestSettings.plain(), 1)) {
             WebSocketTester client = new WebSocketTester(node.gateway.httpPort(), "sluice.v1.json");
             client.send("{'op':'connect','tenant':'acme','key':'key-of-acme'}");
             client.next("connected");

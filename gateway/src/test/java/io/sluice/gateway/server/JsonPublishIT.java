@@ -2,40 +2,45 @@ package io.sluice.gateway.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.gateway.testkit.GatewayVertx;
 import io.sluice.gateway.testkit.TestClient;
 import io.sluice.gateway.testkit.TestGateway;
 import io.sluice.gateway.testkit.TestSettings;
 import io.sluice.gateway.testkit.WebSocketTester;
 import io.sluice.tenantmanager.api.TenantChange;
+import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import io.vertx.junit5.ProvidedBy;
+import io.vertx.junit5.VertxTest;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Producers of JSON clients: their numbers, what is told of them, and messages that make no sense. */
+@VertxTest
 final class JsonPublishIT {
-    private static TestGateway node;
+    private TestGateway node;
 
-    @BeforeAll
-    static void start() throws Exception {
-        node = new TestGateway(TestSettings.plain(), 1);
+    @BeforeEach
+    void start(@ProvidedBy(GatewayVertx.class) Vertx vertx) throws Exception {
+        node = new TestGateway(vertx, TestSettings.plain(), 1);
     }
 
-    @AfterAll
-    static void stop() throws Exception {
+    @AfterEach
+    void stop() throws Exception {
         node.close();
     }
 
-    private static WebSocketTester connected(String key) throws Exception {
+    private WebSocketTester connected(String key) throws Exception {
         WebSocketTester client = new WebSocketTester(node.gateway.httpPort(), "sluice.v1.json");
         client.send("{'op':'connect','tenant':'acme','key':'" + key + "'}");
         client.next("connected");
         return client;
     }
 
-    private static WebSocketTester connected() throws Exception {
+    private WebSocketTester connected() throws Exception {
         return connected("key-of-acme");
     }
 

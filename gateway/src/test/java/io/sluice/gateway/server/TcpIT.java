@@ -2,6 +2,7 @@ package io.sluice.gateway.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.gateway.testkit.GatewayVertx;
 import io.sluice.gateway.testkit.SocketClient;
 import io.sluice.gateway.testkit.TestClient;
 import io.sluice.gateway.testkit.TestGateway;
@@ -25,29 +26,33 @@ import io.sluice.protocol.frame.Subscribe;
 import io.sluice.protocol.frame.Subscribed;
 import io.sluice.protocol.frame.Throttled;
 import io.sluice.tenantmanager.api.TenantChange;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.ProvidedBy;
+import io.vertx.junit5.VertxTest;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+@VertxTest
 final class TcpIT {
-    private static TestGateway node;
+    private TestGateway node;
 
-    @BeforeAll
-    static void start() throws Exception {
-        node = new TestGateway(TestSettings.stalling(1_000), 1);
+    @BeforeEach
+    void start(@ProvidedBy(GatewayVertx.class) Vertx vertx) throws Exception {
+        node = new TestGateway(vertx, TestSettings.stalling(1_000), 1);
     }
 
-    @AfterAll
-    static void stop() throws Exception {
+    @AfterEach
+    void stop() throws Exception {
         node.close();
     }
 
-    private static SocketClient connect(String tenant) throws Exception {
+    private SocketClient connect(String tenant) throws Exception {
         SocketClient client = SocketClient.to(node.gateway.tcpPort()).send(TestClient.connect(tenant));
         assertThat(client.next(Connected.class).maxFrameBytes()).isEqualTo(TestSettings.FRAME_BYTES);
         return client;
@@ -171,14 +176,14 @@ final class TcpIT {
 
     @Test
     void drainingSendsClientsAway() throws Exception {
-        try (TestGateway own = new TestGateway(TestSettings.plain(), 2);
-                SocketClient stays = SocketClient.to(own.gateway.tcpPort()).send(TestClient.connect("acme"))) {
+        node = node.restart(TestSettings.plain(), 2);
+        try (SocketClient stays = SocketClient.to(node.gateway.tcpPort()).send(TestClient.connect("acme"))) {
             stays.next(Connected.class);
-            var drained = own.gateway.drain(100);
+            var drained = node.gateway.drain(100);
             assertThat(stays.next(GoAway.class).endpoints()).containsExactly("127.0.0.1:7610");
             stays.awaitEnd();
             drained.await(10, TimeUnit.SECONDS);
-            assertThat(own.tenants.gate(1).connections()).isZero();
+            assertThat(node.tenants.gate(1).connections()).isZero();
         }
     }
 }

@@ -3,6 +3,7 @@ package io.sluice.gateway.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sluice.gateway.testkit.GatewayVertx;
 import io.sluice.gateway.testkit.SocketClient;
 import io.sluice.gateway.testkit.TestClient;
 import io.sluice.gateway.testkit.TestGateway;
@@ -11,6 +12,9 @@ import io.sluice.protocol.frame.Confirm;
 import io.sluice.protocol.frame.Connected;
 import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.ProducerOpened;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.ProvidedBy;
+import io.vertx.junit5.VertxTest;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,14 +26,23 @@ import java.security.KeyStore;
 import java.util.Base64;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@VertxTest
 final class TlsIT {
     private static final String PASSWORD = "changeit";
 
     @TempDir
     private Path folder;
+
+    private Vertx vertx;
+
+    @BeforeEach
+    void use(@ProvidedBy(GatewayVertx.class) Vertx vertx) {
+        this.vertx = vertx;
+    }
 
     private KeyStore makeKeyStore() throws Exception {
         Path file = folder.resolve("keys.p12");
@@ -97,7 +110,7 @@ final class TlsIT {
     @Test
     void handshakesThatStallAreClosed() throws Exception {
         KeyStore store = makeKeyStore();
-        try (TestGateway node = new TestGateway(TestSettings.impatient(certOf(store), keyOf(store)), 1)) {
+        try (TestGateway node = new TestGateway(vertx, TestSettings.impatient(certOf(store), keyOf(store)), 1)) {
             byte[] halfHello = {22, 3, 1, 2, 0, 1, 0, 1, (byte) 0xFC, 3, 3};
             for (int port : new int[] {node.gateway.tcpPort(), node.gateway.httpPort()}) {
                 try (SocketClient silent = SocketClient.to(port);
@@ -113,7 +126,7 @@ final class TlsIT {
     void bothListenersSpeakTlsWithPemFilesAndNothingElse() throws Exception {
         KeyStore store = makeKeyStore();
         SSLContext context = trusting(store);
-        try (TestGateway node = new TestGateway(TestSettings.tls(certOf(store), keyOf(store)), 1)) {
+        try (TestGateway node = new TestGateway(vertx, TestSettings.tls(certOf(store), keyOf(store)), 1)) {
             int port = node.gateway.tcpPort();
             try (SocketClient client =
                     new SocketClient(context.getSocketFactory().createSocket("127.0.0.1", port))) {

@@ -3,6 +3,7 @@ package io.sluice.gateway.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sluice.gateway.testkit.GatewayVertx;
 import io.sluice.gateway.testkit.TestClient;
 import io.sluice.gateway.testkit.TestGateway;
 import io.sluice.gateway.testkit.TestSettings;
@@ -17,36 +18,40 @@ import io.sluice.protocol.frame.ProducerOpened;
 import io.sluice.protocol.frame.Subscribe;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.tenantmanager.api.TenantChange;
+import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.ProvidedBy;
+import io.vertx.junit5.VertxTest;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@VertxTest
 final class WebSocketIT {
-    private static TestGateway node;
+    private TestGateway node;
 
-    @BeforeAll
-    static void start() throws Exception {
-        node = new TestGateway(TestSettings.plain(), 2);
+    @BeforeEach
+    void start(@ProvidedBy(GatewayVertx.class) Vertx vertx) throws Exception {
+        node = new TestGateway(vertx, TestSettings.plain(), 2);
     }
 
-    @AfterAll
-    static void stop() throws Exception {
+    @AfterEach
+    void stop() throws Exception {
         node.close();
     }
 
-    private static WebSocketTester json() {
+    private WebSocketTester json() {
         return new WebSocketTester(node.gateway.httpPort(), "sluice.v1.json");
     }
 
-    private static WebSocketTester connected(String tenant) throws Exception {
+    private WebSocketTester connected(String tenant) throws Exception {
         WebSocketTester client = json();
         client.send("{'op':'connect','tenant':'" + tenant + "','key':'key-of-" + tenant + "','client':'test'}");
         assertThat(client.next("connected").getInteger("heartbeatMs")).isEqualTo(10_000);
@@ -99,45 +104,41 @@ final class WebSocketIT {
 
     @Test
     void jsonReceivesAndSettlesByReceipt() throws Exception {
-        try (TestGateway own = new TestGateway(TestSettings.plain(), 1)) {
-            WebSocketTester client = new WebSocketTester(own.gateway.httpPort(), "sluice.v1.json");
-            client.send("{'op':'connect','tenant':'acme','key':'key-of-acme'}");
-            client.send("{'op':'publish','id':1,'queue':'orders/paid','key':'k1','body':'x'}");
-            client.next("confirm");
-            client.send("{'op':'receive','id':'r','queue':'orders/paid','maxMessages':5,'waitMs':1000}");
-            JsonObject received = client.next("received");
-            assertThat(received.getString("id")).isEqualTo("r");
-            JsonObject message = received.getJsonArray("messages").getJsonObject(0);
-            assertThat(message.getString("body") + message.getString("key")).isEqualTo("xk1");
-            String receipts = "'receipts':['" + message.getString("receipt") + "','AAAA']";
-            client.send("{'op':'settleReceipts','id':2,'action':'extend','delayMs':9," + receipts + "}");
-            assertThat(client.next("receiptsSettled").getJsonArray("states")).containsExactly("done", "invalid");
-            client.send("{'op':'receive','id':7,'queue':'orders/paid','waitMs':60000}");
-            client.send("{'op':'cancelReceive','id':7}");
-            assertThat(client.next("received").getJsonArray("messages")).isEmpty();
-            client.send("{'op':'receive','queue':'orders/paid'}");
-            assertThat(client.next("error").getString("message")).contains("id is missing");
-        }
+        WebSocketTester client = new WebSocketTester(node.gateway.httpPort(), "sluice.v1.json");
+        client.send("{'op':'connect','tenant':'acme','key':'key-of-acme'}");
+        client.send("{'op':'publish','id':1,'queue':'orders/paid','key':'k1','body':'x'}");
+        client.next("confirm");
+        client.send("{'op':'receive','id':'r','queue':'orders/paid','maxMessages':5,'waitMs':1000}");
+        JsonObject received = client.next("received");
+        assertThat(received.getString("id")).isEqualTo("r");
+        JsonObject message = received.getJsonArray("messages").getJsonObject(0);
+        assertThat(message.getString("body") + message.getString("key")).isEqualTo("xk1");
+        String receipts = "'receipts':['" + message.getString("receipt") + "','AAAA']";
+        client.send("{'op':'settleReceipts','id':2,'action':'extend','delayMs':9," + receipts + "}");
+        assertThat(client.next("receiptsSettled").getJsonArray("states")).containsExactly("done", "invalid");
+        client.send("{'op':'receive','id':7,'queue':'orders/paid','waitMs':60000}");
+        client.send("{'op':'cancelReceive','id':7}");
+        assertThat(client.next("received").getJsonArray("messages")).isEmpty();
+        client.send("{'op':'receive','queue':'orders/paid'}");
+        assertThat(client.next("error").getString("message")).contains("id is missing");
     }
 
     @Test
     void clientThatDiesMayHaveDiedOfItsMessageAndOneThatClosesHasNot() throws Exception {
-        try (TestGateway own = new TestGateway(TestSettings.plain(), 1)) {
-            WebSocketTester dies = consumer(own);
-            dies.send("{'op':'publish','id':2,'queue':'orders/paid','body':'x'}");
-            dies.next("deliver");
-            WebSocketTester closes = consumer(own);
-            dies.abort();
-            closes.next("deliver");
-            assertThat(own.shards.count(CommandType.DETACH_CONSUMER)).isEqualTo(1);
-            assertThat(own.shards.suspectTag()).isEqualTo(1);
+        WebSocketTester dies = consumer(node);
+        dies.send("{'op':'publish','id':2,'queue':'orders/paid','body':'x'}");
+        dies.next("deliver");
+        WebSocketTester closes = consumer(node);
+        dies.abort();
+        closes.next("deliver");
+        assertThat(node.shards.count(CommandType.DETACH_CONSUMER)).isEqualTo(1);
+        assertThat(node.shards.suspectTag()).isEqualTo(1);
 
-            WebSocketTester last = consumer(own);
-            closes.close();
-            assertThat(closes.awaitEnd()).startsWith("1000");
-            last.next("deliver");
-            assertThat(own.shards.count(CommandType.DETACH_CONSUMER)).isEqualTo(1);
-        }
+        WebSocketTester last = consumer(node);
+        closes.close();
+        assertThat(closes.awaitEnd()).startsWith("1000");
+        last.next("deliver");
+        assertThat(node.shards.count(CommandType.DETACH_CONSUMER)).isEqualTo(1);
     }
 
     @Test
@@ -274,17 +275,15 @@ final class WebSocketIT {
 
     @Test
     void drainingSendsWebSocketsAwayAndTakesNoNewConnections() throws Exception {
-        try (TestGateway own = new TestGateway(TestSettings.plain(), 2)) {
-            int port = own.gateway.httpPort();
-            WebSocketTester stays = new WebSocketTester(port, "sluice.v1.json");
-            stays.send("{'op':'connect','tenant':'acme','key':'key-of-acme','client':'test'}");
-            stays.next("connected");
-            var drained = own.gateway.drain(100);
-            assertThat(stays.next("goaway").getString("code")).isEqualTo("UNAVAILABLE");
-            stays.awaitEnd();
-            drained.await(10, TimeUnit.SECONDS);
-            assertThatThrownBy(() -> new WebSocketTester(port, "sluice.v1.json"))
-                    .hasStackTraceContaining("ConnectException");
-        }
+        int port = node.gateway.httpPort();
+        WebSocketTester stays = new WebSocketTester(port, "sluice.v1.json");
+        stays.send("{'op':'connect','tenant':'acme','key':'key-of-acme','client':'test'}");
+        stays.next("connected");
+        var drained = node.gateway.drain(100);
+        assertThat(stays.next("goaway").getString("code")).isEqualTo("UNAVAILABLE");
+        stays.awaitEnd();
+        drained.await(10, TimeUnit.SECONDS);
+        assertThatThrownBy(() -> new WebSocketTester(port, "sluice.v1.json"))
+                .hasStackTraceContaining("ConnectException");
     }
 }

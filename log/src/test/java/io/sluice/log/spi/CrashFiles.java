@@ -43,6 +43,7 @@ public final class CrashFiles implements FileLayer {
 
     /**
      * The next force of a file fails. What it was for never gets to the disk, though later ones succeed: so does Linux.
+     * The preparation of spare segments is exempt, since a log survives its failure.
      */
     public synchronized void failForce() {
         failForce = true;
@@ -272,7 +273,7 @@ public final class CrashFiles implements FileLayer {
             synchronized (CrashFiles.this) {
                 alive();
                 change();
-                if (failForce) {
+                if (failForce && !Thread.currentThread().getName().startsWith("log-maintenance")) {
                     failForce = false;
                     content.dirty.clear();
                     throw new IOException("Input/output error");

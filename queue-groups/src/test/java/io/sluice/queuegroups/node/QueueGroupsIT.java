@@ -10,7 +10,9 @@ import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.SettleCommand;
+import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.ReplyException;
+import io.vertx.junit5.VertxTest;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,13 +23,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
+@VertxTest
 class QueueGroupsIT {
     @TempDir
     Path folder;
 
     @Test
-    void aMessageIsConfirmedDeliveredAckedAndReleased() throws Exception {
-        try (TestNode node = TestNode.start(folder, 1)) {
+    void aMessageIsConfirmedDeliveredAckedAndReleased(Vertx vertx) throws Exception {
+        try (TestNode node = TestNode.start(vertx, folder, 1)) {
             node.define(0);
             TestClient client = node.client(0);
             client.openProducer(0, 1, "p");
@@ -53,8 +56,8 @@ class QueueGroupsIT {
     }
 
     @Test
-    void askingForTheFiguresOfAnIdleQueueLogsNothing() throws Exception {
-        try (TestNode node = TestNode.start(folder, 1)) {
+    void askingForTheFiguresOfAnIdleQueueLogsNothing(Vertx vertx) throws Exception {
+        try (TestNode node = TestNode.start(vertx, folder, 1)) {
             node.define(0);
             long before = -1;
             long after = 0;
@@ -69,15 +72,15 @@ class QueueGroupsIT {
     }
 
     @Test
-    void aBacklogOutlivesTheNodeAndGoesToTheNextBootsConsumer() throws Exception {
-        try (TestNode node = TestNode.start(folder, 1)) {
+    void aBacklogOutlivesTheNodeAndGoesToTheNextBootsConsumer(Vertx vertx) throws Exception {
+        try (TestNode node = TestNode.start(vertx, folder, 1)) {
             node.define(0);
             TestClient client = node.client(0);
             publish(client, 0, 5_000, 500);
             client.subscribe(0, 2, 10);
             client.await(ShardEvent.Delivered.class);
         }
-        try (TestNode node = TestNode.start(folder, 2)) {
+        try (TestNode node = TestNode.start(vertx, folder, 2)) {
             TestClient client = node.client(0);
             client.subscribe(0, 3, 100_000);
             int epoch = client.await(ShardEvent.Subscribed.class).epoch();
@@ -95,8 +98,8 @@ class QueueGroupsIT {
     }
 
     @Test
-    void bodiesThatLeftTheCacheComeFromDiskInOrderAlsoBeforeFreshOnes() throws Exception {
-        try (TestNode node = TestNode.start(folder, 1, 64 << 10)) {
+    void bodiesThatLeftTheCacheComeFromDiskInOrderAlsoBeforeFreshOnes(Vertx vertx) throws Exception {
+        try (TestNode node = TestNode.start(vertx, folder, 1, 64 << 10)) {
             node.define(0);
             TestClient client = node.client(0);
             int epoch = publish(client, 0, 20_000, 200);
@@ -109,8 +112,8 @@ class QueueGroupsIT {
     }
 
     @Test
-    void whoOnlyLooksGetsMessagesFromDiskAPageOfOneMegabyteAtATime() throws Exception {
-        try (TestNode node = TestNode.start(folder, 1, 64 << 10)) {
+    void whoOnlyLooksGetsMessagesFromDiskAPageOfOneMegabyteAtATime(Vertx vertx) throws Exception {
+        try (TestNode node = TestNode.start(vertx, folder, 1, 64 << 10)) {
             node.define(0);
             TestClient client = node.client(0);
             int epoch = publish(client, 0, 1, 100_000);
@@ -132,8 +135,8 @@ class QueueGroupsIT {
     }
 
     @Test
-    void aFewMessagesThatStayDoNotKeepTheirSegmentsAndOutliveThem() throws Exception {
-        try (TestNode node = TestNode.start(folder, 1)) {
+    void aFewMessagesThatStayDoNotKeepTheirSegmentsAndOutliveThem(Vertx vertx) throws Exception {
+        try (TestNode node = TestNode.start(vertx, folder, 1)) {
             node.define(0);
             TestClient client = node.client(0);
             publish(client, 0, 60_000, 1000);
@@ -146,7 +149,7 @@ class QueueGroupsIT {
             await(() -> segments(node) <= 3);
             assertThat(node.stats(0).unacked()).isEqualTo(60);
         }
-        try (TestNode node = TestNode.start(folder, 2)) {
+        try (TestNode node = TestNode.start(vertx, folder, 2)) {
             TestClient client = node.client(0);
             client.subscribe(0, 3, 1000);
             boolean[] seen = new boolean[60_001];
@@ -171,8 +174,8 @@ class QueueGroupsIT {
     }
 
     @Test
-    void reportsWhatATenantHolds() throws Exception {
-        try (TestNode node = TestNode.start(folder, 1)) {
+    void reportsWhatATenantHolds(Vertx vertx) throws Exception {
+        try (TestNode node = TestNode.start(vertx, folder, 1)) {
             node.define(0);
             publish(node.client(0), 0, 100, 991);
 
@@ -182,8 +185,8 @@ class QueueGroupsIT {
     }
 
     @Test
-    void aFloodDoesNotKeepAnotherTenantsMessageFromItsConsumer() throws Exception {
-        try (TestNode node = TestNode.start(folder, 1)) {
+    void aFloodDoesNotKeepAnotherTenantsMessageFromItsConsumer(Vertx vertx) throws Exception {
+        try (TestNode node = TestNode.start(vertx, folder, 1)) {
             node.define(0);
             node.define(1);
             TestClient flood = node.client(0);
@@ -210,8 +213,8 @@ class QueueGroupsIT {
     }
 
     @Test
-    void refusalsOfDefinitionsAndRequestsReachWhoeverAsked() throws Exception {
-        try (TestNode node = TestNode.start(folder, 1)) {
+    void refusalsOfDefinitionsAndRequestsReachWhoeverAsked(Vertx vertx) throws Exception {
+        try (TestNode node = TestNode.start(vertx, folder, 1)) {
             assertThatThrownBy(() -> node.peek(0, 1)).hasCauseInstanceOf(ReplyException.class);
 
             TestClient client = node.client(0);
@@ -224,8 +227,8 @@ class QueueGroupsIT {
     }
 
     @Test
-    void aTickReturnsMessagesWhenTheirDelayIsOver() throws Exception {
-        try (TestNode node = TestNode.start(folder, 1)) {
+    void aTickReturnsMessagesWhenTheirDelayIsOver(Vertx vertx) throws Exception {
+        try (TestNode node = TestNode.start(vertx, folder, 1)) {
             node.define(0);
             TestClient client = node.client(0);
             publish(client, 0, 1, 100);

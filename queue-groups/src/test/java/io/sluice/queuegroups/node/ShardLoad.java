@@ -8,6 +8,7 @@ import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -51,7 +52,8 @@ final class ShardLoad {
     private static void main(Path folder, String[] args) throws Exception {
         int seconds = Integer.parseInt(args[2]);
         int envelope = Integer.parseInt(args[3]);
-        try (TestNode node = TestNode.start(folder, 1, 64L << 20)) {
+        Vertx vertx = Vertx.vertx();
+        try (TestNode node = TestNode.start(vertx, folder, 1, 64L << 20)) {
             node.define(0);
             Context context = node.vertx.getOrCreateContext();
             ShardLoad load =
@@ -67,6 +69,8 @@ final class ShardLoad {
                 report(Path.of(args[1]), load);
             }
             load.stopped = true;
+        } finally {
+            vertx.close();
         }
     }
 

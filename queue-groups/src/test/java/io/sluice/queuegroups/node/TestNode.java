@@ -34,13 +34,14 @@ final class TestNode implements AutoCloseable {
     static final long GROUP = 201;
     static final long QUEUE = 301;
 
-    final Vertx vertx = Vertx.vertx();
+    final Vertx vertx;
     final RecordingMeters meters = new RecordingMeters();
     final Map<Long, Long> storageBytes = new ConcurrentHashMap<>();
     final QueueGroups groups;
     private final LogNode logs;
 
-    private TestNode(Path folder, int boot, LogSettings log) throws Exception {
+    private TestNode(Vertx vertx, Path folder, int boot, LogSettings log) throws Exception {
+        this.vertx = vertx;
         logs = LogNodes.start(LogNodeOptions.of("n1", "test", "127.0.0.1", 0, folder, log), meters, TestNode::fatal);
         GroupSettings settings = new GroupSettings(16 << 20, 2, 1000, 3_600_000, 10_000);
         QueueGroupsEnvironment env = new QueueGroupsEnvironment(
@@ -53,13 +54,13 @@ final class TestNode implements AutoCloseable {
         groups = await(QueueGroupsFactory.start(env, usage));
     }
 
-    static TestNode start(Path folder, int boot) throws Exception {
-        return new TestNode(folder, boot, settings(8 << 20));
+    static TestNode start(Vertx vertx, Path folder, int boot) throws Exception {
+        return new TestNode(vertx, folder, boot, settings(8 << 20));
     }
 
     /** @param tailCacheBytes entries beyond it are read from disk */
-    static TestNode start(Path folder, int boot, long tailCacheBytes) throws Exception {
-        return new TestNode(folder, boot, settings(tailCacheBytes));
+    static TestNode start(Vertx vertx, Path folder, int boot, long tailCacheBytes) throws Exception {
+        return new TestNode(vertx, folder, boot, settings(tailCacheBytes));
     }
 
     private static LogSettings settings(long tailCacheBytes) {
@@ -109,7 +110,6 @@ final class TestNode implements AutoCloseable {
             logs.close();
             return null;
         }));
-        await(vertx.close());
     }
 
     static <T> T await(Future<T> future) throws Exception {

@@ -37,17 +37,18 @@ public final class AdminServer implements AutoCloseable {
     public final CountingMeters meters = new CountingMeters();
     public final TenantManager manager;
     public final DescribedAnswers described = new DescribedAnswers();
-    private final Vertx vertx = Vertx.vertx();
+
     private final HttpServer server;
     private volatile boolean asynchronous;
     private final HttpClient client = HttpClient.newHttpClient();
 
-    public AdminServer(LogNode log) throws Exception {
-        this(log, 0, KEY);
+    public AdminServer(Vertx vertx, LogNode log) throws Exception {
+        this(vertx, log, 0, KEY);
     }
 
     /** @param aheadMs what its clock is off by @param secret of the cluster */
-    public AdminServer(LogNode log, long aheadMs, String secret) throws Exception {
+    public AdminServer(Vertx vertx, LogNode log, long aheadMs, String secret) throws Exception {
+
         this.log = log;
         cluster = new OneNode(aheadMs);
         manager = TenantManager.start(
@@ -151,6 +152,5 @@ public final class AdminServer implements AutoCloseable {
         server.close().await(WAIT_S, TimeUnit.SECONDS);
         manager.close();
         log.close();
-        vertx.close().await(WAIT_S, TimeUnit.SECONDS);
     }
 }

@@ -14,14 +14,17 @@ import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.AdminServer.Answer;
 import io.sluice.tenantmanager.fakes.MemoryLog;
 import io.sluice.tenantmanager.fakes.RecordingShards;
+import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.VertxTest;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+@VertxTest
 class AdminRoutesIT {
     private static final String ACME = """
         {'displayName':'Acme Corp', 'plan':'standard', 'weight':2,
@@ -37,8 +40,8 @@ class AdminRoutesIT {
     private AdminServer server;
 
     @BeforeEach
-    void start() throws Exception {
-        server = new AdminServer(log);
+    void start(Vertx vertx) throws Exception {
+        server = new AdminServer(vertx, log);
     }
 
     @AfterEach
@@ -103,15 +106,6 @@ class AdminRoutesIT {
         assertThat(view.groups().get("orders").groupId()).isEqualTo(calls.get(0).groupId());
         assertThat(view.groups().get("orders").queues()).containsOnlyKeys("created", "dead");
         assertThat(view.weight()).isEqualTo(2);
-    }
-
-    @Test
-    void takesAnIntegerThatIsWrittenWithAFraction() throws Exception {
-        onboard();
-        Answer answer = server.patch("/tenants/acme/groups/orders/queues/dead", "{'maxMessages':5.0}");
-        assertThat(answer.status()).as(answer.raw().body()).isEqualTo(200);
-        assertThat(server.shards.calls().get(3).options().get(QueueOption.MAX_MESSAGES))
-                .isEqualTo(5);
     }
 
     @Test

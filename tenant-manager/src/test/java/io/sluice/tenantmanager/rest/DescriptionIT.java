@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.MemoryLog;
 import io.sluice.tenantmanager.fakes.SomeClients;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxTest;
 import java.io.InputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +16,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Every route answers as the OpenAPI description says; {@link AdminServer} compares each answer. */
+@VertxTest
 class DescriptionIT {
     private static final String QUEUES = "/tenants/acme/groups/orders/queues";
 
@@ -78,8 +81,8 @@ class DescriptionIT {
             "DELETE /tenants/acme");
 
     @Test
-    void everyRouteAnswersAsDescribed() throws Exception {
-        try (AdminServer server = new AdminServer(new MemoryLog())) {
+    void everyRouteAnswersAsDescribed(Vertx vertx) throws Exception {
+        try (AdminServer server = new AdminServer(vertx, new MemoryLog())) {
             server.manager
                     .enter("n1", List.of("n1", "n2", "n3", "n4"), 4, 3, false)
                     .await(60, TimeUnit.SECONDS);
@@ -100,11 +103,11 @@ class DescriptionIT {
     }
 
     @Test
-    void headIsAnsweredAsGetWithoutABody() throws Exception {
+    void headIsAnsweredAsGetWithoutABody(Vertx vertx) throws Exception {
         String request =
                 "HEAD /v1/tenants?limit=1 HTTP/1.1\r\nHost: sluice\r\nConnection: close\r\nAuthorization: Bearer "
                         + AdminServer.TOKEN + "\r\n\r\n";
-        try (AdminServer server = new AdminServer(new MemoryLog());
+        try (AdminServer server = new AdminServer(vertx, new MemoryLog());
                 Socket socket = server.raw(request)) {
             String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             assertThat(answer).startsWith("HTTP/1.1 200").endsWith("\r\n\r\n");

@@ -10,7 +10,9 @@ import io.sluice.tenantmanager.api.TenantChange.SecretEnded;
 import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.AdminServer.Answer;
 import io.sluice.tenantmanager.fakes.MemoryLog;
+import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.VertxTest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.BlockingQueue;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@VertxTest
 class KeyRotationIT {
     private static final String ACME = "{'keys':[{'name':'app','permissions':['publish:*/*']}]}";
 
@@ -31,9 +34,9 @@ class KeyRotationIT {
     private String first = "";
 
     @BeforeEach
-    void start() throws Exception {
+    void start(Vertx vertx) throws Exception {
         log = new MemoryLog();
-        server = new AdminServer(log);
+        server = new AdminServer(vertx, log);
         first = server.put("/tenants/acme", ACME)
                 .json()
                 .getJsonArray("keys")
@@ -104,12 +107,12 @@ class KeyRotationIT {
     }
 
     @Test
-    void theOldSecretEndsInTimeAlsoIfTheClockWasADayAheadBeforeTheNodeWasRestarted() throws Exception {
+    void theOldSecretEndsInTimeAlsoIfTheClockWasADayAheadBeforeTheNodeWasRestarted(Vertx vertx) throws Exception {
         server.close();
-        server = new AdminServer(log, Duration.ofDays(1).toMillis(), AdminServer.KEY);
+        server = new AdminServer(vertx, log, Duration.ofDays(1).toMillis(), AdminServer.KEY);
         assertThat(server.put("/tenants/other", "{}").status()).isEqualTo(201);
         server.close();
-        server = new AdminServer(log);
+        server = new AdminServer(vertx, log);
         server.manager.directory().onChange(changes::add);
 
         Granted before = (Granted) login(first);

@@ -7,7 +7,9 @@ import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.AdminServer.Answer;
 import io.sluice.tenantmanager.fakes.MemoryLog;
 import io.sluice.tenantmanager.fakes.RequestSignature;
+import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.VertxTest;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.junit.jupiter.api.AfterEach;
@@ -15,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+@VertxTest
 class SigningKeyIT {
     private static final String TENANT =
             "{'groups':[{'name':'orders'}],'keys':[{'name':'boss','permissions':['manage:keys','publish:orders/*']}]}";
@@ -25,8 +28,8 @@ class SigningKeyIT {
     private String boss = "";
 
     @BeforeEach
-    void start() throws Exception {
-        server = new AdminServer(log);
+    void start(Vertx vertx) throws Exception {
+        server = new AdminServer(vertx, log);
         boss = onboard("acme");
     }
 
@@ -72,11 +75,11 @@ class SigningKeyIT {
     }
 
     @Test
-    void itStillSignsAfterARestart() throws Exception {
+    void itStillSignsAfterARestart(Vertx vertx) throws Exception {
         JsonObject made = server.post("/tenants/acme/keys", KEY).json();
         String account = server.get("/tenants/acme").json().getString("account");
         server.close();
-        server = new AdminServer(log);
+        server = new AdminServer(vertx, log);
 
         assertThat(accepts(accessKeyId(made), made.getString("key"))).isTrue();
         assertThat(server.get("/tenants/acme").json().getString("account"))
@@ -86,16 +89,16 @@ class SigningKeyIT {
 
     @Test
     @Timeout(60)
-    void itOutlivesTheKeyOfTheClusterThatEncryptedIt() throws Exception {
+    void itOutlivesTheKeyOfTheClusterThatEncryptedIt(Vertx vertx) throws Exception {
         JsonObject made = server.post("/tenants/acme/keys", KEY).json();
         String other = "b".repeat(43);
         server.close();
-        server = new AdminServer(log, 0, other + "\n" + AdminServer.KEY);
+        server = new AdminServer(vertx, log, 0, other + "\n" + AdminServer.KEY);
         while (!log.text().contains("SEAL_SECRET")) {
             Thread.sleep(10);
         }
         server.close();
-        server = new AdminServer(log, 0, other);
+        server = new AdminServer(vertx, log, 0, other);
 
         assertThat(accepts(accessKeyId(made), made.getString("key"))).isTrue();
     }

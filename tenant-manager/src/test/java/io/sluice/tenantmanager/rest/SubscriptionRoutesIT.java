@@ -6,7 +6,9 @@ import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.AdminServer.Answer;
 import io.sluice.tenantmanager.fakes.MemoryLog;
 import io.sluice.tenantmanager.fakes.RecordingShards.Call;
+import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.VertxTest;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.junit.jupiter.api.AfterEach;
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The fake shards have the subscriptions {@code audit} and {@code billing}. */
+@VertxTest
 class SubscriptionRoutesIT {
     private static final String TOPIC = "/tenants/acme/groups/orders/queues/events";
     private static final String SUBSCRIPTIONS = TOPIC + "/subscriptions";
@@ -22,8 +25,8 @@ class SubscriptionRoutesIT {
     private String reader;
 
     @BeforeEach
-    void onboard() throws Exception {
-        server = new AdminServer(new MemoryLog());
+    void onboard(Vertx vertx) throws Exception {
+        server = new AdminServer(vertx, new MemoryLog());
         Answer acme = server.put(
                 "/tenants/acme",
                 "{'groups':[{'name':'orders','queues':[{'name':'events','form':'topic'}]}],"

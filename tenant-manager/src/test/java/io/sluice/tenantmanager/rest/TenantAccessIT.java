@@ -8,7 +8,9 @@ import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.AdminServer.Answer;
 import io.sluice.tenantmanager.fakes.MemoryLog;
 import io.sluice.tenantmanager.fakes.SomeClients;
+import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.VertxTest;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What a tenant may do with its own key. */
+@VertxTest
 class TenantAccessIT {
     private static final String GROUPS = "'groups':[{'name':'orders','queues':[{'name':'created'}]}]";
 
@@ -31,8 +34,8 @@ class TenantAccessIT {
     private String manager;
 
     @BeforeEach
-    void onboard() throws Exception {
-        server = new AdminServer(new MemoryLog());
+    void onboard(Vertx vertx) throws Exception {
+        server = new AdminServer(vertx, new MemoryLog());
         Answer acme = server.put(
                 "/tenants/acme",
                 "{" + GROUPS + ",'keys':[{'name':'reader','permissions':['consume:orders/*']},"

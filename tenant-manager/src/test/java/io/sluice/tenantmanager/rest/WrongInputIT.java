@@ -2,9 +2,12 @@ package io.sluice.tenantmanager.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.protocol.QueueOption;
 import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.AdminServer.Answer;
 import io.sluice.tenantmanager.fakes.MemoryLog;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxTest;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -19,12 +22,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every refusal says which field is wrong and what is allowed, and changes nothing. */
+@VertxTest
 class WrongInputIT {
     private static AdminServer server;
 
     @BeforeAll
-    static void start() throws Exception {
-        server = new AdminServer(new MemoryLog());
+    static void start(Vertx vertx) throws Exception {
+        server = new AdminServer(vertx, new MemoryLog());
     }
 
     @AfterAll
@@ -215,5 +219,15 @@ class WrongInputIT {
         HttpResponse<String> response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
         assertThat(response.statusCode()).isEqualTo(415);
         assertThat(response.body()).contains("Content-Type: application/json");
+    }
+
+    @Test
+    void takesAnIntegerThatIsWrittenWithAFraction() throws Exception {
+        Answer answer = server.put(
+                "/tenants/whole", "{'groups':[{'name':'g','form':'work','queues':[{'name':'q','maxMessages':5.0}]}]}");
+        assertThat(answer.status()).as(answer.raw().body()).isEqualTo(201);
+        var calls = server.shards.calls();
+        assertThat(calls.get(calls.size() - 1).options().get(QueueOption.MAX_MESSAGES))
+                .isEqualTo(5);
     }
 }

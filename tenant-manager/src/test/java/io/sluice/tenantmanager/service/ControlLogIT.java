@@ -11,16 +11,20 @@ import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.CountingMeters;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxTest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The tenant manager on a real log and disk. */
+@VertxTest
 class ControlLogIT {
     private static final LogSettings SETTINGS =
             new LogSettings(1, 1 << 20, 2, 256 << 10, 64 << 10, 2, 256 << 10, 1L << 30, 30, 1 << 20, 0);
@@ -29,6 +33,13 @@ class ControlLogIT {
     Path folder;
 
     private final List<Throwable> fatal = new CopyOnWriteArrayList<>();
+
+    private Vertx vertx;
+
+    @BeforeEach
+    void use(Vertx vertx) {
+        this.vertx = vertx;
+    }
 
     @AfterEach
     void stop() throws Exception {
@@ -40,7 +51,7 @@ class ControlLogIT {
                 LogNodeOptions.of("n1", "test", "127.0.0.1", 0, folder, SETTINGS),
                 new CountingMeters(),
                 (name, cause) -> fatal.add(cause));
-        AdminServer server = new AdminServer(node);
+        AdminServer server = new AdminServer(vertx, node);
         while (!server.manager.controlLog().isLeader()) {
             Thread.sleep(20);
         }
@@ -108,7 +119,7 @@ class ControlLogIT {
                 LogNodeOptions.of("n1", "test", "127.0.0.1", 0, folder, small),
                 new CountingMeters(),
                 (name, cause) -> fatal.add(cause));
-        try (AdminServer server = new AdminServer(node)) {
+        try (AdminServer server = new AdminServer(vertx, node)) {
             StringBuilder queues = new StringBuilder();
             for (int i = 0; i < 900; i++) {
                 queues.append(i == 0 ? "" : ",")

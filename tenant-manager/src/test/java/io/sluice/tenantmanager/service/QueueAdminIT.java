@@ -18,7 +18,9 @@ import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.MemoryLog;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.VertxTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+@VertxTest
 class QueueAdminIT {
     private static final Settings NOTHING = new Settings(Map.of(), Map.of());
     private static final QueueAddress PAID = QueueAddress.of("orders/paid");
@@ -37,8 +40,8 @@ class QueueAdminIT {
     private Caller caller;
 
     @BeforeEach
-    void start() throws Exception {
-        server = new AdminServer(new MemoryLog());
+    void start(Vertx vertx) throws Exception {
+        server = new AdminServer(vertx, new MemoryLog());
         queues = server.manager.queueAdmin();
         caller = onboard("acme");
     }

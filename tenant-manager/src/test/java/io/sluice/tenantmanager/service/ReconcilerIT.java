@@ -10,8 +10,10 @@ import io.sluice.tenantmanager.fakes.RecordingShards;
 import io.sluice.tenantmanager.spi.DataShards.Moved;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.VertxTest;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Definitions reach the data shards whatever happens in between. */
 @Timeout(60)
+@VertxTest
 class ReconcilerIT {
     private static final String BODY = "{'groups':[{'name':'orders','queues':[{'name':'new'}]}]}";
 
@@ -33,8 +36,8 @@ class ReconcilerIT {
     }
 
     @Test
-    void aDefinitionThatNoShardTakesIsPendingAndNotShownToClients() throws Exception {
-        try (AdminServer server = new AdminServer(new MemoryLog())) {
+    void aDefinitionThatNoShardTakesIsPendingAndNotShownToClients(Vertx vertx) throws Exception {
+        try (AdminServer server = new AdminServer(vertx, new MemoryLog())) {
             server.asynchronous();
             server.shards.failing(true);
             Answer answer = server.put("/tenants/acme", BODY);
@@ -57,8 +60,8 @@ class ReconcilerIT {
     }
 
     @Test
-    void queuesOfOneGroupDoNotWaitForEachOther() throws Exception {
-        try (AdminServer server = new AdminServer(new MemoryLog())) {
+    void queuesOfOneGroupDoNotWaitForEachOther(Vertx vertx) throws Exception {
+        try (AdminServer server = new AdminServer(vertx, new MemoryLog())) {
             server.shards.confirmTogether(3);
             Answer answer = server.put(
                     "/tenants/acme",
@@ -68,36 +71,36 @@ class ReconcilerIT {
     }
 
     @Test
-    void confirmsWhatWasDoneBeforeTheLogWasOpen() throws Exception {
+    void confirmsWhatWasDoneBeforeTheLogWasOpen(Vertx vertx) throws Exception {
         MemoryLog log = new MemoryLog();
-        try (AdminServer first = new AdminServer(log)) {
+        try (AdminServer first = new AdminServer(vertx, log)) {
             first.asynchronous();
             first.shards.failing(true);
             assertThat(first.put("/tenants/acme", BODY).status()).isEqualTo(202);
         }
         log.leadsBeforeOpen(300);
-        try (AdminServer second = new AdminServer(log)) {
+        try (AdminServer second = new AdminServer(vertx, log)) {
             awaitNothingPending(second);
             assertThat(second.manager.directory().tenant("acme").groups()).containsOnlyKeys("orders");
         }
     }
 
     @Test
-    void aRestartGoesOnWithWhatIsNotConfirmed() throws Exception {
+    void aRestartGoesOnWithWhatIsNotConfirmed(Vertx vertx) throws Exception {
         MemoryLog log = new MemoryLog();
-        try (AdminServer first = new AdminServer(log)) {
+        try (AdminServer first = new AdminServer(vertx, log)) {
             first.asynchronous();
             first.shards.failing(true);
             assertThat(first.put("/tenants/acme", BODY).status()).isEqualTo(202);
         }
-        try (AdminServer second = new AdminServer(log)) {
+        try (AdminServer second = new AdminServer(vertx, log)) {
             awaitNothingPending(second);
             assertThat(second.shards.calls())
                     .extracting(RecordingShards.Call::what)
                     .containsExactly("defineGroup", "defineQueue");
             assertThat(second.manager.directory().tenant("acme").groups()).containsOnlyKeys("orders");
         }
-        try (AdminServer third = new AdminServer(log)) {
+        try (AdminServer third = new AdminServer(vertx, log)) {
             assertThat(third.shards.calls())
                     .as("what was confirmed is not sent again")
                     .isEmpty();
@@ -106,8 +109,8 @@ class ReconcilerIT {
     }
 
     @Test
-    void deletedBeforeItWasDefinedTellsTheShardOnlyTheEnd() throws Exception {
-        try (AdminServer server = new AdminServer(new MemoryLog())) {
+    void deletedBeforeItWasDefinedTellsTheShardOnlyTheEnd(Vertx vertx) throws Exception {
+        try (AdminServer server = new AdminServer(vertx, new MemoryLog())) {
             server.asynchronous();
             server.shards.failing(true);
             server.put("/tenants/acme", BODY);
@@ -124,8 +127,8 @@ class ReconcilerIT {
     }
 
     @Test
-    void groupsOfAShardWithoutLeaderHoldUpNoOther() throws Exception {
-        try (AdminServer server = new AdminServer(new MemoryLog())) {
+    void groupsOfAShardWithoutLeaderHoldUpNoOther(Vertx vertx) throws Exception {
+        try (AdminServer server = new AdminServer(vertx, new MemoryLog())) {
             server.asynchronous();
             server.shards.failing(true);
             JsonArray groups = new JsonArray();
@@ -147,8 +150,8 @@ class ReconcilerIT {
     }
 
     @Test
-    void aGroupIsMovedThenLeftAndShownInItsNewShard() throws Exception {
-        try (AdminServer server = new AdminServer(new MemoryLog())) {
+    void aGroupIsMovedThenLeftAndShownInItsNewShard(Vertx vertx) throws Exception {
+        try (AdminServer server = new AdminServer(vertx, new MemoryLog())) {
             server.put("/tenants/acme", BODY);
             Answer answer = server.post("/tenants/acme/groups/orders/move", "{'shard':3}");
             assertThat(answer.status()).isEqualTo(200);
@@ -169,8 +172,8 @@ class ReconcilerIT {
     }
 
     @Test
-    void queuesAreMadeWhileTheirGroupIsCopied() throws Exception {
-        try (AdminServer server = new AdminServer(new MemoryLog())) {
+    void queuesAreMadeWhileTheirGroupIsCopied(Vertx vertx) throws Exception {
+        try (AdminServer server = new AdminServer(vertx, new MemoryLog())) {
             server.put("/tenants/acme", BODY);
             server.asynchronous();
             BlockingQueue<Promise<Moved>> asked = new LinkedBlockingQueue<>();
@@ -197,8 +200,8 @@ class ReconcilerIT {
     }
 
     @Test
-    void aMoveThatTheShardsCallOffIsAnsweredSo() throws Exception {
-        try (AdminServer server = new AdminServer(new MemoryLog())) {
+    void aMoveThatTheShardsCallOffIsAnsweredSo(Vertx vertx) throws Exception {
+        try (AdminServer server = new AdminServer(vertx, new MemoryLog())) {
             server.put("/tenants/acme", BODY);
             server.shards.answerMoves(() -> Future.succeededFuture(new Moved(true, "shard 3 is full")));
             Answer answer = server.post("/tenants/acme/groups/orders/move", "{'shard':3}");
@@ -212,8 +215,8 @@ class ReconcilerIT {
     }
 
     @Test
-    void aMoveToAShardThatIsNotThereIsRefused() throws Exception {
-        try (AdminServer server = new AdminServer(new MemoryLog())) {
+    void aMoveToAShardThatIsNotThereIsRefused(Vertx vertx) throws Exception {
+        try (AdminServer server = new AdminServer(vertx, new MemoryLog())) {
             server.put("/tenants/acme", BODY);
             Answer answer = server.post("/tenants/acme/groups/orders/move", "{'shard':4}");
             assertThat(answer.status()).isEqualTo(400);

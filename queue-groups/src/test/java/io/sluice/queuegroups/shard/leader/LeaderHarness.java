@@ -61,8 +61,8 @@ final class LeaderHarness implements AutoCloseable {
     final BlockingQueue<Effect> effects = new LinkedBlockingQueue<>();
     final BlockingQueue<ShardEvent> failures = new LinkedBlockingQueue<>();
     private final CountDownLatch closed = new CountDownLatch(1);
-    private final Vertx vertx = Vertx.vertx();
-    private final Context context = vertx.getOrCreateContext();
+    private final Vertx vertx;
+    private final Context context;
     /** The clock by which gateways are silent. */
     final AtomicLong steadyMs = new AtomicLong(1_000_000);
 
@@ -71,7 +71,9 @@ final class LeaderHarness implements AutoCloseable {
     private final ShardStateMachine machine;
     private final ShardLeader leader;
 
-    LeaderHarness(Intake.Bounds bounds) throws Exception {
+    LeaderHarness(Vertx vertx, Intake.Bounds bounds) throws Exception {
+        this.vertx = vertx;
+        this.context = vertx.getOrCreateContext();
         BusCodecs.register(vertx.eventBus());
         LogClock clock = new LogClock("shard-0", System::currentTimeMillis);
         machine = new ShardStateMachine(MachineLimits.DEFAULT, clock);
@@ -228,7 +230,6 @@ final class LeaderHarness implements AutoCloseable {
         closed.countDown();
         log.release();
         log.close();
-        vertx.close().toCompletionStage().toCompletableFuture().join();
     }
 
     private final class Gatherer implements ShardStateMachine.EffectSink {

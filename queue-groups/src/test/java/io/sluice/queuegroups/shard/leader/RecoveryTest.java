@@ -13,6 +13,8 @@ import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
 import io.sluice.queuegroups.bus.EventBatch;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxTest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -22,14 +24,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a leader does about gateways and consumers that it hears nothing of. */
+@VertxTest
 class RecoveryTest {
     private LeaderHarness shard;
     private int producer;
     private int epoch;
 
     @BeforeEach
-    void checkOutOneMessage() throws Exception {
-        shard = new LeaderHarness(new Intake.Bounds(100_000, 1 << 20, 0));
+    void checkOutOneMessage(Vertx vertx) throws Exception {
+        shard = new LeaderHarness(vertx, new Intake.Bounds(100_000, 1 << 20, 0));
         producer = shard.prepare();
         shard.send(shard.publish(producer, 1, 100));
         shard.next(ShardEvent.Confirmed.class);

@@ -8,11 +8,14 @@ import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxTest;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+@VertxTest
 class ShardLeaderTest {
     private static final int MAX_PENDING = 100_000;
     private static final int RESERVE = 1_000_000;
@@ -21,8 +24,8 @@ class ShardLeaderTest {
     private int epoch;
 
     @BeforeEach
-    void start() throws Exception {
-        shard = new LeaderHarness(new Intake.Bounds(MAX_PENDING, 1 << 20, RESERVE));
+    void start(Vertx vertx) throws Exception {
+        shard = new LeaderHarness(vertx, new Intake.Bounds(MAX_PENDING, 1 << 20, RESERVE));
         epoch = shard.prepare();
         shard.awaitIdle();
     }
