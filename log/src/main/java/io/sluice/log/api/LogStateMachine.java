@@ -13,7 +13,7 @@ import java.nio.file.Path;
  * <ol>
  *   <li>{@link #apply} is deterministic in the state and the entry; it never throws for bad content, only for bugs
  *   (which end the node).
- *   <li>{@link #capture} returns quickly (a few milliseconds): it takes references to immutable parts;
+ *   <li>{@link #capture} returns quickly (a few milliseconds): it fixes what the snapshot will contain;
  *   {@link Capture#write} runs later on another thread while {@code apply} goes on.
  *   <li>{@link #restore} replaces the whole state.
  *   <li>{@link #livePins} never under-reports: an index it does not report may be recycled.

@@ -4,7 +4,6 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
-import io.sluice.queuegroups.api.command.GatewayLostCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.PublishCommand.Ack;
@@ -20,8 +19,8 @@ import io.sluice.queuegroups.machine.state.WorkBudget;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The commands of one shard that concern its groups, one or all of them; a bug in one group stops that group alone. */
@@ -133,26 +132,24 @@ final class GroupCommands {
 
     void tick() {
         WorkBudget budget = new WorkBudget(scope.limits().tickWorkCount());
-        for (GroupMachine group : groups.due()) {
-            if (budget.exhausted()) {
+        for (long groupId : groups.due()) {
+            if (budget.exhausted() || !budget.visit()) {
                 return;
             }
+            GroupMachine group = Objects.requireNonNull(groups.find(groupId));
             guarded(group, () -> group.tick(budget), () -> {});
         }
     }
 
-    void loseGateway(CommandReader command) {
-        GatewayLostCommand lost = GatewayLostCommand.read(command.payload());
-        inEachGroup(group -> group.lose(client -> client.isOfGateway(lost.node(), lost.boot()), lost.graceMs()));
-    }
-
-    /** Of those that may change. */
-    void inEachGroup(Consumer<GroupMachine> change) {
-        for (GroupMachine group : List.copyOf(groups.all())) {
-            if (!group.isStill()) {
-                guarded(group, () -> change.accept(group), () -> {});
-            }
-        }
+    /** A change that no client waits for. */
+    void change(GroupMachine group, Runnable change) {
+        guarded(
+                group,
+                () -> {
+                    change.run();
+                    group.settleDue();
+                },
+                () -> {});
     }
 
     void defineGroup(CommandReader command) {

@@ -11,6 +11,7 @@ import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionStats;
+import io.sluice.queuegroups.api.command.GatewayLostCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.machine.context.Changes;
@@ -23,6 +24,8 @@ import io.sluice.queuegroups.machine.group.Consumers;
 import io.sluice.queuegroups.machine.group.GroupMachine;
 import io.sluice.queuegroups.machine.group.Groups;
 import io.sluice.queuegroups.machine.group.LiveRuns;
+import io.sluice.queuegroups.machine.group.OriginSearch;
+import io.sluice.queuegroups.machine.group.QueueSearch;
 import io.sluice.queuegroups.machine.move.CopyPlan;
 import io.sluice.queuegroups.machine.move.GroupImage;
 import io.sluice.queuegroups.machine.move.Moves;
@@ -30,6 +33,7 @@ import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.StoredMessage;
 import io.sluice.queuegroups.machine.queue.TopicQueue;
 import io.sluice.queuegroups.machine.state.Snapshot;
+import io.sluice.queuegroups.machine.state.StateCapture;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.LiveRun;
@@ -46,13 +50,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><em>Invariants:</em> the same entries give the same state and effects on every replica. Machine time never goes
  * back. {@link #apply} never throws for its input: it refuses malformed commands, and a bug quarantines its group.
- * <em>Confined to:</em> the shard's apply thread; a {@link Snapshot} may leave it.
+ * <em>Confined to:</em> the shard's apply thread; a complete {@link Snapshot} may leave it.
  */
 public final class ShardMachine {
     private final ShardScope scope;
     private final Groups groups;
     private final Moves moves;
     private final GroupCommands commands;
+    private final Sweeps sweeps;
     private final HashLog hashes = new HashLog();
     private final Long2IntLinkedOpenHashMap consumerWork = new Long2IntLinkedOpenHashMap();
     private long malformedCount;
@@ -63,6 +68,7 @@ public final class ShardMachine {
         this.groups = new Groups(scope);
         this.moves = new Moves(scope, groups);
         this.commands = new GroupCommands(scope, groups, moves);
+        this.sweeps = new Sweeps(groups, commands);
     }
 
     /**
@@ -120,11 +126,14 @@ public final class ShardMachine {
 
     private void apply(CommandReader command, MessageArea area, int firstOrdinal) {
         switch (command.type()) {
-            case TICK -> commands.tick();
+            case TICK -> {
+                sweeps.tick();
+                commands.tick();
+            }
             case RAISE_VERSION -> raiseVersion(command);
-            case STATE_HASH -> hashes.apply(command, scope.index(), this::stateHash);
+            case STATE_HASH -> hashes.apply(command, scope.index(), this::beginHash);
             case SET_LIMITS -> limit(MachineLimits.read(command.payload()));
-            case GATEWAY_LOST -> commands.loseGateway(command);
+            case GATEWAY_LOST -> sweeps.loseGateway(GatewayLostCommand.read(command.payload()));
             case DEFINE_GROUP -> commands.defineGroup(command);
             case HOLD_GROUP, LEAVE_GROUP, IMPORT_STATE, IMPORT_MESSAGES, ADOPT_GROUP, FORGET_IMPORT ->
                 commands.move(command, area, firstOrdinal);
@@ -143,7 +152,7 @@ public final class ShardMachine {
 
     private void limit(MachineLimits changed) {
         scope.limit(changed);
-        commands.inEachGroup(GroupMachine::limitsChanged);
+        sweeps.limitsChanged();
     }
 
     /** Index of the last entry applied. */
@@ -161,7 +170,7 @@ public final class ShardMachine {
      * more work waits, tick again. It may be early, so leave some ms between two ticks.
      */
     public long nextDueMs() {
-        return groups.nextDueMs();
+        return sweeps.isDue() ? scope.nowMs() : groups.nextDueMs();
     }
 
     /** Commands that have topics give out more, where one command was not enough. */
@@ -179,42 +188,30 @@ public final class ShardMachine {
         return scope.limits();
     }
 
-    /** Takes references and copies small state; the time grows with the number of queues. */
+    /** Begins a snapshot of the state as it is now. Entries may be applied between its steps. */
     public Snapshot capture() {
-        StateWriter out = new StateWriter();
-        Snapshot.begin(out);
-        write(out);
-        return new Snapshot(scope.index(), out.finish());
+        return new Snapshot(this::write);
     }
 
-    /**
-     * Hash of the state without earlier hashes, equal on every replica at the same index. Costs as much as
-     * {@link #capture()}: chunks of a backlog count by their checksums.
-     */
+    /** Hash of the state, equal on every replica at the same index. Goes through all queues at once. */
     public long stateHash() {
+        return beginHash().finish();
+    }
+
+    StateCapture beginHash() {
         StateWriter out = new StateWriter();
-        writeHead(out);
-        writeRest(out);
-        out.finish();
-        return out.hash();
+        write(out);
+        return new StateCapture(out, bytes -> {});
     }
 
     private void write(StateWriter out) {
-        writeHead(out);
-        hashes.write(out);
-        writeRest(out);
-    }
-
-    private void writeRest(StateWriter out) {
-        scope.limits().write(out);
-        groups.write(out);
-        moves.write(out);
-    }
-
-    private void writeHead(StateWriter out) {
         out.i64(scope.index());
         out.i64(scope.nowMs());
         out.i32(scope.version());
+        scope.limits().write(out);
+        groups.write(out);
+        moves.write(out);
+        sweeps.write(out);
     }
 
     private void read(StateReader in) {
@@ -225,28 +222,17 @@ public final class ShardMachine {
                     + FormatVersion.NEWEST + ": upgrade this node");
         }
         scope.raise(version);
-        hashes.read(in);
         scope.limit(MachineLimits.read(in));
         groups.read(in);
         moves.read(in);
+        sweeps.read(in);
         if (in.remaining() != 0) {
             throw new IllegalArgumentException(in.remaining() + " bytes too many in a snapshot");
         }
     }
 
-    /** Hash taken by the last STATE_HASH command, to be sent as the {@code hash} of the next one. 0 if none. */
-    public long loggedHash() {
-        return hashes.hash();
-    }
-
-    /** Index of the STATE_HASH command that {@link #loggedHash()} belongs to. */
-    public long loggedHashIndex() {
-        return hashes.index();
-    }
-
-    /** Index of the STATE_HASH at which this replica differed from the leader, and must stop its node; 0 if none. */
-    public long divergedIndex() {
-        return hashes.divergedIndex();
+    public HashLog hashes() {
+        return hashes;
     }
 
     /** Commands and entries that this object could not read; each is a bug of the node that wrote it. */
@@ -332,8 +318,8 @@ public final class ShardMachine {
     }
 
     /** Origins that own something here, sorted, each once. A new leader starts a timer for each. */
-    public long[] origins() {
-        return groups.origins();
+    public QueueSearch<long[]> origins() {
+        return new OriginSearch(groups);
     }
 
     /** Calls the visitor for each consumer with unacked messages: leaders tell gateways, so that losses are found. */
@@ -388,8 +374,8 @@ public final class ShardMachine {
     }
 
     /** Live messages of these entries by group, queue, index and ordinal: a run, then up to {@code maxBytes}. */
-    public List<LiveRun> liveRuns(long firstIndex, long lastIndex, long maxBytes) {
-        return LiveRuns.find(groups.all(), firstIndex, lastIndex, maxBytes);
+    public QueueSearch<List<LiveRun>> liveRuns(long firstIndex, long lastIndex, long maxBytes) {
+        return new LiveRuns(groups, firstIndex, lastIndex, maxBytes);
     }
 
     /** Checks every invariant. @throws IllegalStateException that names the first that does not hold */

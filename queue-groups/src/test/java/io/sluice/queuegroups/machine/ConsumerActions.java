@@ -217,7 +217,8 @@ final class ConsumerActions {
     /** Appends what is alive in some older entries again; by the time it is applied some of it may be dead. */
     Action relocate() {
         long last = Math.max(1, s.index - random.nextInt(10));
-        List<LiveRun> live = s.machine.liveRuns(Math.max(1, last - random.nextInt(40)), last, 1 + random.nextInt(3000));
+        List<LiveRun> live = Harness.found(
+                s.machine.liveRuns(Math.max(1, last - random.nextInt(40)), last, 1 + random.nextInt(3000)));
         if (live.isEmpty()) {
             return new Actions(s).tick();
         }

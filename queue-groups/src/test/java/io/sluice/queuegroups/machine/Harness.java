@@ -23,11 +23,14 @@ import io.sluice.queuegroups.api.command.TickCommand;
 import io.sluice.queuegroups.machine.context.MachineLimits;
 import io.sluice.queuegroups.machine.entry.EntryMessages;
 import io.sluice.queuegroups.machine.entry.ShardEntryWriter;
+import io.sluice.queuegroups.machine.group.QueueSearch;
 import io.sluice.queuegroups.machine.state.Snapshot;
+import io.sluice.queuegroups.machine.state.StateCapture;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 /** One machine with its own log and clock, and group 1 of tenant 7. Verifies the machine after every entry. */
@@ -73,9 +76,24 @@ final class Harness {
 
     /** Applies the commands as one entry and returns what came of them. */
     List<Sent> apply(ShardCommand... commands) {
-        List<Sent> effects = applyUnverified(commands);
+        List<Sent> effects = duringCapture(machine, () -> applyUnverified(commands));
         machine.verify();
         return effects;
+    }
+
+    /** A capture that is under way must not see the change. */
+    static <T> T duringCapture(ShardMachine machine, Supplier<T> change) {
+        long before = machine.stateHash();
+        StateCapture capture = machine.beginHash();
+        T result = change.get();
+        if (capture.finish() != before) {
+            throw new AssertionError("a change got into a capture that began before it");
+        }
+        return result;
+    }
+
+    static <T> T found(QueueSearch<T> search) {
+        return search.step() ? found(search) : search.found();
     }
 
     /** For a state so large that verifying it takes long. */

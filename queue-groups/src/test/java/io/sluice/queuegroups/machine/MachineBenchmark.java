@@ -119,6 +119,7 @@ final class MachineBenchmark {
                 "heap per waiting message, runs of one: %.1f B%n", (double) (usedHeap() - before) / waiting));
         start = System.nanoTime();
         Snapshot snapshot = bench.machine.capture();
+        snapshot.parts();
         report.append(
                 String.format("capture of %d waiting messages: %.2f ms%n", waiting, (System.nanoTime() - start) / 1e6));
         start = System.nanoTime();

@@ -61,6 +61,16 @@ class PlantedMachineFaultsTest {
     }
 
     @Test
+    void findsAConsumerThatChangesBeforeACaptureHasIt() throws Exception {
+        finds("group/Consumers", "subscription(subscriber).find(client)", "subscriber");
+    }
+
+    @Test
+    void findsASubscriptionThatChangesBeforeACaptureHasIt() throws Exception {
+        finds("queue/TopicSubscriptions", "byId.beforeChange(next.id());", "");
+    }
+
+    @Test
     void findsPrioritiesThatAreReversed() throws Exception {
         finds("store/LaneSource", "- ageMs * lane.priority()", "+ ageMs * lane.priority()");
     }

@@ -149,11 +149,11 @@ class ShardMachineTest {
     @Test
     void noticesThatItsStateDiffersFromTheLeaders() {
         h.apply(new StateHashCommand(StateHashCommand.FORM, 0, 0).forShard());
-        long hash = h.machine.loggedHash();
-        h.apply(new StateHashCommand(StateHashCommand.FORM, h.machine.loggedHashIndex(), hash).forShard());
-        assertThat(h.machine.divergedIndex()).isZero();
-        h.apply(new StateHashCommand(StateHashCommand.FORM, h.machine.loggedHashIndex(), hash + 1).forShard());
-        assertThat(h.machine.divergedIndex()).isEqualTo(h.index);
+        long hash = h.machine.hashes().hash();
+        h.apply(new StateHashCommand(StateHashCommand.FORM, h.machine.hashes().index(), hash).forShard());
+        assertThat(h.machine.hashes().divergedIndex()).isZero();
+        h.apply(new StateHashCommand(StateHashCommand.FORM, h.machine.hashes().index(), hash + 1).forShard());
+        assertThat(h.machine.hashes().divergedIndex()).isEqualTo(h.index);
     }
 
     @Test
@@ -218,13 +218,13 @@ class ShardMachineTest {
         subscribe(1);
         long laterBoot = new Origin(1, 2, 0).pack();
         h.apply(new SubscribeCommand(10, 10, 1 << 20).from(TENANT, GROUP, laterBoot, 3));
-        assertThat(h.machine.origins()).containsExactly(ORIGIN, laterBoot);
+        assertThat(Harness.found(h.machine.origins())).containsExactly(ORIGIN, laterBoot);
         List<Sent> sent = h.apply(new GatewayLostCommand(1, 1, 0).forShard());
         assertThat(only(sent, Effect.Deliver.class))
                 .extracting(Effect.Deliver::sender)
                 .containsOnly(3L);
         assertThat(h.ids(sent)).containsExactly(1L, 2L, 3L, 4L);
-        assertThat(h.machine.origins()).containsExactly(laterBoot);
+        assertThat(Harness.found(h.machine.origins())).containsExactly(laterBoot);
     }
 
     @Test

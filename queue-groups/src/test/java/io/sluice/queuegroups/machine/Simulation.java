@@ -150,7 +150,11 @@ final class Simulation {
         assertThat(machine.quarantineCause(GROUP)).isNull();
         machine.verify();
         told.computeIfAbsent(machine, ToldChanges::new).verify(1 + (int) (index % 5));
-        replica.apply(index, entry, Effects.DROP);
+        // Of the replica, since a look at a queue would copy it and hide that a change does not.
+        Harness.duringCapture(replica, () -> {
+            replica.apply(index, entry, Effects.DROP);
+            return index;
+        });
     }
 
     /** Applies the actions as one entry. */

@@ -113,7 +113,10 @@ class TopicBenchmark {
     @Test
     void idleSubscriptions() {
         Topic topic = new Topic(100_000, i -> "#");
-        LOG.info("100,000 idle: capture " + median(7, () -> time(topic.h.machine::capture)) + " ns, figures "
-                + median(7, () -> time(() -> topic.h.stats(10))) + " ns, TICK " + median(100, topic::tick) + " ns");
+        for (int round = 0; round < 3; round++) {
+            ManyQueuesBenchmark.report("100,000 idle: capture", () -> topic.h.machine.capture()::step);
+        }
+        LOG.info("100,000 idle: figures " + median(7, () -> time(() -> topic.h.stats(10))) + " ns, TICK "
+                + median(100, topic::tick) + " ns");
     }
 }

@@ -330,7 +330,7 @@ class WorkQueueTest {
         send(10, plain(1, 10));
         h.apply(h.settle(1, epoch, 1, ack(2, 2)));
         long old = h.index - 1;
-        List<LiveRun> live = h.machine.liveRuns(old, old, 1 << 20);
+        List<LiveRun> live = Harness.found(h.machine.liveRuns(old, old, 1 << 20));
         assertThat(live).extracting(LiveRun::count).containsExactly(1, 2, 1, 5);
         List<MessageRange> moves = live.stream()
                 .map(run -> new MessageRange(run.index(), run.firstOrdinal(), run.count()))
@@ -341,7 +341,7 @@ class WorkQueueTest {
                 .toList();
         h.apply(new RelocateCommand(10, moves, Messages.encode(specs)).forGroup(TENANT, GROUP));
         h.log.remove(old);
-        assertThat(h.machine.liveRuns(old, old, 1 << 20)).isEmpty();
+        assertThat(Harness.found(h.machine.liveRuns(old, old, 1 << 20))).isEmpty();
         h.apply(new UnsubscribeCommand().from(TENANT, GROUP, ORIGIN, 1));
         assertThat(h.ids(h.apply(h.subscribe(2, 10, 100)))).containsExactly(1L, 4L, 5L, 6L, 7L, 8L, 9L, 10L);
     }

@@ -1,10 +1,20 @@
 package io.sluice.queuegroups.machine.context;
 
 import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.store.Ledger;
 
-/** What the parts of one group's machine share: who they are, the bounds, machine time, and the way out for effects. */
-public record GroupContext(long tenantId, long groupId, Ledger ledger, ShardScope shard) {
+/**
+ * What the parts of one group's machine share: who they are, the bounds, machine time, and the way out for effects.
+ *
+ * @param groups of the shard
+ */
+public record GroupContext(long tenantId, long groupId, Ledger ledger, ShardScope shard, StateMap<?> groups) {
+    /** Must be called before a command for another group changes this one. */
+    public void beforeChange() {
+        groups.beforeChange(groupId);
+    }
+
     public MachineLimits limits() {
         return shard.limits();
     }

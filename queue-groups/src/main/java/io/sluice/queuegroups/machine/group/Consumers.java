@@ -23,6 +23,7 @@ import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.subscription.Pulls;
 import io.sluice.queuegroups.machine.subscription.Subscriber;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import java.util.Collection;
@@ -68,8 +69,14 @@ public final class Consumers {
         queues.touch(queue(subscriber), subscription(subscriber));
     }
 
+    /** Also looks its subscription up: a capture must see that before the consumer changes. */
+    private @Nullable Subscriber get(ClientKey client) {
+        Subscriber subscriber = consumers.get(client);
+        return subscriber == null ? null : subscription(subscriber).find(client);
+    }
+
     private @Nullable Subscriber find(CommandReader command) {
-        Subscriber subscriber = consumers.get(ClientKey.of(command));
+        Subscriber subscriber = get(ClientKey.of(command));
         if (subscriber == null) {
             fail(command, ErrorCode.NOT_FOUND, "no such consumer");
         }
@@ -80,7 +87,7 @@ public final class Consumers {
     void subscribe(CommandReader command, IntSupplier epochs) {
         SubscribeCommand subscribe = SubscribeCommand.read(command.payload());
         ClientKey client = ClientKey.of(command);
-        Subscriber known = consumers.get(client);
+        Subscriber known = get(client);
         Subscription subscription = subscription(command, subscribe, known);
         if (subscription == null) {
             return;
@@ -112,7 +119,7 @@ public final class Consumers {
 
     void unsubscribe(CommandReader command) {
         UnsubscribeCommand.read(command.payload());
-        Subscriber subscriber = consumers.get(ClientKey.of(command));
+        Subscriber subscriber = get(ClientKey.of(command));
         if (subscriber == null) {
             fail(command, ErrorCode.NOT_FOUND, "no such consumer");
         } else {
@@ -210,8 +217,8 @@ public final class Consumers {
         ClientKey older = new ClientKey(attach.oldOrigin(), attach.oldSender());
         long lastTag = attach.lastTag();
         ClientKey client = ClientKey.of(command);
-        Subscriber subscriber = consumers.get(older);
-        Subscriber own = consumers.get(client);
+        Subscriber subscriber = get(older);
+        Subscriber own = get(client);
         if (subscriber == null && own != null) {
             // Said again, because the answer was lost: the older one is this one now.
             subscription(own).repeatTakeOver(own, lastTag);
@@ -233,12 +240,17 @@ public final class Consumers {
     }
 
     /**
-     * The gateway of these consumers is gone, which is no fault of their messages. Nobody is told.
+     * The gateway of these consumers and pull receives is gone, which is no fault of their messages. Nobody is told.
      *
      * @param graceMs 0: they are removed at once; else those that have no grace yet get this one
      */
-    void lose(Predicate<ClientKey> lost, long graceMs) {
-        for (Subscriber subscriber : List.copyOf(consumers.values())) {
+    public void lose(Queue queue, Subscription subscription, Predicate<ClientKey> lost, long graceMs) {
+        queues.touch(queue, subscription);
+        Pulls pulls = subscription.pulls();
+        if (pulls != null) {
+            pulls.lose(lost);
+        }
+        for (Subscriber subscriber : List.copyOf(subscription.subscribers())) {
             if (!lost.test(subscriber.client())) {
                 continue;
             }
@@ -260,7 +272,9 @@ public final class Consumers {
             if (subscriber.attached()) {
                 continue;
             }
-            if (subscriber.detachedUntilMs() <= context.nowMs() && budget.take(1 + subscriber.leaseCount())) {
+            if (subscriber.detachedUntilMs() <= context.nowMs()
+                    && budget.take(1 + subscriber.leaseCount())
+                    && budget.visit()) {
                 giveUp(subscriber);
             } else {
                 nextGraceEndMs = Math.min(nextGraceEndMs, subscriber.detachedUntilMs());
@@ -286,17 +300,9 @@ public final class Consumers {
         }
     }
 
-    /** Forgets those of a queue that was closed. */
-    void forget(long queueId) {
-        consumers.values().removeIf(subscriber -> subscriber.queueId() == queueId);
-    }
-
-    /** Forgets those of a subscription that was deleted. */
-    void forget(long queueId, long subscriptionId) {
-        consumers
-                .values()
-                .removeIf(
-                        subscriber -> subscriber.queueId() == queueId && subscriber.subscriptionId() == subscriptionId);
+    /** Forgets those of a subscription that is about to be closed. */
+    void forget(Subscription subscription) {
+        subscription.subscribers().forEach(subscriber -> consumers.remove(subscriber.client()));
     }
 
     void announceClosed(ErrorCode code, String why) {
@@ -309,7 +315,7 @@ public final class Consumers {
     /** Answers a question about a consumer; changes nothing. */
     public void answer(long origin, ConsumerAsk ask, BiConsumer<ClientKey, Effect> emit) {
         ClientKey client = new ClientKey(origin, ask.sender());
-        Subscriber subscriber = consumers.get(client);
+        Subscriber subscriber = get(client);
         if (subscriber == null) {
             emit.accept(client, unknown(ask.sender(), ask.epoch()));
         } else if (subscriber.epoch() == ask.epoch() && ask.afterTag() != ConsumerAsk.NO_TAG) {

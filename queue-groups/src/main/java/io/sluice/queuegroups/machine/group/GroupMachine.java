@@ -22,9 +22,7 @@ import io.sluice.queuegroups.machine.store.Chunk;
 import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
-import io.sluice.queuegroups.machine.subscription.Subscription;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -94,7 +92,12 @@ public final class GroupMachine {
 
     /** Whether nothing is left of a deleted group. */
     boolean gone() {
-        return deleted && releases.isEmpty();
+        return deleted && !isReleasing();
+    }
+
+    /** Whether ticks have messages to release, or the queues of a deleted group to close. */
+    private boolean isReleasing() {
+        return !releases.isEmpty() || deleted && !queues.isEmpty();
     }
 
     long dueMs() {
@@ -108,7 +111,7 @@ public final class GroupMachine {
 
     /** Whether its topics have more to give out, though nothing is due. */
     boolean hasWaiting() {
-        return !isStill() && queues.anyWaiting();
+        return !isStill() && !deleted && queues.anyWaiting();
     }
 
     public boolean held() {
@@ -138,11 +141,8 @@ public final class GroupMachine {
         return consumers;
     }
 
-    /** Of gateways that own a producer or a consumer, or sent a pull receive; some more than once. */
-    void forEachOrigin(LongConsumer visitor) {
-        producers.forEachOwner(visitor::accept);
-        consumers.all().forEach(subscriber -> visitor.accept(subscriber.client().origin()));
-        pulls.forEachOrigin(visitor);
+    public int producerCount() {
+        return producers.size();
     }
 
     Producers producers() {
@@ -202,30 +202,20 @@ public final class GroupMachine {
     public void settleDue() {
         dueMs = Math.min(dueMs, queues.dispatch());
         dueMs = Math.min(dueMs, Math.min(producers.nextDueMs(), consumers.nextDueMs()));
-        dueMs = releases.isEmpty() ? dueMs : Math.min(dueMs, context.nowMs());
+        dueMs = isReleasing() ? Math.min(dueMs, context.nowMs()) : dueMs;
     }
 
     private void delete(CommandReader command) {
         if (DeleteGroupCommand.read(command.payload()).controlIndex() >= controlIndex) {
             deleted = true;
-            for (Queue queue : queues.removeAll()) {
-                queueCommands.close(queue, "the queue group was deleted");
-                consumers.forget(queue.definition().queueId());
-            }
+            queueCommands.closeSome(new WorkBudget(context.limits().tickWorkCount()));
             producers.forgetAll();
         }
     }
 
-    /**
-     * The gateway of these clients is gone.
-     *
-     * @param graceMs time in which they may take their consumers over from elsewhere
-     */
-    public void lose(Predicate<ClientKey> lost, long graceMs) {
+    /** The gateway of these clients is gone. */
+    public void loseProducers(Predicate<ClientKey> lost) {
         producers.lose(lost);
-        consumers.lose(lost, graceMs);
-        pulls.lose(lost);
-        settleDue();
     }
 
     /** Continues here after a hold. Commands were dropped meanwhile, so clients are told to send them again. */
@@ -255,23 +245,27 @@ public final class GroupMachine {
         }
     }
 
-    /** Queues that a bound held up go on. */
-    public void limitsChanged() {
-        queues.touchLoose();
-        settleDue();
-    }
-
     /** Lets what is due happen, as far as the budget goes. */
     public void tick(WorkBudget budget) {
         releases.step(budget);
-        consumers.tick(budget);
-        producers.tick(budget);
-        queues.tick(budget);
-        queues.dispatch();
-        dueMs = Math.min(queues.nextDueMs(), Math.min(producers.nextDueMs(), consumers.nextDueMs()));
-        if (budget.exhausted() || !releases.isEmpty()) {
+        if (deleted) {
+            queueCommands.closeSome(budget);
+        } else {
+            consumers.tick(budget);
+            producers.tick(budget);
+            queues.tick(budget);
+            queues.dispatch();
+        }
+        dueMs = nextDueMs();
+        if (budget.exhausted() || isReleasing()) {
             dueMs = Math.min(dueMs, context.nowMs());
         }
+    }
+
+    /** Never in the past, where a restored replica may have noted other times. */
+    private long nextDueMs() {
+        long clientsMs = Math.min(producers.nextDueMs(), consumers.nextDueMs());
+        return Math.max(context.nowMs(), Math.min(queues.nextDueMs(), clientsMs));
     }
 
     public long quarantinedIndex() {
@@ -294,33 +288,13 @@ public final class GroupMachine {
         return "queue group " + name + " is quarantined after an internal error; an operator must look at it";
     }
 
-    int laneCount() {
-        return queues.all().stream().mapToInt(Queue::laneCount).sum();
-    }
-
-    /** Runs that are checked out, wait for redelivery or for their key. */
-    int looseRuns() {
-        return queues.all().stream()
-                .flatMap(queue -> queue.subscriptions().stream())
-                .mapToInt(Subscription::looseRuns)
-                .sum();
-    }
-
-    /** Subscriptions that count against the tenant's bound. */
-    int topicSubscriptions() {
-        return queues.all().stream()
-                .filter(queue -> queue.definition().form() != GroupForm.WORK)
-                .mapToInt(queue -> queue.subscriptions().size())
-                .sum();
-    }
-
     /** Tells the ledger, which has forgotten it, what counts against the tenant's bounds. */
     void count() {
         producers.count();
-        context.ledger().loosen(looseRuns());
-        context.ledger().subscribe(topicSubscriptions());
+        context.ledger().loosen(queues.looseRuns());
+        context.ledger().subscribe(queues.topicSubscriptions());
         context.ledger().rememberIds(queues.deduplication().ids());
-        context.ledger().addLanes(laneCount());
+        context.ledger().addLanes(queues.laneCount());
     }
 
     /** Visits every run that pins an entry, with its queue's id, except those of unwanted chunks. */
@@ -345,9 +319,9 @@ public final class GroupMachine {
         queues.verify();
         producers.verify();
         consumers.verify();
-        long due = Math.min(queues.nextDueMs(), Math.min(producers.nextDueMs(), consumers.nextDueMs()));
+        long due = nextDueMs();
         Check.that(dueMs <= due, "a group is due at " + due + " but says " + dueMs);
-        Check.that(releases.isEmpty() || dueMs <= context.nowMs(), "messages wait for their release without end");
+        Check.that(!isReleasing() || dueMs <= context.nowMs(), "messages wait for their release without end");
     }
 
     void write(StateWriter out) {

@@ -7,8 +7,10 @@ import io.sluice.queuegroups.machine.context.ShardScope;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.DueTimes;
+import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.Ledger;
 import io.sluice.queuegroups.machine.store.PinTable;
 import io.sluice.queuegroups.machine.store.Run;
@@ -16,11 +18,10 @@ import io.sluice.queuegroups.machine.store.ShardTotals;
 import io.sluice.queuegroups.machine.store.TenantUsage;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import it.unimi.dsi.fastutil.longs.Long2ObjectLinkedOpenHashMap;
+import it.unimi.dsi.fastutil.longs.LongArrayList;
 import it.unimi.dsi.fastutil.longs.LongLinkedOpenHashSet;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,7 @@ public final class Groups {
     private final ShardScope scope;
     private final PinTable pins = new PinTable();
     private final ShardTotals totals = new ShardTotals();
-    private final Long2ObjectLinkedOpenHashMap<GroupMachine> groups = new Long2ObjectLinkedOpenHashMap<>();
+    private final StateMap<GroupMachine> groups = new StateMap<>();
     private final LongLinkedOpenHashSet deleted = new LongLinkedOpenHashSet();
     private final Long2ObjectLinkedOpenHashMap<Ledger> tenants = new Long2ObjectLinkedOpenHashMap<>();
     private final DueTimes due = new DueTimes();
@@ -45,7 +46,7 @@ public final class Groups {
     }
 
     public Collection<GroupMachine> all() {
-        return groups.values();
+        return groups.all();
     }
 
     public TenantUsage usage(long tenantId) {
@@ -55,7 +56,7 @@ public final class Groups {
 
     @Nullable
     public GroupMachine find(long groupId) {
-        return groups.get(groupId);
+        return groups.find(groupId);
     }
 
     public boolean wasDeleted(long groupId) {
@@ -64,7 +65,7 @@ public final class Groups {
 
     public GroupContext context(long tenantId, long groupId) {
         Ledger ledger = tenants.computeIfAbsent(tenantId, id -> new Ledger(id, pins, totals));
-        return new GroupContext(tenantId, groupId, ledger, scope);
+        return new GroupContext(tenantId, groupId, ledger, scope, groups);
     }
 
     public void add(GroupMachine group) {
@@ -75,19 +76,15 @@ public final class Groups {
     /** What is here of it is what it left when it went to another shard; it may come back. */
     public void goneElsewhere(long groupId) {
         deleted.remove(groupId);
-        GroupMachine group = groups.get(groupId);
+        GroupMachine group = groups.find(groupId);
         if (group != null) {
             group.left(true);
         }
     }
 
-    /** Origins that own something here, sorted, each once. */
-    public long[] origins() {
-        TreeSet<Long> origins = new TreeSet<>();
-        for (GroupMachine group : groups.values()) {
-            group.forEachOrigin(origins::add);
-        }
-        return origins.stream().mapToLong(Long::longValue).toArray();
+    @Nullable
+    GroupMachine after(long groupId) {
+        return groups.after(groupId);
     }
 
     /** Notes when the group is due, and lets it go if it is deleted and empty; after every command. */
@@ -122,16 +119,9 @@ public final class Groups {
         return due.nextMs();
     }
 
-    /** The groups that are due now, the one that waits longest first. */
-    public List<GroupMachine> due() {
-        List<GroupMachine> result = new ArrayList<>();
-        for (long groupId : due.dueBy(scope.nowMs())) {
-            GroupMachine group = groups.get(groupId);
-            if (group != null) {
-                result.add(group);
-            }
-        }
-        return result;
+    /** Ids of the groups for the next TICK, the one that waits longest first. */
+    public LongArrayList due() {
+        return due.dueBy(scope.nowMs(), WorkBudget.MOST_VISITS);
     }
 
     /**
@@ -140,7 +130,7 @@ public final class Groups {
      */
     public void recount(long tenantId) {
         context(tenantId, 0).ledger().forgetBounded();
-        for (GroupMachine group : groups.values()) {
+        for (GroupMachine group : groups.all()) {
             if (group.tenantId() == tenantId && group.quarantinedIndex() == 0) {
                 group.count();
             }
@@ -151,7 +141,7 @@ public final class Groups {
     public void verify(Consumer<PinTable> others) {
         Groups expected = new Groups(scope);
         boolean quarantine = false;
-        for (GroupMachine group : groups.values()) {
+        for (GroupMachine group : groups.all()) {
             quarantine |= group.quarantinedIndex() != 0;
             if (group.quarantinedIndex() == 0) {
                 group.verify();
@@ -159,7 +149,7 @@ public final class Groups {
             Ledger ledger = expected.context(group.tenantId(), group.groupId()).ledger();
             group.forEachRun(chunk -> true, (queueId, run) -> ledger.hold(run));
             group.forEachPendingRelease(ledger::hold);
-            ledger.subscribe(group.topicSubscriptions());
+            ledger.subscribe(group.queues().topicSubscriptions());
             for (Queue queue : group.queues().all()) {
                 for (Subscription subscription : queue.subscriptions()) {
                     ledger.loosen(subscription.looseRuns());
@@ -167,7 +157,7 @@ public final class Groups {
                 }
             }
             ledger.rememberIds(group.queues().deduplication().ids());
-            ledger.addLanes(group.laneCount());
+            ledger.addLanes(group.queues().laneCount());
             ledger.remember(group.producers().bytes());
             Check.same(group.dueMs(), due.of(group.groupId()), "due time of a group");
         }
@@ -185,12 +175,11 @@ public final class Groups {
     public void write(StateWriter out) {
         out.varint(deleted.size());
         deleted.forEach(out::varint);
-        out.varint(groups.size());
-        for (GroupMachine group : groups.values()) {
-            out.varint(group.tenantId());
-            out.varint(group.groupId());
-            group.write(out);
-        }
+        groups.write(out, (group, to) -> {
+            to.varint(group.tenantId());
+            to.varint(group.groupId());
+            group.write(to);
+        });
     }
 
     public void read(StateReader in) {
@@ -202,7 +191,7 @@ public final class Groups {
             add(group);
             changed(group);
         }
-        groups.values().stream()
+        groups.all().stream()
                 .filter(group -> group.quarantinedIndex() != 0)
                 .forEach(group -> recount(group.tenantId()));
     }

@@ -1,34 +1,61 @@
 package io.sluice.queuegroups.machine.group;
 
+import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.store.LiveRun;
 import io.sluice.queuegroups.machine.store.Run;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 
 /** Finds what is still alive in a range of log entries. */
-public final class LiveRuns {
+public final class LiveRuns implements QueueSearch<List<LiveRun>>, QueueWalk.Visitor {
+    private static final int RUNS_A_UNIT = 16;
     private static final Comparator<LiveRun> ORDER = Comparator.comparingLong(LiveRun::groupId)
             .thenComparingLong(LiveRun::queueId)
             .thenComparingLong(LiveRun::index)
             .thenComparingInt(LiveRun::firstOrdinal);
 
-    private LiveRuns() {}
+    private final Groups groups;
+    private final long firstIndex;
+    private final long lastIndex;
+    private final QueueWalk walk = new QueueWalk();
+    private final List<LiveRun> found = new ArrayList<>();
+    private long bytesLeft;
+    private int seenRuns;
 
-    public static List<LiveRun> find(Collection<GroupMachine> groups, long firstIndex, long lastIndex, long maxBytes) {
-        List<LiveRun> found = new ArrayList<>();
-        long[] bytes = new long[1];
-        for (GroupMachine group : groups) {
-            group.forEachRun(
-                    chunk -> bytes[0] < maxBytes && chunk.maxIndex() >= firstIndex && chunk.minIndex() <= lastIndex,
-                    (queueId, run) -> {
-                        if (bytes[0] < maxBytes && run.index() >= firstIndex && run.index() <= lastIndex) {
-                            bytes[0] += run.bytes();
-                            found.add(of(group, queueId, run));
-                        }
-                    });
-        }
+    public LiveRuns(Groups groups, long firstIndex, long lastIndex, long maxBytes) {
+        this.groups = groups;
+        this.firstIndex = firstIndex;
+        this.lastIndex = lastIndex;
+        this.bytesLeft = maxBytes;
+    }
+
+    @Override
+    public boolean step() {
+        return walk.step(groups, this) && bytesLeft > 0;
+    }
+
+    @Override
+    public int group(GroupMachine group) {
+        return 0;
+    }
+
+    @Override
+    public int queue(GroupMachine group, Queue queue) {
+        seenRuns = 0;
+        queue.forEachRun(
+                chunk -> bytesLeft > 0 && chunk.maxIndex() >= firstIndex && chunk.minIndex() <= lastIndex, run -> {
+                    seenRuns++;
+                    if (bytesLeft > 0 && run.index() >= firstIndex && run.index() <= lastIndex) {
+                        bytesLeft -= run.bytes();
+                        found.add(of(group, queue.definition().queueId(), run));
+                    }
+                });
+        return seenRuns / RUNS_A_UNIT;
+    }
+
+    @Override
+    public List<LiveRun> found() {
         found.sort(ORDER);
         return once(found);
     }

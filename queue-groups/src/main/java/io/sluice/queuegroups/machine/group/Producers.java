@@ -231,6 +231,7 @@ final class Producers implements IdleProducers {
         if (idle.isEmpty()) {
             return false;
         }
+        context.beforeChange();
         remove(idle.first());
         return true;
     }
@@ -255,6 +256,10 @@ final class Producers implements IdleProducers {
         return idle.isEmpty()
                 ? Run.NEVER
                 : idle.first().lastUsedMs() + context.limits().producerExpiryMs();
+    }
+
+    int size() {
+        return byName.size();
     }
 
     void forEachOwner(LongConsumer visitor) {

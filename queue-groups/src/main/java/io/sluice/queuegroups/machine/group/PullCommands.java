@@ -19,8 +19,6 @@ import io.sluice.queuegroups.machine.subscription.Pulls;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import java.util.BitSet;
 import java.util.List;
-import java.util.function.LongConsumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Pull receives of one group, over all its queues: what gateways ask for their clients. */
@@ -111,28 +109,5 @@ final class PullCommands {
                 ? pulls.extend(settlement.tag(), settlement.delayMs())
                 : pulls.settle(settlement.tag(), outcome, settlement.delayMs());
         return held || pulls.settleLate(settlement.position(), outcome, settlement.delayMs());
-    }
-
-    void lose(Predicate<ClientKey> lost) {
-        for (Queue queue : queues.all()) {
-            for (Subscription subscription : queue.subscriptions()) {
-                Pulls pulls = subscription.pulls();
-                if (pulls != null) {
-                    pulls.lose(lost);
-                    queues.touch(queue);
-                }
-            }
-        }
-    }
-
-    void forEachOrigin(LongConsumer visitor) {
-        for (Queue queue : queues.all()) {
-            for (Subscription subscription : queue.subscriptions()) {
-                Pulls pulls = subscription.pulls();
-                if (pulls != null) {
-                    pulls.forEachOrigin(visitor);
-                }
-            }
-        }
     }
 }

@@ -19,6 +19,7 @@ import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.queue.TopicQueue;
 import io.sluice.queuegroups.machine.queue.WorkQueue;
+import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Relocation;
 import io.sluice.queuegroups.machine.subscription.Pulls;
@@ -49,17 +50,24 @@ final class QueueCommands {
         Queue queue = queues.remove(delete.queueId(), delete.controlIndex());
         if (queue != null) {
             close(queue, "queue " + queue.definition().name() + " was deleted");
-            consumers.forget(delete.queueId());
+        }
+    }
+
+    /** Closes the next queues of a deleted group. */
+    void closeSome(WorkBudget budget) {
+        while (!queues.isEmpty() && budget.visit()) {
+            close(queues.removeFirst(), "the queue group was deleted");
         }
     }
 
     /** Drops everything of a queue, and emits how much: its figures cannot be read any more. */
-    void close(Queue queue, String why) {
+    private void close(Queue queue, String why) {
         long messages = queue.heldMessages();
         if (messages > 0) {
             String name = queue.definition().name();
             context.emit(NODE, new Effect.QueueDeleted(context.tenantId(), name, messages));
         }
+        queue.subscriptions().forEach(consumers::forget);
         queue.close(releases, why);
     }
 
@@ -137,16 +145,8 @@ final class QueueCommands {
             case PURGE -> topic.purge(wanted.name());
             case PAUSE -> topic.pause(wanted.name(), true);
             case RESUME -> topic.pause(wanted.name(), false);
-            case DELETE -> deleteSubscription(topic, wanted);
+            case DELETE -> topic.delete(wanted.name(), consumers::forget);
         };
-    }
-
-    private boolean deleteSubscription(TopicQueue topic, ChangeSubscriptionCommand wanted) {
-        Subscription deleted = topic.delete(wanted.name());
-        if (deleted != null) {
-            consumers.forget(wanted.queueId(), deleted.id());
-        }
-        return deleted != null;
     }
 
     private void refuse(CommandReader command, String why) {

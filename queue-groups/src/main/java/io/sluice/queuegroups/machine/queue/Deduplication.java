@@ -4,10 +4,10 @@ import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.DueTimes;
+import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
-import it.unimi.dsi.fastutil.longs.Long2ObjectAVLTreeMap;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Keeps repeated messages out of those queues of a group that look for them, whatever their form. */
 public final class Deduplication {
     private final GroupContext context;
-    private final Long2ObjectAVLTreeMap<Repeats> queues = new Long2ObjectAVLTreeMap<>();
+    private final StateMap<Repeats> queues = new StateMap<>();
     private final DueTimes due = new DueTimes();
 
     Deduplication(GroupContext context) {
@@ -24,7 +24,7 @@ public final class Deduplication {
 
     void define(QueueDefinition definition) {
         long queueId = definition.queueId();
-        Repeats before = queues.get(queueId);
+        Repeats before = queues.find(queueId);
         if (before != null && before.fits(definition)) {
             before.redefine(definition);
             due.set(queueId, before.nextDueMs());
@@ -46,21 +46,15 @@ public final class Deduplication {
 
     /** Repeats of what the queue took so far are new to it. */
     public void forget(long queueId) {
-        Repeats repeats = queues.get(queueId);
+        Repeats repeats = queues.find(queueId);
         if (repeats != null) {
             repeats.clear();
             due.set(queueId, repeats.nextDueMs());
         }
     }
 
-    void clear() {
-        queues.values().forEach(Repeats::close);
-        queues.clear();
-        due.clear();
-    }
-
     private @Nullable Repeats of(Queue queue) {
-        return queues.isEmpty() ? null : queues.get(queue.definition().queueId());
+        return queues.isEmpty() ? null : queues.find(queue.definition().queueId());
     }
 
     /** Gives the queue what is new of the messages. @return how many of the first are in the queue, or were before */
@@ -93,7 +87,7 @@ public final class Deduplication {
 
     /** Forgets ids that are over. */
     void tick(WorkBudget budget) {
-        for (long queueId : due.dueBy(context.nowMs())) {
+        for (long queueId : due.dueBy(context.nowMs(), WorkBudget.MOST_VISITS)) {
             Repeats repeats = queues.get(queueId);
             repeats.tick(budget);
             due.set(queueId, repeats.nextDueMs());
@@ -106,7 +100,7 @@ public final class Deduplication {
 
     /** Ids that are remembered. */
     public long ids() {
-        return queues.values().stream().mapToLong(Repeats::ids).sum();
+        return queues.all().stream().mapToLong(Repeats::ids).sum();
     }
 
     void verify() {
@@ -117,11 +111,12 @@ public final class Deduplication {
     }
 
     void write(StateWriter out) {
-        queues.values().forEach(repeats -> repeats.write(out));
+        queues.write(out, Repeats::write);
     }
 
     /** After the queues were defined. */
     void read(StateReader in) {
+        Check.same(queues.size(), in.count(), "queues that remember ids");
         queues.forEach((queueId, repeats) -> {
             repeats.read(in);
             due.set(queueId, repeats.nextDueMs());

@@ -31,9 +31,10 @@ public interface Queue {
     /** Its figures may be others than before. */
     void changed();
 
+    /** Without those of a topic that are dormant: they have no consumers and hold no messages. */
     Collection<Subscription> subscriptions();
 
-    /** Null where there is none with this id. */
+    /** Null where there is none with this id, or it is dormant. */
     @Nullable
     Subscription subscription(long id);
 

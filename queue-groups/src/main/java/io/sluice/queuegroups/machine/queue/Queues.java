@@ -5,6 +5,7 @@ import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.DueTimes;
+import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
@@ -12,19 +13,20 @@ import io.sluice.queuegroups.machine.store.DeadLetterOrigin;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.subscription.DeadLetters;
 import io.sluice.queuegroups.machine.subscription.Subscription;
-import it.unimi.dsi.fastutil.longs.Long2ObjectLinkedOpenHashMap;
 import it.unimi.dsi.fastutil.longs.LongArrayList;
 import it.unimi.dsi.fastutil.longs.LongLinkedOpenHashSet;
 import it.unimi.dsi.fastutil.objects.ObjectLinkedOpenHashSet;
-import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The queues of one group, which of them were deleted, and which may have something to give out. */
 public final class Queues implements DeadLetters {
+    private static final long LARGE_PRIME = 2_654_435_761L;
+
     private final GroupContext context;
-    private final Long2ObjectLinkedOpenHashMap<Queue> queues = new Long2ObjectLinkedOpenHashMap<>(2);
+    private final StateMap<Queue> queues = new StateMap<>();
     private final LongLinkedOpenHashSet deleted = new LongLinkedOpenHashSet(2);
     private final ObjectLinkedOpenHashSet<Queue> touched = new ObjectLinkedOpenHashSet<>(2);
     private final DueTimes due = new DueTimes();
@@ -40,11 +42,20 @@ public final class Queues implements DeadLetters {
 
     @Nullable
     public Queue find(long queueId) {
-        return queues.get(queueId);
+        return queues.find(queueId);
     }
 
     public Collection<Queue> all() {
-        return queues.values();
+        return queues.all();
+    }
+
+    public boolean isEmpty() {
+        return queues.isEmpty();
+    }
+
+    /** The queue with the next greater id. */
+    public @Nullable Queue after(long queueId) {
+        return queues.after(queueId);
     }
 
     public Deduplication deduplication() {
@@ -68,7 +79,7 @@ public final class Queues implements DeadLetters {
 
     /** An older definition than the one held changes nothing, nor does one of a deleted queue. */
     public void define(QueueDefinition definition) {
-        Queue queue = queues.get(definition.queueId());
+        Queue queue = queues.find(definition.queueId());
         if (deleted.contains(definition.queueId())) {
             return;
         }
@@ -88,29 +99,37 @@ public final class Queues implements DeadLetters {
     /** The queue leaves; its id never comes back. @return null where there is none, or its definition is newer */
     @Nullable
     public Queue remove(long queueId, long controlIndex) {
-        Queue queue = queues.get(queueId);
+        Queue queue = queues.find(queueId);
         if (queue != null && queue.definition().controlIndex() > controlIndex) {
             return null;
         }
         deleted.add(queueId);
+        return queue == null ? null : remove(queue);
+    }
+
+    private Queue remove(Queue queue) {
+        long queueId = queue.definition().queueId();
         due.set(queueId, Run.NEVER);
         deduplication.remove(queueId);
-        Queue removed = queues.remove(queueId);
-        if (removed != null) {
-            removed.changed();
-            waiting.remove(removed);
-        }
-        return removed;
+        queues.remove(queueId);
+        waiting.remove(queue);
+        queue.changed();
+        return queue;
+    }
+
+    /** For a group that is deleted, and still has queues. */
+    public Queue removeFirst() {
+        return remove(Objects.requireNonNull(queues.after(null)));
     }
 
     @Override
     public int room(long queueId, Run run) {
-        return queues.get(queueId) instanceof WorkQueue queue ? queue.room(run) : 0;
+        return queues.find(queueId) instanceof WorkQueue queue ? queue.room(run) : 0;
     }
 
     @Override
     public String name(long queueId) {
-        Queue queue = queues.get(queueId);
+        Queue queue = queues.find(queueId);
         return queue == null ? "" : queue.definition().name();
     }
 
@@ -141,7 +160,7 @@ public final class Queues implements DeadLetters {
     /** @param toQueueId 0 for where the messages came from */
     private @Nullable WayBack wayBack(long toQueueId, Run run) {
         DeadLetterOrigin origin = toQueueId == 0 ? run.origin() : null;
-        Queue queue = queues.get(origin == null ? toQueueId : origin.queueId());
+        Queue queue = queues.find(origin == null ? toQueueId : origin.queueId());
         RedriveTarget target = queue == null
                 ? null
                 : queue.redriveTarget(origin == null ? Subscription.ONLY : origin.subscriptionId());
@@ -174,7 +193,10 @@ public final class Queues implements DeadLetters {
 
     /** Queues that did not give out all that they can get their turn in the next {@link #dispatch}. */
     public void touchWaiting() {
-        queues.values().stream().filter(waiting::contains).forEach(this::touch);
+        waiting.stream()
+                .mapToLong(queue -> queue.definition().queueId())
+                .sorted()
+                .forEach(queueId -> touch(queues.get(queueId)));
     }
 
     /** Whether a further {@link #dispatch} would give out more, though nothing is due. */
@@ -197,7 +219,7 @@ public final class Queues implements DeadLetters {
     public long noteDue(Queue queue) {
         queue.changed();
         long dueMs = queue.nextDueMs();
-        if (queues.get(queue.definition().queueId()) == queue) {
+        if (queues.find(queue.definition().queueId()) == queue) {
             due.set(queue.definition().queueId(), dueMs);
             noteWaiting(queue);
         }
@@ -218,50 +240,58 @@ public final class Queues implements DeadLetters {
 
     /** Looks at queues that are due only: a group may have thousands. */
     public void tick(WorkBudget budget) {
-        LongArrayList ids = due.dueBy(context.nowMs());
-        // A replica that was restored may have noted other times in the past, but not other queues.
-        ids.sort(null);
-        for (long queueId : ids) {
-            Queue queue = queues.get(queueId);
+        LongArrayList ids = due.dueById(context.nowMs());
+        // Where a tick cannot reach all, it begins anywhere, so that queues that are always due starve no others.
+        int first = ids.size() < WorkBudget.MOST_VISITS
+                ? 0
+                : Math.floorMod(context.shard().index() * LARGE_PRIME, ids.size());
+        for (int i = 0; i < ids.size() && budget.visit(); i++) {
+            Queue queue = queues.get(ids.getLong((first + i) % ids.size()));
             queue.tick(budget);
             touch(queue);
         }
         deduplication.tick(budget);
     }
 
-    /** Bounds have changed: queues that were held up by them go on. */
-    public void touchLoose() {
-        queues.values().stream()
-                .forEach(queue -> queue.subscriptions().stream()
-                        .filter(subscription -> subscription.looseRuns() > 0)
-                        .forEach(subscription -> touch(queue, subscription)));
+    public int laneCount() {
+        return all().stream().mapToInt(Queue::laneCount).sum();
+    }
+
+    /** Runs that are checked out, wait for redelivery or for their key. */
+    public int looseRuns() {
+        return all().stream()
+                .flatMap(queue -> queue.subscriptions().stream())
+                .mapToInt(Subscription::looseRuns)
+                .sum();
+    }
+
+    /** Subscriptions that count against the tenant's bound. */
+    public int topicSubscriptions() {
+        return all().stream()
+                .mapToInt(queue -> queue instanceof TopicQueue topic ? topic.subscriptionCount() : 0)
+                .sum();
     }
 
     /** For changes that no queue notes itself. */
     public void listAsChanged() {
-        queues.values().forEach(Queue::changed);
+        queues.all().forEach(Queue::changed);
     }
 
     /** All queues leave. */
     public Collection<Queue> removeAll() {
-        listAsChanged();
-        Collection<Queue> all = new ArrayDeque<>(queues.values());
-        queues.clear();
+        List<Queue> all = List.copyOf(queues.all());
+        all.forEach(this::remove);
         touched.clear();
-        waiting.clear();
-        due.clear();
-        deduplication.clear();
         return all;
     }
 
     public void write(StateWriter out) {
         out.varint(deleted.size());
         deleted.forEach(out::varint);
-        out.varint(queues.size());
-        for (Queue queue : queues.values()) {
-            queue.definition().write(out);
-            queue.write(out);
-        }
+        queues.write(out, (queue, to) -> {
+            queue.definition().write(to);
+            queue.write(to);
+        });
         deduplication.write(out);
     }
 
@@ -280,7 +310,7 @@ public final class Queues implements DeadLetters {
 
     public void verify() {
         deduplication.verify();
-        for (Queue queue : queues.values()) {
+        for (Queue queue : queues.all()) {
             queue.verify();
             Check.that(queue.hasWaiting() == waiting.contains(queue), "a queue that waits for its turn gets none");
             due.verify(queue.definition().queueId(), queue.nextDueMs(), context.nowMs());

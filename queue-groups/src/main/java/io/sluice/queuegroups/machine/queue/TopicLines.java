@@ -25,7 +25,16 @@ final class TopicLines {
     }
 
     /** Messages that go to the same lines. */
-    record Routed(NewRun newRun, List<TopicLine> lines) {}
+    record Routed(NewRun newRun, List<TopicLine> lines) {
+        /** How many of the rest fit: a message reaches all lines or none. */
+        int fitting(NewRun rest, ByteBuffer entry) {
+            int fitting = rest.run().count();
+            for (TopicLine line : lines) {
+                fitting = Math.min(fitting, line.fitting(rest, entry));
+            }
+            return Math.max(0, fitting);
+        }
+    }
 
     Collection<TopicLine> all() {
         return byFilter.values();

@@ -24,7 +24,6 @@ import io.sluice.queuegroups.machine.store.RunDeque;
 import io.sluice.queuegroups.machine.store.SharedRuns;
 import io.sluice.queuegroups.machine.subscription.DeadLetters;
 import io.sluice.queuegroups.machine.subscription.Subscription;
-import it.unimi.dsi.fastutil.longs.LongArrayList;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -81,7 +80,7 @@ public final class TopicQueue implements Queue {
     public void redefine(QueueDefinition definition) {
         boolean otherWayOut = definition.deadLetterQueueId() != definition().deadLetterQueueId();
         holdings.redefine(definition);
-        for (TopicSubscription subscription : subscriptions.all()) {
+        for (TopicSubscription subscription : subscriptions.active()) {
             subscription.redefine(definition, otherWayOut);
             subscriptions.touch(subscription);
         }
@@ -90,13 +89,19 @@ public final class TopicQueue implements Queue {
 
     @Override
     public Collection<Subscription> subscriptions() {
-        return subscriptions.all().stream().map(each -> each.consumers).toList();
+        return subscriptions.active().stream()
+                .map(TopicSubscription::subscription)
+                .toList();
+    }
+
+    int subscriptionCount() {
+        return subscriptions.size();
     }
 
     @Override
     public @Nullable Subscription subscription(long id) {
         TopicSubscription found = subscriptions.find(id);
-        return found == null ? null : found.consumers;
+        return found == null || found.isDormant() ? null : found.subscription();
     }
 
     @Override
@@ -107,7 +112,7 @@ public final class TopicQueue implements Queue {
     @Override
     public @Nullable Subscription join(SubscriptionSpec spec, BiConsumer<ErrorCode, String> refuse) {
         TopicSubscription joined = subscriptions.join(spec, refuse);
-        return joined == null ? null : joined.consumers;
+        return joined == null ? null : joined.subscription();
     }
 
     @Override
@@ -115,8 +120,7 @@ public final class TopicQueue implements Queue {
         TopicSubscription touched = subscriptions.find(subscription.id());
         if (touched != null && touched.isAbandoned()) {
             subscriptions.remove(touched);
-            touched.line.trim();
-            settle(touched.line);
+            trim(touched.line);
         } else if (touched != null) {
             subscriptions.touch(touched);
         }
@@ -161,7 +165,7 @@ public final class TopicQueue implements Queue {
         int taken = 0;
         NewRun rest = routed.newRun();
         while (taken < count) {
-            int fitting = fitting(rest, routed.lines(), entry);
+            int fitting = routed.fitting(rest, entry);
             if (fitting == 0) {
                 return taken;
             }
@@ -170,15 +174,6 @@ public final class TopicQueue implements Queue {
             rest = taken < count ? rest.part(entry, fitting, false) : rest;
         }
         return taken;
-    }
-
-    /** A message reaches all lines or none. */
-    private static int fitting(NewRun newRun, List<TopicLine> to, ByteBuffer entry) {
-        int fitting = newRun.run().count();
-        for (TopicLine line : to) {
-            fitting = Math.min(fitting, line.fitting(newRun, entry));
-        }
-        return Math.max(0, fitting);
     }
 
     private void publish(NewRun newRun, List<TopicLine> to) {
@@ -208,18 +203,18 @@ public final class TopicQueue implements Queue {
             subscription.purge();
             subscriptions.touch(subscription);
         }
-        List.copyOf(lines.all()).forEach(this::settle);
+        List.copyOf(lines.all()).forEach(this::trim);
     }
 
     @Override
     public void close(PendingReleases releases, String why) {
-        subscriptions.all().forEach(each -> each.consumers.close(why));
+        subscriptions.active().forEach(each -> each.subscription().close(why));
         leave(releases);
     }
 
     @Override
     public void leave(PendingReleases releases) {
-        List.copyOf(subscriptions.all()).forEach(subscriptions::remove);
+        subscriptions.leave();
         lines.all().forEach(line -> line.releaseLater(releases));
     }
 
@@ -238,11 +233,15 @@ public final class TopicQueue implements Queue {
 
     /** Gives a subscription its turn. @return runs that it looked at */
     private int serve(TopicSubscription next, int most) {
-        int steps = next.consumers.dispatch(most);
+        int steps = next.subscription().dispatch(most);
         subscriptions.served(next);
-        next.line.trim();
-        settle(next.line);
+        trim(next.line);
         return steps;
+    }
+
+    private void trim(TopicLine line) {
+        line.trim();
+        settle(line);
     }
 
     /** Notes when the line is due, or lets it go. */
@@ -255,15 +254,12 @@ public final class TopicQueue implements Queue {
 
     @Override
     public void tick(WorkBudget budget) {
-        LongArrayList ids = due.dueBy(context.nowMs());
-        // A replica that was restored may have noted other times in the past, but not for others.
-        ids.sort(null);
-        for (long id : ids) {
+        for (long id : due.dueById(context.nowMs())) {
             TopicSubscription subscription = subscriptions.find(id);
             if (subscription == null) {
                 tick(lines.get(id), budget);
             } else {
-                subscription.consumers.sweep(budget);
+                subscription.subscription().sweep(budget);
                 subscriptions.touch(subscription);
             }
         }
@@ -293,8 +289,8 @@ public final class TopicQueue implements Queue {
     private void rewrite(Predicate<Chunk> wanted, Predicate<Run> wantedRun, RunDeque.Rewriter rewriter) {
         lines.all().forEach(line -> line.rewrite(wanted, wantedRun, rewriter));
         shared.rewrite(rewriter);
-        for (TopicSubscription subscription : subscriptions.all()) {
-            subscription.consumers.relocate(wantedRun, shared::place);
+        for (TopicSubscription subscription : subscriptions.active()) {
+            subscription.subscription().relocate(wantedRun, shared::place);
         }
     }
 
@@ -339,8 +335,7 @@ public final class TopicQueue implements Queue {
         TopicSubscription purged = subscriptions.find(name);
         if (purged != null) {
             purged.purge();
-            purged.line.trim();
-            settle(purged.line);
+            trim(purged.line);
             subscriptions.touch(purged);
         }
         return purged != null;
@@ -350,23 +345,22 @@ public final class TopicQueue implements Queue {
     public boolean pause(String name, boolean paused) {
         TopicSubscription found = subscriptions.find(name);
         if (found != null) {
-            found.consumers.dispatcher().pauseAlone(paused);
+            found.pause(paused);
             subscriptions.touch(found);
         }
         return found != null;
     }
 
-    /** Its consumers must be forgotten then. @return null where there is no such subscription */
-    public @Nullable Subscription delete(String name) {
+    /** @param closing told before its consumers are closed @return false where there is no such subscription */
+    public boolean delete(String name, Consumer<Subscription> closing) {
         TopicSubscription deleted = subscriptions.find(name);
-        if (deleted == null) {
-            return null;
+        if (deleted != null) {
+            closing.accept(deleted.subscription());
+            deleted.subscription().close("subscription " + name + " was deleted");
+            subscriptions.remove(deleted);
+            trim(deleted.line);
         }
-        deleted.consumers.close("subscription " + name + " was deleted");
-        subscriptions.remove(deleted);
-        deleted.line.trim();
-        settle(deleted.line);
-        return deleted.consumers;
+        return deleted != null;
     }
 
     @Override

@@ -15,12 +15,17 @@ import io.sluice.queuegroups.machine.subscription.Attempts;
 import io.sluice.queuegroups.machine.subscription.DeadLetters;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import io.sluice.queuegroups.machine.subscription.Waiting;
+import it.unimi.dsi.fastutil.longs.LongAVLTreeSet;
+import it.unimi.dsi.fastutil.longs.LongSortedSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A subscription of a topic: its place in the line of its filter, and the consumers that share it.
  *
  * <p>Messages that a consumer got, or that wait for redelivery, are with the subscription until they are settled.
+ * Without such messages and without consumers it is <em>dormant</em>: little more than its name and its place.
  */
 final class TopicSubscription implements RedriveTarget {
     /** Messages that came back take more memory than those in the line. */
@@ -28,25 +33,31 @@ final class TopicSubscription implements RedriveTarget {
 
     private static final int DURABLE = 1;
     private static final int PAUSED = 2;
+    private static final int ACTIVE = 4;
 
     final String name;
     final TopicLine line;
-    final Subscription consumers;
     /** Whether it stays when its last consumer goes. */
     boolean durable;
 
-    private final GroupContext context;
-    private final Holdings holdings;
+    private final long id;
+    private final Shared shared;
     private final LineReader reader;
+    private boolean paused;
+    /** Messages that expired before it last became active. */
+    private long expired;
 
-    private TopicSubscription(long id, Options options, Shared shared, Function<Holdings, LineReader> reader) {
-        this.context = shared.context();
+    private @Nullable Active active;
+
+    private record Active(Holdings holdings, Subscription consumers) {}
+
+    private TopicSubscription(long id, Options options, Shared shared, Function<Consumer<Run>, LineReader> reader) {
+        this.id = id;
+        this.shared = shared;
         this.name = options.name();
         this.durable = options.durable();
         this.line = options.line();
-        this.holdings = new Holdings(shared.runs(), shared.topic().definition(), shared.topic());
-        this.reader = reader.apply(holdings);
-        this.consumers = new Subscription(id, shared.context(), holdings, this.reader, shared.deadLetters());
+        this.reader = reader.apply(run -> active().holdings.restore(run));
     }
 
     /** A new one, which gets what is published from now on. */
@@ -55,27 +66,75 @@ final class TopicSubscription implements RedriveTarget {
                 id,
                 options,
                 shared,
-                holdings ->
-                        new LineReader(options.line().ready, shared.context().nowMs(), holdings::restore));
+                taker -> new LineReader(options.line().ready, shared.context().nowMs(), taker));
     }
 
     /** @param name empty where it has none @param durable whether it stays when its last consumer goes */
     record Options(String name, boolean durable, TopicLine line) {}
 
-    /** What all subscriptions of a topic have in common. @param topic counts what they count */
-    record Shared(GroupContext context, Holdings topic, SharedRuns runs, DeadLetters deadLetters) {}
+    /**
+     * What all subscriptions of a topic have in common.
+     *
+     * @param topic counts what they count
+     * @param activeIds of those that are not dormant
+     */
+    record Shared(
+            GroupContext context, Holdings topic, SharedRuns runs, DeadLetters deadLetters, LongSortedSet activeIds) {
+        Shared(GroupContext context, Holdings topic, SharedRuns runs, DeadLetters deadLetters) {
+            this(context, topic, runs, deadLetters, new LongAVLTreeSet());
+        }
+    }
 
     long id() {
-        return consumers.id();
+        return id;
+    }
+
+    boolean isDormant() {
+        return active == null;
+    }
+
+    private Active active() {
+        if (active == null) {
+            active = newActive();
+            active.consumers.dispatcher().pauseAlone(paused);
+            shared.activeIds().add(id);
+        }
+        return active;
+    }
+
+    private Active newActive() {
+        Holdings holdings = new Holdings(shared.runs(), shared.topic().definition(), shared.topic());
+        return new Active(holdings, new Subscription(id, shared.context(), holdings, reader, shared.deadLetters()));
+    }
+
+    /** One that had a pull receive stays active: its tags must never be used again. */
+    void restIfUnused() {
+        if (active != null && active.consumers.holders().isEmpty() && active.consumers.looseRuns() == 0) {
+            expired = expired();
+            active = null;
+            shared.activeIds().remove(id);
+        }
+    }
+
+    private long expired() {
+        return expired + (active == null ? 0 : active.holdings.counters().dropped(DropReason.EXPIRED));
+    }
+
+    void pause(boolean nowPaused) {
+        paused = nowPaused;
+        if (active != null) {
+            active.consumers.dispatcher().pauseAlone(paused);
+        }
     }
 
     void redefine(QueueDefinition definition, boolean otherWayOut) {
-        holdings.redefine(definition);
-        consumers.redefined(otherWayOut);
+        active().holdings.redefine(definition);
+        subscription().redefined(otherWayOut);
     }
 
     /** @param waits for its turn @param idle whether it gets one when messages come */
     void verify(boolean waits, boolean idle) {
+        Subscription consumers = subscription();
         consumers.verify(Run.NEVER, !waits);
         Check.that(waits || idle || !consumers.dispatcher().isAsked(), "a subscription with consumers is never served");
     }
@@ -84,9 +143,10 @@ final class TopicSubscription implements RedriveTarget {
         return reader;
     }
 
+    /** Makes a dormant one active, so it is not for those who only look. */
     @Override
     public Subscription subscription() {
-        return consumers;
+        return active().consumers;
     }
 
     @Override
@@ -96,59 +156,71 @@ final class TopicSubscription implements RedriveTarget {
 
     @Override
     public int fitting(Run run) {
-        return consumers.dispatcher().isFull() || consumers.redeliveries().runs() >= MOST_RETURNED ? 0 : run.count();
+        boolean full = active != null
+                && (active.consumers.dispatcher().isFull()
+                        || active.consumers.redeliveries().runs() >= MOST_RETURNED);
+        return full ? 0 : run.count();
     }
 
     /** They go before all that it has not read. */
     @Override
     public void takeBack(Run run) {
-        Run placed = line.place(run.revived(holdings.definition().expiryMs(context.nowMs(), 0)));
-        holdings.restore(placed);
-        context.ledger().release(run);
-        consumers.redeliveries().add(new Waiting(placed, Attempts.NONE, 0));
+        Run placed = line.place(run.revived(
+                shared.topic().definition().expiryMs(shared.context().nowMs(), 0)));
+        active().holdings.restore(placed);
+        shared.context().ledger().release(run);
+        subscription().redeliveries().add(new Waiting(placed, Attempts.NONE, 0));
     }
 
     /** Whether it ends now. */
     boolean isAbandoned() {
-        return !durable && consumers.subscribers().isEmpty();
+        return !durable && subscription().subscribers().isEmpty();
     }
 
     SubscriptionStats stats() {
+        // An empty one stands in where it is dormant.
+        Subscription consumers = (active == null ? newActive() : active).consumers;
         long oldestMs = Math.min(reader.oldestMs(), consumers.oldestMs());
         return new SubscriptionStats(
                 name,
                 line.filter,
                 durable,
-                consumers.dispatcher().isPausedAlone(),
+                paused,
                 consumers.subscribers().size(),
                 reader.messages() + consumers.redeliveries().messages(),
                 reader.bytes() + consumers.redeliveries().bytes(),
-                oldestMs == Run.NEVER ? 0 : context.nowMs() - oldestMs,
+                oldestMs == Run.NEVER ? 0 : shared.context().nowMs() - oldestMs,
                 consumers.unacked(),
-                reader.missed() + holdings.counters().dropped(DropReason.EXPIRED));
+                reader.missed() + expired());
     }
 
     /** Drops everything that no consumer has. */
     void purge() {
-        long count = reader.skipAll() + consumers.redeliveries().messages();
-        consumers.purge();
-        holdings.dropped(count, DropReason.PURGED);
+        long count = reader.skipAll();
+        if (active != null) {
+            count += active.consumers.redeliveries().messages();
+            active.consumers.purge();
+        }
+        shared.topic().dropped(count, DropReason.PURGED);
     }
 
     /** Gives up what it has, and its place. */
     void end() {
-        consumers.leave();
+        subscription().leave();
+        shared.activeIds().remove(id);
         reader.leave();
     }
 
     void write(StateWriter out) {
         out.varint(id());
         out.string(name);
-        out.varint((durable ? DURABLE : 0) | (consumers.dispatcher().isPausedAlone() ? PAUSED : 0));
+        out.varint((durable ? DURABLE : 0) | (paused ? PAUSED : 0) | (active != null ? ACTIVE : 0));
         out.varint(line.id);
         reader.write(out);
-        holdings.write(out);
-        consumers.write(out);
+        out.varint(expired());
+        if (active != null) {
+            active.consumers.write(out);
+        }
     }
 
     static TopicSubscription read(StateReader in, TopicLines lines, Shared shared) {
@@ -156,11 +228,13 @@ final class TopicSubscription implements RedriveTarget {
         String name = in.string();
         long flags = in.varint();
         Options options = new Options(name, (flags & DURABLE) != 0, lines.get(in.varint()));
-        TopicSubscription subscription = new TopicSubscription(
-                id, options, shared, holdings -> LineReader.read(in, options.line().ready, holdings::restore));
-        subscription.holdings.read(in);
-        subscription.consumers.read(in);
-        subscription.consumers.dispatcher().pauseAlone((flags & PAUSED) != 0);
+        TopicSubscription subscription =
+                new TopicSubscription(id, options, shared, taker -> LineReader.read(in, options.line().ready, taker));
+        subscription.paused = (flags & PAUSED) != 0;
+        subscription.expired = in.varint();
+        if ((flags & ACTIVE) != 0) {
+            subscription.subscription().read(in);
+        }
         return subscription;
     }
 }

@@ -5,17 +5,17 @@ import io.sluice.protocol.KeyFilter;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.machine.queue.TopicSubscription.Options;
 import io.sluice.queuegroups.machine.queue.TopicSubscription.Shared;
+import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.DueTimes;
+import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.LineReader;
 import io.sluice.queuegroups.machine.store.Run;
-import it.unimi.dsi.fastutil.longs.Long2ObjectLinkedOpenHashMap;
 import it.unimi.dsi.fastutil.objects.ObjectLinkedOpenHashSet;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -30,7 +30,7 @@ final class TopicSubscriptions {
     private final Shared shared;
     private final TopicLines lines;
     private final DueTimes due;
-    private final Long2ObjectLinkedOpenHashMap<TopicSubscription> byId = new Long2ObjectLinkedOpenHashMap<>(2);
+    private final StateMap<TopicSubscription> byId = new StateMap<>();
     private final TreeMap<String, TopicSubscription> byName = new TreeMap<>();
     private final ObjectLinkedOpenHashSet<TopicSubscription> waiting = new ObjectLinkedOpenHashSet<>(2);
     /** Of subscriptions and lines. */
@@ -44,17 +44,27 @@ final class TopicSubscriptions {
     }
 
     Collection<TopicSubscription> all() {
-        return byId.values();
+        return byId.all();
+    }
+
+    int size() {
+        return byId.size();
+    }
+
+    /** Those that are not dormant, by id. */
+    List<TopicSubscription> active() {
+        return shared.activeIds().longStream().mapToObj(byId::get).toList();
     }
 
     @Nullable
     TopicSubscription find(long id) {
-        return byId.get(id);
+        return byId.find(id);
     }
 
     @Nullable
     TopicSubscription find(String name) {
-        return byName.get(name);
+        TopicSubscription found = byName.get(name);
+        return found == null ? null : byId.get(found.id());
     }
 
     /** Those with names, by name. */
@@ -65,7 +75,7 @@ final class TopicSubscriptions {
     /** The subscription of this name, or a new one. @param refuse told why not, if the answer is null */
     @Nullable
     TopicSubscription join(SubscriptionSpec spec, BiConsumer<ErrorCode, String> refuse) {
-        TopicSubscription known = byName.get(spec.name());
+        TopicSubscription known = find(spec.name());
         if (known != null && !spec.filter().isEmpty() && !spec.filter().equals(known.line.filter)) {
             refuse.accept(
                     ErrorCode.ALREADY_EXISTS,
@@ -74,7 +84,7 @@ final class TopicSubscriptions {
             return null;
         }
         if (known != null) {
-            boolean joins = known.consumers.admitsAnother(refuse);
+            boolean joins = known.subscription().admitsAnother(refuse);
             known.durable |= joins && spec.durable();
             return joins ? known : null;
         }
@@ -95,7 +105,7 @@ final class TopicSubscriptions {
 
     /** There must be such a subscription, whether or not it has consumers; one that exists keeps its filter. */
     void declare(String name, String filter) {
-        TopicSubscription known = byName.get(name);
+        TopicSubscription known = find(name);
         if (known == null) {
             open(new SubscriptionSpec(name, filter, true));
         } else {
@@ -130,11 +140,19 @@ final class TopicSubscriptions {
         shared.context().ledger().subscribe(-1);
     }
 
+    /** The topic goes. Dormant subscriptions hold nothing, so they are only counted. */
+    void leave() {
+        active().forEach(this::remove);
+        shared.context().ledger().subscribe(-byId.size());
+    }
+
     /** Its consumers, their credit or its messages changed. */
     void touch(TopicSubscription subscription) {
-        subscription.line.idle.remove(subscription);
-        subscription.consumers.waitForTurn();
-        enqueue(subscription);
+        if (!subscription.isDormant()) {
+            subscription.line.idle.remove(subscription);
+            subscription.subscription().waitForTurn();
+            enqueue(subscription);
+        }
     }
 
     private void enqueue(TopicSubscription subscription) {
@@ -144,13 +162,15 @@ final class TopicSubscriptions {
 
     /** It had its turn. */
     void served(TopicSubscription subscription) {
-        if (subscription.consumers.dispatcher().isPending()) {
+        if (subscription.subscription().dispatcher().isPending()) {
             enqueue(subscription);
             return;
         }
-        due.set(subscription.id(), subscription.consumers.nextDueMs());
-        if (subscription.consumers.dispatcher().isAsked()) {
+        due.set(subscription.id(), subscription.subscription().nextDueMs());
+        if (subscription.subscription().dispatcher().isAsked()) {
             subscription.line.idle.add(subscription);
+        } else {
+            subscription.restIfUnused();
         }
     }
 
@@ -166,11 +186,13 @@ final class TopicSubscriptions {
     }
 
     TopicSubscription nextWaiting() {
-        return waiting.removeFirst();
+        TopicSubscription next = waiting.removeFirst();
+        byId.beforeChange(next.id());
+        return next;
     }
 
     List<LineReader> readersOf(TopicLine line) {
-        return byId.values().stream()
+        return byId.all().stream()
                 .filter(subscription -> subscription.line == line)
                 .map(TopicSubscription::reader)
                 .toList();
@@ -179,25 +201,30 @@ final class TopicSubscriptions {
     /** Everything that consumers have or that waits for them. */
     List<Run> held() {
         List<Run> held = new ArrayList<>();
-        for (TopicSubscription subscription : byId.values()) {
-            subscription.consumers.forEachRun(held::add);
+        for (TopicSubscription subscription : active()) {
+            subscription.subscription().forEachRun(held::add);
         }
         return held;
     }
 
     void verify() {
-        for (TopicSubscription subscription : byId.values()) {
+        for (TopicSubscription each : byId.all()) {
+            boolean listed = shared.activeIds().contains(each.id())
+                    || waiting.contains(each)
+                    || due.of(each.id()) != DueTimes.NEVER;
+            Check.that(listed != each.isDormant(), "a dormant subscription has work, or an active one is not listed");
+        }
+        for (TopicSubscription subscription : active()) {
             boolean waits = waiting.contains(subscription);
             subscription.verify(waits, subscription.line.idle.contains(subscription));
-            long dueMs = waits ? DueTimes.NEVER : subscription.consumers.nextDueMs();
+            long dueMs = waits ? DueTimes.NEVER : subscription.subscription().nextDueMs();
             due.verify(subscription.id(), dueMs, shared.context().nowMs());
         }
     }
 
     void write(StateWriter out) {
         out.varint(nextId);
-        out.varint(byId.size());
-        byId.values().forEach(subscription -> subscription.write(out));
+        byId.write(out, TopicSubscription::write);
         writeIds(waiting, out);
         lines.all().forEach(line -> writeIds(line.idle, out));
     }
@@ -213,7 +240,8 @@ final class TopicSubscriptions {
         for (int left = in.count(); left > 0; left--) {
             add(TopicSubscription.read(in, lines, shared));
         }
-        byId.values().forEach(subscription -> due.set(subscription.id(), subscription.consumers.nextDueMs()));
+        active().forEach(subscription ->
+                due.set(subscription.id(), subscription.subscription().nextDueMs()));
         readIds(in, waiting);
         waiting.forEach(subscription -> due.set(subscription.id(), DueTimes.NEVER));
         lines.all().forEach(line -> readIds(in, line.idle));
@@ -221,7 +249,7 @@ final class TopicSubscriptions {
 
     private void readIds(StateReader in, Collection<TopicSubscription> into) {
         for (int left = in.count(); left > 0; left--) {
-            into.add(Objects.requireNonNull(byId.get(in.varint())));
+            into.add(byId.get(in.varint()));
         }
     }
 }

@@ -52,10 +52,10 @@ public final class DueTimes {
     }
 
     /** Those that are due by then, the one that waits longest first. */
-    public LongArrayList dueBy(long nowMs) {
+    public LongArrayList dueBy(long nowMs, int most) {
         LongArrayList ids = new LongArrayList();
         for (Due next : times) {
-            if (next.atMs > nowMs) {
+            if (next.atMs > nowMs || ids.size() == most) {
                 break;
             }
             ids.add(next.id);
@@ -63,8 +63,10 @@ public final class DueTimes {
         return ids;
     }
 
-    public void clear() {
-        times.clear();
-        byId.clear();
+    /** All that are due, by id. A restored replica may have noted other times in the past, but not other ids. */
+    public LongArrayList dueById(long nowMs) {
+        LongArrayList ids = dueBy(nowMs, Integer.MAX_VALUE);
+        ids.sort(null);
+        return ids;
     }
 }

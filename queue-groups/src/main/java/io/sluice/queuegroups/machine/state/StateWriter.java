@@ -6,13 +6,24 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
-/** Writes state as bytes: small values are copied, immutable arrays are taken as they are. Hashes what it takes. */
+/** Writes state as bytes: small values are copied, immutable arrays are taken as they are.  */
 public final class StateWriter {
-    private final List<byte[]> parts = new ArrayList<>();
+    private final List<Part> parts = new ArrayList<>();
     private byte[] buffer = new byte[256];
     private int size;
-    private long hash = 0xcbf29ce484222325L;
+
+    sealed interface Part {}
+
+    record Bytes(byte[] bytes, int crc) implements Part {}
+
+    /** Values that are encoded when a {@link StateCapture} reaches them. */
+    non-sealed interface Later extends Part {
+        /** The parts of the next value; null after the last one. */
+        @Nullable
+        List<Part> next();
+    }
 
     public void u8(int value) {
         reserve(1);
@@ -66,29 +77,34 @@ public final class StateWriter {
     /** Adds bytes that are never altered again, without a copy; {@code crc} is their CRC32C. */
     public void shared(byte[] bytes, int crc) {
         flush();
-        parts.add(bytes);
-        mix(crc);
+        parts.add(new Bytes(bytes, crc));
+    }
+
+    void later(Later values) {
+        flush();
+        parts.add(values);
     }
 
     public byte[] toByteArray() {
         return Arrays.copyOf(buffer, size);
     }
 
+    /** All bytes at once. */
     public List<byte[]> finish() {
-        flush();
-        return parts;
+        List<byte[]> all = new ArrayList<>();
+        new StateCapture(this, all::add).finish();
+        return all;
     }
 
-    /** Of everything up to {@link #finish()}. */
-    public long hash() {
-        return hash;
+    List<Part> parts() {
+        flush();
+        return parts;
     }
 
     private void flush() {
         if (size > 0) {
             byte[] part = toByteArray();
-            parts.add(part);
-            mix(crc(part));
+            parts.add(new Bytes(part, crc(part)));
             size = 0;
         }
     }
@@ -97,11 +113,6 @@ public final class StateWriter {
         CRC32C crc = new CRC32C();
         crc.update(bytes);
         return (int) crc.getValue();
-    }
-
-    private void mix(int crc) {
-        hash = (hash ^ (crc & 0xFFFFFFFFL)) * 0x100000001b3L;
-        hash ^= hash >>> 29;
     }
 
     private void reserve(int bytes) {

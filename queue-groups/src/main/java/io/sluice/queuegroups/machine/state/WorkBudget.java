@@ -2,7 +2,11 @@ package io.sluice.queuegroups.machine.state;
 
 /** What one TICK may still do. A step larger than the whole budget is allowed when it is the first. */
 public final class WorkBudget {
+    /** Groups and queues that a TICK looks at, however little each has to do. */
+    public static final int MOST_VISITS = 250;
+
     private final int full;
+    private int visits;
     private int left;
     private boolean exhausted;
 
@@ -19,6 +23,13 @@ public final class WorkBudget {
         }
         left -= Math.min(left, units);
         return true;
+    }
+
+    /** Counts a look at a group or a queue, or returns false: then it must wait for another tick. */
+    public boolean visit() {
+        visits++;
+        exhausted |= visits > MOST_VISITS;
+        return visits <= MOST_VISITS;
     }
 
     /** Whether a step was refused: work is left. */

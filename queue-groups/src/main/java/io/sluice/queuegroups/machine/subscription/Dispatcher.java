@@ -100,11 +100,7 @@ public final class Dispatcher {
         return pausedAlone || holdings.definition().paused();
     }
 
-    /** Whether this subscription of a topic is paused, whatever the topic's definition says. */
-    public boolean isPausedAlone() {
-        return pausedAlone;
-    }
-
+    /** Pauses this subscription of a topic, whatever the topic's definition says. */
     public void pauseAlone(boolean paused) {
         pausedAlone = paused;
     }

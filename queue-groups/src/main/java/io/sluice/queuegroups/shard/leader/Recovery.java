@@ -50,10 +50,11 @@ public final class Recovery {
 
     /** What it knows of the machine, looked up on another thread and told on the shard's context. */
     record Reads(WorkerExecutor worker, ShardStateMachine machine, ShardFigures figures) {
-        /** Brings the figures up to date, a piece at a time; answers what changed for consumers. */
+        /** Brings hash and figures up to date, a piece at a time; answers what changed for consumers. */
         Future<Map<Long, List<Held>>> refresh() {
             return worker.executeBlocking(
                     () -> {
+                        machine.finishHash();
                         while (machine.read(figures::update)) {
                             // Entries go on in between.
                         }
@@ -63,7 +64,7 @@ public final class Recovery {
         }
 
         Future<long[]> origins() {
-            return worker.executeBlocking(() -> machine.read(ShardMachine::origins), false);
+            return worker.executeBlocking(() -> machine.search(ShardMachine::origins), false);
         }
 
         /** Answers a gateway's questions about its consumers. */

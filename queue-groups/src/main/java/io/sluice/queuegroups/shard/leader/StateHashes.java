@@ -42,7 +42,7 @@ final class StateHashes {
     void proposeIfDue() {
         long nowMs = clockMs.getAsLong();
         boolean due = bytes >= EVERY_BYTES || bytes > 0 && nowMs - lastMs >= EVERY_MS;
-        if (due && !proposed) {
+        if (due && !proposed && !machine.isHashing()) {
             proposed = true;
             LoggedHash before = machine.loggedHash();
             propose.accept(new Pending(

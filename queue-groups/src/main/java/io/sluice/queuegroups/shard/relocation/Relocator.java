@@ -140,7 +140,8 @@ public final class Relocator {
     }
 
     private Future<List<LiveRun>> liveRuns(SparseSegment segment, long maxBytes) {
-        return leader.ask(now -> now.liveRuns(segment.firstIndex(), segment.lastIndex(), maxBytes));
+        return context.executeBlocking(
+                () -> machine.search(now -> now.liveRuns(segment.firstIndex(), segment.lastIndex(), maxBytes)), false);
     }
 
     private Future<?> move(List<LiveRun> runs) {

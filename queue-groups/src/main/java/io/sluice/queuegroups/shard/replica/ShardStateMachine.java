@@ -4,10 +4,12 @@ import io.sluice.log.api.LogClock;
 import io.sluice.log.api.LogStateMachine;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.machine.HashLog;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.machine.context.Effects;
 import io.sluice.queuegroups.machine.context.MachineLimits;
 import io.sluice.queuegroups.machine.entry.CommandReader;
+import io.sluice.queuegroups.machine.group.QueueSearch;
 import io.sluice.queuegroups.machine.state.Snapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -53,9 +56,12 @@ public final class ShardStateMachine implements LogStateMachine {
     private volatile LoggedHash loggedHash = LoggedHash.NONE;
     private volatile int machineVersion = 1;
     private volatile boolean diverged;
+    private volatile boolean hashing;
     private volatile long fixedFrom = Long.MAX_VALUE;
     private volatile List<ShardCommand> fanOuts = List.of();
     private long changes;
+    /** A snapshot whose steps nobody has begun to take. */
+    private volatile @Nullable Snapshot unwritten;
 
     /** What the last STATE_HASH left. @param index its log index, 0 if there was none */
     public record LoggedHash(long index, long hash) {
@@ -110,9 +116,9 @@ public final class ShardStateMachine implements LogStateMachine {
         if (machine.malformedCount() != malformedCount) {
             refuseNewer(index, entry);
         }
-        if (machine.divergedIndex() != 0) {
+        if (machine.hashes().divergedIndex() != 0) {
             diverged = true;
-            throw new StateDivergedException(machine.divergedIndex());
+            throw new StateDivergedException(machine.hashes().divergedIndex());
         }
         publishFigures();
         if (effects != Effects.DROP) {
@@ -146,8 +152,18 @@ public final class ShardStateMachine implements LogStateMachine {
 
     @Override
     public Capture capture() {
+        Snapshot abandoned = unwritten;
+        if (abandoned != null) {
+            // The machine would keep copies for it for ever.
+            inSteps(abandoned::step);
+        }
         Snapshot snapshot = read(ShardMachine::capture);
-        return (directory, pace) -> write(snapshot, directory.resolve(SNAPSHOT_FILE), pace);
+        unwritten = snapshot;
+        return (directory, pace) -> {
+            unwritten = null;
+            inSteps(snapshot::step);
+            write(snapshot, directory.resolve(SNAPSHOT_FILE), pace);
+        };
     }
 
     @Override
@@ -180,9 +196,29 @@ public final class ShardStateMachine implements LogStateMachine {
         machineVersion = machine.machineVersion();
         fixedFrom = machine.fixedFrom();
         fanOuts = machine.fanOuts();
-        if (machine.loggedHashIndex() != loggedHash.index()) {
-            loggedHash = new LoggedHash(machine.loggedHashIndex(), machine.loggedHash());
+        publishHash();
+    }
+
+    private void publishHash() {
+        HashLog hashes = machine.hashes();
+        if (hashes.index() != loggedHash.index()) {
+            loggedHash = new LoggedHash(hashes.index(), hashes.hash());
         }
+        hashing = hashes.isBusy();
+    }
+
+    /** Completes the hash that a STATE_HASH began, while entries go on. Any thread that may wait. */
+    public void finishHash() {
+        inSteps(() -> {
+            machine.hashes().step();
+            publishHash();
+            return hashing;
+        });
+    }
+
+    /** Whether the hash of the last STATE_HASH is not complete yet. Any thread. */
+    public boolean isHashing() {
+        return hashing;
     }
 
     private boolean wantsLimits(ShardMachine of) {
@@ -213,6 +249,20 @@ public final class ShardStateMachine implements LogStateMachine {
             return question.apply(machine);
         } finally {
             lock.unlock();
+        }
+    }
+
+    /** As {@link #read}, for a question about all queues. */
+    public <T> T search(Function<ShardMachine, QueueSearch<T>> question) {
+        QueueSearch<T> search = read(question);
+        inSteps(search::step);
+        return search.found();
+    }
+
+    /** @param step answers whether another one is needed */
+    private void inSteps(BooleanSupplier step) {
+        while (read(now -> step.getAsBoolean())) {
+            // Entries go on in between.
         }
     }
 

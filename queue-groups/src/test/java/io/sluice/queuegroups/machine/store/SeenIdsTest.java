@@ -2,6 +2,7 @@ package io.sluice.queuegroups.machine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.queuegroups.machine.state.StateCapture;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import java.io.ByteArrayOutputStream;
@@ -55,8 +56,7 @@ class SeenIdsTest {
         SeenIds restored = SeenIds.read(new StateReader(ByteBuffer.wrap(bytes.toByteArray())));
         StateWriter again = new StateWriter();
         restored.write(again);
-        again.finish();
-        assertThat(again.hash()).isEqualTo(out.hash());
+        assertThat(new StateCapture(again, part -> {}).finish()).isEqualTo(new StateCapture(out, part -> {}).finish());
         return restored;
     }
 }

@@ -55,13 +55,30 @@ class StateHashesTest {
     }
 
     @Test
+    void replicaThatDiffersStopsThoughItsHashIsCompleteAfterTheLeadersCame() {
+        for (int group = 1; group <= 1_000; group++) {
+            define(group, leader, follower);
+        }
+        define(1_001, leader);
+        hash();
+        hashes.applied((int) StateHashes.EVERY_BYTES);
+        hashes.proposeIfDue();
+        assertThat(proposed).as("while the leader's hash is not complete").isEmpty();
+        leader.finishHash();
+        hash();
+        follower.finishHash();
+
+        assertThatThrownBy(() -> define(1_002, follower)).isInstanceOf(StateDivergedException.class);
+    }
+
+    @Test
     void hashOfAnotherReleaseFormIsNotCompared() {
         define(7, leader, follower);
         hash();
         LoggedHash before = leader.loggedHash();
         int otherForm = StateHashCommand.FORM + 1;
         apply(new StateHashCommand(otherForm, before.index(), before.hash() + 1).forShard(), follower);
-        assertThat(follower.read(ShardMachine::divergedIndex)).isZero();
+        assertThat(follower.read(ShardMachine::hashes).divergedIndex()).isZero();
     }
 
     @Test
