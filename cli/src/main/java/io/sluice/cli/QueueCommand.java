@@ -166,7 +166,8 @@ final class QueueCommand extends CommandGroup {
     enum State {
         READY,
         DELAYED,
-        UNACKED
+        UNACKED,
+        LANES
     }
 
     @Command(
@@ -183,7 +184,8 @@ final class QueueCommand extends CommandGroup {
                             names = "--state",
                             paramLabel = "STATE",
                             defaultValue = "READY",
-                            description = "one of ${COMPLETION-CANDIDATES}; UNACKED is what consumers have")
+                            description = "one of ${COMPLETION-CANDIDATES}; UNACKED is what consumers have,"
+                                    + " LANES the oldest message of each lane")
                     State state,
             @Option(names = "--count", defaultValue = "20", description = "most messages, 20 unless said") int count,
             @Option(names = "--after", defaultValue = "0", description = "go on where an earlier look ended")

@@ -56,6 +56,13 @@ final class ReceiveMessagesCommand implements Callable<Integer> {
             description = "how long they are kept from others, at most 12h (default: ${DEFAULT-VALUE})")
     private String lease;
 
+    @Option(
+            names = "--subscription",
+            defaultValue = "",
+            paramLabel = "NAME",
+            description = "of a topic; it must exist, and be durable")
+    private String subscription;
+
     @Option(names = "--ack", description = "ack them")
     private boolean ack;
 
@@ -78,7 +85,8 @@ final class ReceiveMessagesCommand implements Callable<Integer> {
         try (SluiceClient client =
                 connection.connect(new ConnectionNotes(spec.commandLine().getErr()))) {
             Receiver receiver = client.receiver(address).withLeaseMs((int) leaseMs);
-            List<ReceivedMessage> taken = take(receiver, waitMs);
+            List<ReceivedMessage> taken =
+                    take(subscription.isEmpty() ? receiver : receiver.withSubscription(subscription), waitMs);
             for (ReceivedMessage message : taken) {
                 byte[] text = ack && !json ? message.body() : JsonMessages.write(message);
                 byte[] line = Arrays.copyOf(text, text.length + 1);

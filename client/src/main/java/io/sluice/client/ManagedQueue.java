@@ -26,7 +26,9 @@ public final class ManagedQueue {
     public enum State {
         READY,
         DELAYED,
-        UNACKED
+        UNACKED,
+        /** The oldest ready message of each lane, in a queue with {@code fairBy} or {@code priority}. */
+        LANES
     }
 
     /** @param next where the following page begins; 0 after the last one */

@@ -59,8 +59,10 @@ final class PullChannel implements Channel {
     }
 
     /** Any thread. */
-    CompletableFuture<List<ReceivedMessage>> receive(String queue, int maxMessages, long waitMs, int leaseMs) {
-        Receive wish = new Receive(0, maxMessages, session.options().maxFrameBytes() / 2, 0, leaseMs, queue);
+    CompletableFuture<List<ReceivedMessage>> receive(
+            String queue, String subscription, int maxMessages, long waitMs, int leaseMs) {
+        Receive wish =
+                new Receive(0, maxMessages, session.options().maxFrameBytes() / 2, 0, leaseMs, queue, subscription);
         Asked one = new Asked(wish, System.nanoTime() + Math.min(waitMs, Long.MAX_VALUE / 4_000_000) * 1_000_000);
         var unused = one.answer.whenComplete((received, failure) -> {
             if (one.answer.isCancelled()) {
@@ -98,7 +100,8 @@ final class PullChannel implements Channel {
                         one.wish.maxBytes(),
                         (int) Math.min(Receive.MAX_WAIT_MS, one.leftMs()),
                         one.wish.leaseMs(),
-                        one.wish.queue());
+                        one.wish.queue(),
+                        one.wish.subscription());
             });
         }
     }

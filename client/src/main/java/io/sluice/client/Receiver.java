@@ -1,6 +1,7 @@
 package io.sluice.client;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.SubscriptionSpec;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -14,11 +15,13 @@ import java.util.concurrent.ExecutionException;
 public final class Receiver {
     private final PullChannel channel;
     private final String queue;
+    private final String subscription;
     private final int leaseMs;
 
-    Receiver(PullChannel channel, String queue, int leaseMs) {
+    Receiver(PullChannel channel, String queue, String subscription, int leaseMs) {
         this.channel = channel;
         this.queue = queue;
+        this.subscription = subscription;
         this.leaseMs = leaseMs;
     }
 
@@ -27,7 +30,16 @@ public final class Receiver {
         if (value < 1) {
             throw new IllegalArgumentException("leaseMs: must be at least 1, is " + value);
         }
-        return new Receiver(channel, queue, value);
+        return new Receiver(channel, queue, subscription, value);
+    }
+
+    /** The same for a durable subscription of a topic, which must exist. */
+    public Receiver withSubscription(String name) {
+        String problem = new SubscriptionSpec(name, "", true).problem();
+        if (problem != null) {
+            throw new IllegalArgumentException(problem);
+        }
+        return new Receiver(channel, queue, name, leaseMs);
     }
 
     /**
@@ -64,6 +76,6 @@ public final class Receiver {
             throw new IllegalArgumentException("receive: needs maxMessages of at least 1 and waitMs of at least 0, got "
                     + maxMessages + " and " + waitMs);
         }
-        return channel.receive(queue, maxMessages, waitMs, leaseMs);
+        return channel.receive(queue, subscription, maxMessages, waitMs, leaseMs);
     }
 }

@@ -148,7 +148,7 @@ public final class SluiceClient implements AutoCloseable {
      * @param queue {@code group/queue}; whether it exists shows with the first message that is asked for
      */
     public Receiver receiver(String queue) {
-        return new Receiver(pulls, QueueAddress.of(queue).toString(), 0);
+        return new Receiver(pulls, QueueAddress.of(queue).toString(), "", 0);
     }
 
     /**

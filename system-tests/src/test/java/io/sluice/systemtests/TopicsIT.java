@@ -9,6 +9,8 @@ import io.sluice.client.ManagedQueue;
 import io.sluice.client.PeekedMessage;
 import io.sluice.client.Publisher;
 import io.sluice.client.PublisherOptions;
+import io.sluice.client.Receipt;
+import io.sluice.client.Receiver;
 import io.sluice.client.RedriveOptions;
 import io.sluice.client.SluiceClient;
 import io.sluice.protocol.Message;
@@ -87,6 +89,28 @@ class TopicsIT {
         }
         node.awaitEmpty("topics", TOPIC);
         assertThat(node.queue("topics", TOPIC).getLong("bytes")).isZero();
+    }
+
+    @Test
+    void receiptsSettleMessagesInTheirOwnSubscriptionOnly() throws Exception {
+        try (SluiceClient client = node.connect("pulled", onboard("pulled"));
+                Publisher publisher = client.publisher("orders")) {
+            publisher.publish("events", message(0)).get();
+            Receiver topic = client.receiver(TOPIC);
+            Receipt eu = topic.withSubscription("eu").receive(1, 0).get(0).receipt();
+            Receipt archive =
+                    topic.withSubscription("archive").receive(1, 0).get(0).receipt();
+
+            assertThat(eu.ack().get()).isTrue();
+            assertThat(eu.ack().get()).isFalse();
+            publisher
+                    .transaction()
+                    .ack(archive)
+                    .publish("jobs", message(1))
+                    .commit()
+                    .get();
+        }
+        node.awaitEmpty("pulled", TOPIC);
     }
 
     /** It was declared with the queue and had no consumer until now. */

@@ -563,10 +563,11 @@ paths:
         - name: state
           in: query
           description: "`ready` is what consumers could get, now or after a pause; `delayed` waits for its first
-            delivery; `unacked` is what consumers have."
+            delivery; `unacked` is what consumers have; `lanes` is the oldest ready message of each lane, which tells
+            how long that lane waits."
           schema:
             type: string
-            enum: [ready, delayed, unacked]
+            enum: [ready, delayed, unacked, lanes]
         - name: limit
           in: query
           description: Messages of a page; 20 unless said.

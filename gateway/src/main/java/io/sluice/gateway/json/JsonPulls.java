@@ -22,6 +22,7 @@ final class JsonPulls {
     void receive(JsonFields fields) {
         Object id = fields.id();
         String queue = JsonRequests.queue(fields);
+        String subscription = fields.string("subscription", "");
         int maxMessages = (int) fields.number("maxMessages", 1, 1, Receive.MAX_MESSAGES);
         int maxBytes = (int) fields.number("maxBytes", 0, 0, Integer.MAX_VALUE);
         int waitMs = (int) fields.number("waitMs", 0, 0, Receive.MAX_WAIT_MS);
@@ -30,7 +31,7 @@ final class JsonPulls {
             fields.fail("id is missing");
         } else if (fields.problem() == null) {
             int number = ids.rememberCancellable(id, queue);
-            connection.accept(new Receive(number, maxMessages, maxBytes, waitMs, leaseMs, queue));
+            connection.accept(new Receive(number, maxMessages, maxBytes, waitMs, leaseMs, queue, subscription));
         }
     }
 

@@ -85,7 +85,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     }
 
     void subscribe(SubscriptionSpec subscription) {
-        commands.subscribe(prefetch, subscription);
+        commands.subscribe(prefetch, subscription, scope.principal.keyName());
     }
 
     /** Another connection had it, on any node. @param oldSender its number there @param lastTag last one received */

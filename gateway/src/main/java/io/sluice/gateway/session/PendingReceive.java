@@ -67,6 +67,7 @@ final class PendingReceive implements PullReceive.Client {
     private PullReceive.Wish wish(Receive wanted) {
         return new PullReceive.Wish(
                 queue.queueId(),
+                wanted.subscription(),
                 Math.min(wanted.maxMessages(), Receive.MAX_MESSAGES),
                 wanted.maxBytes() == 0 ? MOST_BYTES : Math.min(wanted.maxBytes(), MOST_BYTES),
                 Math.min(wanted.waitMs(), Receive.MAX_WAIT_MS),
@@ -100,7 +101,7 @@ final class PendingReceive implements PullReceive.Client {
             scope.flow.deliverPace.pause(paced);
             scope.tellDeliverThrottled();
         }
-        answer(items(runs, answer.parts()));
+        answer(items(runs, answer));
         return true;
     }
 
@@ -115,10 +116,10 @@ final class PendingReceive implements PullReceive.Client {
         scope.link.send(new Received(requestId, items));
     }
 
-    /** @param parts of the same tags as the runs, but perhaps cut elsewhere */
-    private List<Item> items(List<Delivered> runs, List<ShardEvent.Received.Part> parts) {
+    /** @param answer has the same tags as the runs, but perhaps cut elsewhere */
+    private List<Item> items(List<Delivered> runs, ShardEvent.Received answer) {
         List<Item> items = new ArrayList<>();
-        Iterator<ShardEvent.Received.Part> next = parts.iterator();
+        Iterator<ShardEvent.Received.Part> next = answer.parts().iterator();
         ShardEvent.Received.Part part = null;
         for (Delivered run : runs) {
             ByteBuffer messages = run.messages();
@@ -130,7 +131,8 @@ final class PendingReceive implements PullReceive.Client {
                 int size = MessageFormat.sizeBytes(messages, at);
                 long position = part.firstPosition() + tag - part.firstTag();
                 items.add(new Item(
-                        receipts.seal(new Receipts.Place(queue.groupId(), queue.queueId(), tag, position)),
+                        receipts.seal(new Receipts.Place(
+                                queue.groupId(), queue.queueId(), answer.subscriptionId(), tag, position)),
                         run.deliveryCount(),
                         run.timestampMs(),
                         part.firstDeliveredMs(),

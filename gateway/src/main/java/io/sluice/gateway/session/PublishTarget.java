@@ -101,7 +101,7 @@ final class PublishTarget {
                                 + " one publish cannot change both: ask the operator for `sluice tenant gather`";
                 return Refusal.of(ErrorCode.FORBIDDEN, apart);
             }
-            acks.add(new Ack(place.groupId(), place.queueId(), place.tag(), place.position()));
+            acks.add(new Ack(place.groupId(), place.queueId(), place.subscriptionId(), place.tag(), place.position()));
         }
         return null;
     }

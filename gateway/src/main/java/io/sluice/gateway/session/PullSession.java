@@ -4,6 +4,7 @@ import io.sluice.gateway.flow.Refusal;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.shards.Route;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.ReceiptsSettled;
 import io.sluice.protocol.frame.ReceiptsSettled.State;
@@ -37,8 +38,11 @@ final class PullSession {
 
     void receive(Receive wanted, QueueRef queue) {
         int id = wanted.requestId();
+        String problem = new SubscriptionSpec(wanted.subscription(), "", false).problem();
         if (wanted.maxMessages() < 1 || waiting.containsKey(id)) {
             scope.violated("RECEIVE: maxMessages must be at least 1, and no other request " + id + " may wait");
+        } else if (problem != null) {
+            scope.refuse(id, ErrorCode.FORBIDDEN, problem);
         } else if (mayReceive(id)) {
             PendingReceive pending = new PendingReceive(scope, receipts, queue, id, () -> waiting.remove(id));
             waiting.put(id, pending);
@@ -122,8 +126,8 @@ final class PullSession {
                 return;
             }
             var action = SettleReceiptsCommand.Action.valueOf(settle.action().name());
-            Settlement settlement =
-                    new Settlement(place.queueId(), place.tag(), place.position(), action, settle.delayMs());
+            Settlement settlement = new Settlement(
+                    place.queueId(), place.subscriptionId(), place.tag(), place.position(), action, settle.delayMs());
             scope.loop.receipts().settle(route, settlement, held -> {
                 failed |= held == null;
                 states[i] = held != null && held ? State.DONE : State.GONE;

@@ -10,18 +10,19 @@ import org.jspecify.annotations.Nullable;
  */
 record Receipts(ClusterKeys keys, long tenantId) {
     private static final String PURPOSE = "receipt";
-    private static final int PLAIN_BYTES = 32;
+    private static final int PLAIN_BYTES = 40;
 
     /**
      * @param tag of the delivery; another delivery of the message has another one
      * @param position of the message in its queue
      */
-    record Place(long groupId, long queueId, long tag, long position) {}
+    record Place(long groupId, long queueId, long subscriptionId, long tag, long position) {}
 
     byte[] seal(Place place) {
         byte[] plain = ByteBuffer.allocate(PLAIN_BYTES)
                 .putLong(place.groupId())
                 .putLong(place.queueId())
+                .putLong(place.subscriptionId())
                 .putLong(place.tag())
                 .putLong(place.position())
                 .array();
@@ -36,6 +37,6 @@ record Receipts(ClusterKeys keys, long tenantId) {
             return null;
         }
         ByteBuffer in = ByteBuffer.wrap(plain);
-        return new Place(in.getLong(), in.getLong(), in.getLong(), in.getLong());
+        return new Place(in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong());
     }
 }

@@ -36,9 +36,9 @@ public final class ConsumerCommands implements SettleBatcher.Target {
         this.sender = sender;
     }
 
-    public void subscribe(Prefetch prefetch, SubscriptionSpec subscription) {
+    public void subscribe(Prefetch prefetch, SubscriptionSpec subscription, String keyName) {
         prefetches(prefetch);
-        open(new SubscribeCommand(queue.queueId(), prefetch.count(), prefetch.bytes(), subscription)
+        open(new SubscribeCommand(queue.queueId(), prefetch.count(), prefetch.bytes(), subscription, keyName)
                 .from(tenantId, queue.groupId(), origin, sender));
     }
 

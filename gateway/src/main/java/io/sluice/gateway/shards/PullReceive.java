@@ -36,7 +36,7 @@ public final class PullReceive implements RetransmissionTimer.Requester {
     private int repeats;
 
     /** What a client asks for; see {@link io.sluice.protocol.frame.Receive}. */
-    public record Wish(long queueId, int maxMessages, int maxBytes, int waitMs, int leaseMs) {}
+    public record Wish(long queueId, String subscription, int maxMessages, int maxBytes, int waitMs, int leaseMs) {}
 
     /** Who waits for the answer. */
     public interface Client {
@@ -76,7 +76,13 @@ public final class PullReceive implements RetransmissionTimer.Requester {
         long leftMs = Math.max(0, (untilNs - group.shards().timers().nowNs()) / 1_000_000);
         int maxMessages = client == null ? 0 : wish.maxMessages();
         return new ReceiveCommand.Request(
-                number, wish.queueId(), maxMessages, wish.maxBytes(), (int) leftMs, wish.leaseMs());
+                number,
+                wish.queueId(),
+                wish.subscription(),
+                maxMessages,
+                wish.maxBytes(),
+                (int) leftMs,
+                wish.leaseMs());
     }
 
     /** The client wants no answer any more. */
@@ -125,7 +131,7 @@ public final class PullReceive implements RetransmissionTimer.Requester {
     private void tellNothing() {
         finish();
         if (client != null) {
-            client.received(List.of(), new Received(number, List.of()));
+            client.received(List.of(), new Received(number, 0, List.of()));
         }
     }
 

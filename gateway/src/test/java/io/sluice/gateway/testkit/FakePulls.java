@@ -123,7 +123,7 @@ final class FakePulls {
                             lease.message.message().duplicate()));
             parts.add(new Received.Part(tag, 1, 8_000, tag));
         }
-        emit.accept(key.origin, new Received(key.number, parts));
+        emit.accept(key.origin, new Received(key.number, 0, parts));
     }
 
     private void settle(ShardCommand command, BiConsumer<Long, ShardEvent> emit) {

@@ -11,14 +11,21 @@ import io.netty.buffer.ByteBuf;
  * @param leaseMs how long the messages stay with the client unless it settles or extends them, at most
  *     {@link #MAX_LEASE_MS}; 0 for the queue's default
  * @param queue as {@code group/queue}
+ * @param subscription a durable one of a topic; empty for a work queue
  */
-public record Receive(int requestId, int maxMessages, int maxBytes, int waitMs, int leaseMs, String queue)
+public record Receive(
+        int requestId, int maxMessages, int maxBytes, int waitMs, int leaseMs, String queue, String subscription)
         implements Frame {
     public static final int MAX_MESSAGES = 1024;
 
     public static final int MAX_WAIT_MS = 60_000;
 
     public static final int MAX_LEASE_MS = 12 * 3600 * 1000;
+
+    /** From a work queue. */
+    public Receive(int requestId, int maxMessages, int maxBytes, int waitMs, int leaseMs, String queue) {
+        this(requestId, maxMessages, maxBytes, waitMs, leaseMs, queue, "");
+    }
 
     static Frame read(BodyReader in) {
         return new Receive(
@@ -27,7 +34,8 @@ public record Receive(int requestId, int maxMessages, int maxBytes, int waitMs, 
                 in.u32("maxBytes"),
                 in.u32("waitMs"),
                 in.u32("leaseMs"),
-                in.string("queue"));
+                in.string("queue"),
+                in.string("subscription"));
     }
 
     @Override
@@ -40,5 +48,6 @@ public record Receive(int requestId, int maxMessages, int maxBytes, int waitMs, 
         out.writeInt(requestId).writeInt(maxMessages).writeInt(maxBytes).writeInt(waitMs);
         out.writeInt(leaseMs);
         BodyWriter.string(out, queue);
+        BodyWriter.string(out, subscription);
     }
 }

@@ -44,7 +44,7 @@ final class SampleFrames {
             case NACK -> new Nack(u31(), Nack.Outcome.values()[random.nextInt(3)], random.nextInt(9) - 1, ranges());
             case UNSUBSCRIBE -> new Unsubscribe(u31());
             case CLOSE -> new Close();
-            case RECEIVE -> new Receive(u31(), u31(), u31(), u31(), u31(), text());
+            case RECEIVE -> new Receive(u31(), u31(), u31(), u31(), u31(), text(), text());
             case SETTLE_RECEIPTS ->
                 new SettleReceipts(
                         u31(), SettleReceipts.Action.values()[random.nextInt(5)], u31(), List.of(bytes(), bytes()));

@@ -15,6 +15,8 @@ public record Peek(long tenantId, long groupId, long queueId, Part part, long af
         /** What was published with a delay that is not over. */
         DELAYED,
         /** What consumers have and did not settle. */
-        UNACKED
+        UNACKED,
+        /** The oldest ready message of each lane, in a queue with {@code fairBy} or {@code priority}. */
+        LANES
     }
 }

@@ -98,9 +98,10 @@ public sealed interface ShardEvent extends Effect {
     /**
      * The answer to a pull receive. Its messages are {@link Delivered} under these tags, before or after this event.
      *
+     * @param subscriptionId of a topic; 0 in a work queue
      * @param parts by ascending tag; none: nothing came in time, or the request was given up
      */
-    record Received(long sender, List<Part> parts) implements ShardEvent {
+    record Received(long sender, long subscriptionId, List<Part> parts) implements ShardEvent {
         /**
          * @param firstDeliveredMs machine time at which a pull receive got them first
          * @param firstPosition of the messages in their queue, which they keep as long as they are there

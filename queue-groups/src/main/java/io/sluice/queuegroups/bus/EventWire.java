@@ -105,7 +105,7 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
         } else if (event instanceof ProducerOwned e) {
             text(start(out, 12, e), e.keyName());
         } else if (event instanceof Received e) {
-            start(out, 13, e).appendInt(e.parts().size());
+            start(out, 13, e).appendLong(e.subscriptionId()).appendInt(e.parts().size());
             e.parts()
                     .forEach(part -> out.appendLong(part.firstTag())
                             .appendInt(part.count())
@@ -154,12 +154,13 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
     }
 
     private static ShardEvent received(long sender, Reader in) {
+        long subscriptionId = in.u64();
         int count = in.i32();
         List<Received.Part> parts = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             parts.add(new Received.Part(in.u64(), in.i32(), in.u64(), in.u64()));
         }
-        return new Received(sender, parts);
+        return new Received(sender, subscriptionId, parts);
     }
 
     private static ShardEvent settled(long sender, Reader in) {

@@ -92,8 +92,8 @@ class WireTest {
                         new ShardEvent.ConsumerState(1, 2, 3, 4, 5, 6, true),
                         new ShardEvent.ProducerLeft(1),
                         new ShardEvent.ProducerOwned(2, "web"),
-                        new ShardEvent.Received(1, List.of(new ShardEvent.Received.Part(2, 3, 4, 5))),
-                        new ShardEvent.Received(1, List.of()),
+                        new ShardEvent.Received(1, 9, List.of(new ShardEvent.Received.Part(2, 3, 4, 5))),
+                        new ShardEvent.Received(1, 9, List.of()),
                         new ShardEvent.ReceiptsSettled(1, BitSet.valueOf(new long[] {5}), 6),
                         new ShardEvent.Failed(1, CommandType.SUBSCRIBE, ErrorCode.UNAVAILABLE, "retry")));
 

@@ -35,7 +35,9 @@ import java.util.TreeMap;
 
 /** Makes random commands for a {@link Simulation}, with what is expected of them. */
 final class Actions {
-    private static final long[] QUEUES = {10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 30, 30, 31, 31};
+    private static final long[] QUEUES = {
+        10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 30, 30, 31, 31, 32, 33
+    };
 
     private static final String[] FAIR_BY = {"key", "key", "header:" + Messages.HEADER, ""};
 

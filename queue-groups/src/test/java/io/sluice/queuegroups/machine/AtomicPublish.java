@@ -4,6 +4,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.machine.Model.Part;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,7 @@ final class AtomicPublish {
 
     private static @Nullable ErrorCode refusal(Model model, List<Part> parts, long known) {
         Map<Long, Long> counts = new LinkedHashMap<>();
+        Map<Long, List<Messages.Spec>> specs = new LinkedHashMap<>();
         long skip = known;
         for (Part part : parts) {
             long fresh = Math.max(0, part.specs().size() - Math.max(0, skip));
@@ -35,10 +37,10 @@ final class AtomicPublish {
             if (fresh > 0) {
                 ModelQueue queue = model.queues.get(part.queueId());
                 int from = part.specs().size() - (int) fresh;
-                long repeats = queue == null
-                        ? 0
-                        : queue.repeats.count(
-                                part.specs().subList(from, part.specs().size()), model.nowMs);
+                List<Messages.Spec> rest =
+                        part.specs().subList(from, part.specs().size());
+                specs.computeIfAbsent(part.queueId(), id -> new ArrayList<>()).addAll(rest);
+                long repeats = queue == null ? 0 : queue.repeats.count(rest, model.nowMs);
                 counts.merge(part.queueId(), fresh - repeats, Long::sum);
             }
         }
@@ -48,11 +50,14 @@ final class AtomicPublish {
                 queue.moveOldest(model, count);
             }
         });
-        counts.keySet().removeAll(model.topics.keySet());
         for (Map.Entry<Long, Long> entry : counts.entrySet()) {
+            ModelTopic topic = model.topics.get(entry.getKey());
+            if (topic != null && topic.canTake(specs.get(topic.id))) {
+                continue;
+            }
             ModelQueue queue = model.queues.get(entry.getKey());
             if (queue == null) {
-                return ErrorCode.NOT_FOUND;
+                return topic == null ? ErrorCode.NOT_FOUND : ErrorCode.QUOTA_EXCEEDED;
             }
             boolean drops = queue.options.get(QueueOption.OVERFLOW) == OverflowPolicy.DROP_OLDEST;
             long fixed = drops ? queue.held() - queue.idle.size() : queue.held();

@@ -86,7 +86,7 @@ class ConsumerModeTest {
     @Test
     void pullReceivesAreRefusedWhereOneConsumerIsServed() {
         queue(ConsumerMode.SINGLE);
-        Request request = new Request(1, 10, 5, 1 << 20, 0, 1_000);
+        Request request = new Request(1, 10, "", 5, 1 << 20, 0, 1_000);
         List<Sent> sent =
                 h.apply(new ReceiveCommand(List.of(request)).from(Harness.TENANT, Harness.GROUP, Harness.ORIGIN, 1));
         assertThat(only(sent, ShardEvent.Failed.class).get(0).code()).isEqualTo(ErrorCode.FORBIDDEN);

@@ -18,27 +18,28 @@ import java.util.stream.Collectors;
  * those that are due.
  */
 final class EndedLeases {
-    private final Map<Long, List<Lease>> before = new HashMap<>();
+    private final Map<ModelQueue, List<Lease>> before = new HashMap<>();
 
     void follow(ShardMachine machine, Model model, ModelQueue queue) {
-        List<Lease> now = leases(machine, queue.id);
+        List<Lease> now = leases(machine, queue.id, queue.pulls.subscriptionId());
         Set<Long> held = now.stream().map(Lease::firstTag).collect(Collectors.toSet());
-        for (Lease lease : before.getOrDefault(queue.id, List.of())) {
+        for (Lease lease : before.getOrDefault(queue, List.of())) {
             boolean out = queue.pulls.holder.out.containsKey(lease.firstTag());
             if (out && !held.contains(lease.firstTag()) && lease.endMs() <= model.nowMs) {
                 queue.pulls.end(lease.firstTag(), lease.firstTag() + lease.run().count() - 1);
             }
         }
-        before.put(queue.id, now);
+        before.put(queue, now);
     }
 
     /** Of pull receives, by their ends. */
-    private static List<Lease> leases(ShardMachine machine, long queueId) {
+    private static List<Lease> leases(ShardMachine machine, long queueId, long subscriptionId) {
         GroupMachine group = machine.groups().find(Simulation.GROUP);
         Queue queue = group == null ? null : group.queues().find(queueId);
         List<Lease> leases = new ArrayList<>();
-        if (queue != null && queue.subscription(Subscription.ONLY).pulls() != null) {
-            for (Subscriber subscriber : queue.subscription(Subscription.ONLY).holders()) {
+        Subscription subscription = queue == null ? null : queue.subscription(subscriptionId);
+        if (subscription != null && subscription.pulls() != null) {
+            for (Subscriber subscriber : subscription.holders()) {
                 subscriber.leases().forEach(leases::add);
             }
         }

@@ -76,20 +76,20 @@ final class Harness {
 
     /** Applies the commands as one entry and returns what came of them. */
     List<Sent> apply(ShardCommand... commands) {
-        List<Sent> effects = duringCapture(machine, () -> applyUnverified(commands));
+        List<Sent> effects = new ArrayList<>(); duringCapture(machine, () -> effects.addAll(applyUnverified(commands)));
         machine.verify();
         return effects;
     }
 
     /** A capture that is under way must not see the change. */
-    static <T> T duringCapture(ShardMachine machine, Supplier<T> change) {
+    static void duringCapture(ShardMachine machine, Runnable change) {
         long before = machine.stateHash();
         StateCapture capture = machine.beginHash();
-        T result = change.get();
+        change.run();
         if (capture.finish() != before) {
             throw new AssertionError("a change got into a capture that began before it");
         }
-        return result;
+        
     }
 
     static <T> T found(QueueSearch<T> search) {
@@ -187,7 +187,8 @@ final class Harness {
     }
 
     ShardCommand subscribe(long sender, long queueId, int prefetchCount, SubscriptionSpec subscription) {
-        return new SubscribeCommand(queueId, prefetchCount, 1 << 20, subscription).from(TENANT, GROUP, ORIGIN, sender);
+        return new SubscribeCommand(queueId, prefetchCount, 1 << 20, subscription, "key")
+                .from(TENANT, GROUP, ORIGIN, sender);
     }
 
     ShardCommand settle(long sender, int epoch, long sequence, Settlement... settlements) {

@@ -175,7 +175,7 @@ class MachineSimulationTest {
                     .filter(consumer -> !consumer.out.isEmpty())
                     .toList()
                     .forEach(consumer -> s.step(List.of(new Actions(s).ackAll(consumer))));
-            s.model.queues.values().stream()
+            ModelTopic.pulled(s.model).stream()
                     .filter(queue -> !queue.pulls.holder.out.isEmpty())
                     .toList()
                     .forEach(queue -> s.step(List.of(new PullActions(s).ackAll(queue))));

@@ -131,7 +131,9 @@ final class Model {
 
     private ErrorCode take(long queueId, Messages.Spec spec) {
         ModelTopic topic = topics.get(queueId);
-        if (topic != null) {
+        if (topic != null && !topic.canTake(List.of(spec))) {
+            return ErrorCode.QUOTA_EXCEEDED;
+        } else if (topic != null) {
             topic.publish(spec, nowMs);
             return null;
         }
@@ -229,7 +231,7 @@ final class Model {
                 consumer.suspectTag = 0;
             }
         }
-        queues.values().forEach(queue -> queue.pulls.lose(lost));
+        ModelTopic.pulled(this).forEach(queue -> queue.pulls.lose(lost));
         for (ModelProducer producer : producers.values()) {
             if (producer.owner != null && lost.test(producer.owner)) {
                 producer.owner = null;

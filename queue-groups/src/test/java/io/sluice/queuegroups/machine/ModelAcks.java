@@ -22,14 +22,18 @@ final class ModelAcks {
 
     boolean areHeld() {
         return all.stream().allMatch(ack -> {
-            ModelQueue queue = model.queues.get(ack.queueId());
+            ModelQueue queue = ModelTopic.pulled(model, ack.queueId(), ack.subscriptionId());
             return queue != null && queue.pulls.canAck(ack);
         });
     }
 
     void apply() {
         for (Ack ack : all) {
-            applied += model.queues.get(ack.queueId()).pulls.ack(ack) ? 1 : 0;
+            applied += ModelTopic.pulled(model, ack.queueId(), ack.subscriptionId())
+                            .pulls
+                            .ack(ack)
+                    ? 1
+                    : 0;
         }
     }
 

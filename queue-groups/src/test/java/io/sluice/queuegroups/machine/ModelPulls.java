@@ -59,6 +59,19 @@ final class ModelPulls {
         this.holder = new ModelConsumer(queue, new ClientKey(0, 0), 0);
     }
 
+    String subscriptionName() {
+        return queue.subscription == null ? "" : queue.subscription.name();
+    }
+
+    long subscriptionId() {
+        return queue.id < TopicActions.FIRST_BOUNDED ? 0 : subscriptionId(subscriptionName());
+    }
+
+    /** Declared subscriptions get the first ids, after that of their line; 0 for others. */
+    static long subscriptionId(String name) {
+        return name.equals("a") ? 2 : name.equals("b") ? 3 : 0;
+    }
+
     boolean anyWaits() {
         return all.values().stream().anyMatch(pull -> pull.waits);
     }
@@ -93,7 +106,10 @@ final class ModelPulls {
         }
     }
 
-    void deliver(ClientKey client, Effect.Deliver deliver, List<Message> messages) {
+    void deliver(ClientKey client, Effect.Deliver deliver, List<Long> ids) {
+        List<Message> messages = ids.stream()
+                .map((queue.subscription == null ? model.messages : queue.copies)::get)
+                .toList();
         Pull pull = all.get(client);
         assertThat(pull).as("pull receive of %s", deliver).isNotNull();
         for (int i = 0; i < messages.size(); i++) {
@@ -108,7 +124,10 @@ final class ModelPulls {
 
     private void give(Pull pull, long tag, Message message, int deliveryCount) {
         assertThat(pull.waits).isTrue();
-        assertThat(pull.untilMs).as("end of the wait").isGreaterThanOrEqualTo(model.nowMs);
+        // A subscription may have had to wait for its turn.
+        assertThat(pull.untilMs >= model.nowMs || queue.subscription != null)
+                .as("within the wait")
+                .isTrue();
         assertThat(pull.given.size()).isLessThan(pull.request.maxMessages());
         assertThat(!model.exactBytes || pull.given.size() * Simulation.MESSAGE_BYTES < pull.request.maxBytes())
                 .as("bytes of an answer")
@@ -128,6 +147,7 @@ final class ModelPulls {
     void received(ClientKey client, Received received) {
         Pull pull = all.get(client);
         assertThat(pull).as("pull receive of %s", received).isNotNull();
+        assertThat(received.subscriptionId()).isEqualTo(subscriptionId());
         List<Long> tags = new ArrayList<>();
         for (Received.Part part : received.parts()) {
             assertThat(part.firstDeliveredMs()).isPositive().isLessThanOrEqualTo(model.nowMs);
@@ -157,7 +177,7 @@ final class ModelPulls {
 
     boolean ack(Ack ack) {
         return settle(new SettleReceiptsCommand.Settlement(
-                ack.queueId(), ack.tag(), ack.position(), SettleReceiptsCommand.Action.ACK, 0));
+                ack.queueId(), ack.subscriptionId(), ack.tag(), ack.position(), SettleReceiptsCommand.Action.ACK, 0));
     }
 
     /** Answers whether the message was leased, or waits for its next receiver. */

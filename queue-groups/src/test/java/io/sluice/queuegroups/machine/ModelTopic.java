@@ -2,6 +2,7 @@ package io.sluice.queuegroups.machine;
 
 import io.sluice.protocol.ConsumerMode;
 import io.sluice.protocol.KeyFilter;
+import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.SubscriptionSpec;
@@ -44,6 +45,41 @@ final class ModelTopic {
         options = newOptions;
         repeats.redefine(newOptions);
         subscriptions.values().forEach(subscription -> subscription.redefine(model, newOptions, 0));
+        options.get(QueueOption.SUBSCRIPTIONS)
+                .entries()
+                .forEach((name, filter) -> join(model, new SubscriptionSpec(name, filter, true)));
+    }
+
+    /** Work queues, and declared subscriptions. */
+    static List<ModelQueue> pulled(Model model) {
+        return everyQueue(model).stream()
+                .filter(queue -> queue.subscription == null || queue.pulls.subscriptionId() != 0)
+                .toList();
+    }
+
+    /** One of these; null where its queue was deleted. */
+    static ModelQueue pulled(Model model, long queueId, long subscriptionId) {
+        return pulled(model).stream()
+                .filter(queue -> queue.id == queueId && queue.pulls.subscriptionId() == subscriptionId)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Whether each subscription has room for its part of them. The bound counts what it has not read. */
+    boolean canTake(List<Messages.Spec> specs) {
+        boolean drops = options.get(QueueOption.OVERFLOW) == OverflowPolicy.DROP_OLDEST;
+        return subscriptions.values().stream().allMatch(each -> {
+            long wanted = specs.stream()
+                    .filter(spec -> matches(each.subscription.filter(), spec.key()))
+                    .count();
+            return wanted + (drops ? 0 : unread(each).size()) <= each.bound();
+        });
+    }
+
+    private static List<ModelQueue.Message> unread(ModelQueue subscription) {
+        return subscription.idle.values().stream()
+                .filter(message -> message.deliveries == 0)
+                .toList();
     }
 
     /** Whether a consumer may have it so. */
@@ -79,6 +115,10 @@ final class ModelTopic {
                 ModelQueue.Message copy = new ModelQueue.Message(spec, subscription, nowMs);
                 subscription.copies.put(spec.id(), copy);
                 subscription.line(copy);
+                List<ModelQueue.Message> unread = unread(subscription);
+                if (unread.size() > subscription.bound()) {
+                    subscription.idle.remove(unread.get(0).position).gone = true;
+                }
             }
         }
     }

@@ -8,6 +8,7 @@ import static io.sluice.queuegroups.machine.Harness.publish;
 import static io.sluice.queuegroups.machine.Harness.requeue;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.Peek.Part;
@@ -96,6 +97,15 @@ class PeekTest {
         assertThat(idsOf(List.of(back))).containsExactly(2L);
         assertThat(back.deliveries()).isEqualTo(1);
         assertThat(back.failures()).isEqualTo(1);
+    }
+
+    @Test
+    void showsTheOldestMessageOfEachLaneInPages() {
+        h.queue(10, QueueOptions.DEFAULT.with(QueueOption.FAIR_BY, "key"));
+        for (int i = 1; i <= 30; i++) {
+            h.apply(publish(100, producer, i, false, 10, List.of(new Messages.Spec(i, "k" + i % 10, 0, 0, 8))));
+        }
+        assertThat(pages(Part.LANES, 3)).isEqualTo(range(1, 10));
     }
 
     @Test

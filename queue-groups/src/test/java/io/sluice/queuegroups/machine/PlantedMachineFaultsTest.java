@@ -71,6 +71,11 @@ class PlantedMachineFaultsTest {
     }
 
     @Test
+    void findsATopicThatExceedsItsBound() throws Exception {
+        finds("queue/TopicLine", "most - messages()", "most + 1 - messages()");
+    }
+
+    @Test
     void findsPrioritiesThatAreReversed() throws Exception {
         finds("store/LaneSource", "- ageMs * lane.priority()", "+ ageMs * lane.priority()");
     }

@@ -55,12 +55,12 @@ class PublishAndAckTest {
 
     private List<Sent> receive(long tenantId, long groupId, int count) {
         long number = ++receives;
-        var request = new ReceiveCommand.Request(number, IN, count, 1 << 20, 0, 1_000);
+        var request = new ReceiveCommand.Request(number, IN, "", count, 1 << 20, 0, 1_000);
         return h.apply(new ReceiveCommand(List.of(request)).from(tenantId, groupId, ORIGIN, number));
     }
 
     private static Ack ack(long groupId, long tag) {
-        return new Ack(groupId, IN, tag, 0);
+        return new Ack(groupId, IN, 0, tag, 0);
     }
 
     /** A message for each queue. */
@@ -133,7 +133,7 @@ class PublishAndAckTest {
         List<Sent> given = receive(TENANT, GROUP, 1);
         long position = only(given, Received.class).get(0).parts().get(0).firstPosition();
         h.tick(1_000);
-        h.apply(publish(1, List.of(OUT), new Ack(GROUP, IN, 1, position)));
+        h.apply(publish(1, List.of(OUT), new Ack(GROUP, IN, 0, 1, position)));
         assertThat(h.stats(OUT).ready()).isEqualTo(1);
         assertThat(h.stats(IN).ready()).isEqualTo(2);
     }
@@ -145,7 +145,7 @@ class PublishAndAckTest {
         List<Sent> given = receive(TENANT, GROUP, 1);
         long position = only(given, Received.class).get(0).parts().get(0).firstPosition();
         h.tick(1_000);
-        assertThat(refusal(h.apply(publish(1, List.of(IN), new Ack(GROUP, IN, 1, position)))))
+        assertThat(refusal(h.apply(publish(1, List.of(IN), new Ack(GROUP, IN, 0, 1, position)))))
                 .isEqualTo(ErrorCode.CONFLICT);
         assertThat(h.stats(IN).ready()).isEqualTo(2);
         assertThat(h.stats(OUT).ready()).isEqualTo(1);

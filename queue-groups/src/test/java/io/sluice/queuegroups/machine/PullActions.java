@@ -47,7 +47,7 @@ final class PullActions {
 
     private Request known(long origin) {
         List<Request> known = new ArrayList<>();
-        for (ModelQueue queue : model.queues.values()) {
+        for (ModelQueue queue : ModelTopic.pulled(model)) {
             queue.pulls.all.forEach((client, pull) -> {
                 if (client.origin() == origin) {
                     known.add(pull.request);
@@ -59,15 +59,22 @@ final class PullActions {
         }
         Request request = pick(known);
         int maxMessages = random.nextBoolean() ? 0 : Math.max(1, request.maxMessages());
-        return new Request(request.number(), request.queueId(), maxMessages, 1_000, 0, 100);
+        return new Request(request.number(), request.queueId(), request.subscription(), maxMessages, 1_000, 0, 100);
     }
 
     private Request fresh() {
-        long queueId = pick(List.copyOf(model.queues.keySet()));
+        ModelQueue queue = pick(ModelTopic.pulled(model));
         int waitMs = random.nextInt(3) == 0 ? 0 : random.nextInt(200);
         int leaseMs = random.nextInt(random.nextInt(4) == 0 ? 20 : 600);
         int maxBytes = model.exactBytes ? 60 * (1 + random.nextInt(10)) : Integer.MAX_VALUE;
-        return new Request(FIRST_NUMBER + ++model.lastPull, queueId, 1 + random.nextInt(8), maxBytes, waitMs, leaseMs);
+        return new Request(
+                FIRST_NUMBER + ++model.lastPull,
+                queue.id,
+                queue.pulls.subscriptionName(),
+                1 + random.nextInt(8),
+                maxBytes,
+                waitMs,
+                leaseMs);
     }
 
     private Action receive(long origin, List<Request> requests) {
@@ -80,7 +87,8 @@ final class PullActions {
         int[] unknown = new int[1];
         action.before = () -> {
             for (Request request : requests) {
-                ModelQueue queue = model.queues.get(request.queueId());
+                ModelQueue queue =
+                        ModelTopic.pulled(model, request.queueId(), ModelPulls.subscriptionId(request.subscription()));
                 if (queue == null) {
                     unknown[0]++;
                 } else {
@@ -94,7 +102,7 @@ final class PullActions {
         };
         action.after = () -> {
             assertThat(unknown[0]).as("refused pull receives").isZero();
-            for (ModelQueue queue : model.queues.values()) {
+            for (ModelQueue queue : ModelTopic.pulled(model)) {
                 assertThat(queue.pulls.all.values()).allMatch(pull -> pull.owed.isEmpty());
             }
         };
@@ -105,7 +113,7 @@ final class PullActions {
     private List<Ack> receipts(int most) {
         List<Ack> receipts = new ArrayList<>();
         for (int i = random.nextInt(most); i >= 0; i--) {
-            ModelQueue queue = pick(List.copyOf(model.queues.values()));
+            ModelQueue queue = pick(ModelTopic.pulled(model));
             List<Long> held = List.copyOf(queue.pulls.holder.out.keySet());
             long tag = held.isEmpty() || random.nextInt(6) == 0
                     ? 1 + random.nextInt((int) queue.pulls.holder.nextTag)
@@ -115,7 +123,7 @@ final class PullActions {
                 position = pick(List.copyOf(queue.pulls.given.keySet()));
                 tag = queue.pulls.given.get(position).tag();
             }
-            receipts.add(new Ack(Simulation.GROUP, queue.id, tag, position));
+            receipts.add(new Ack(Simulation.GROUP, queue.id, queue.pulls.subscriptionId(), tag, position));
         }
         return receipts;
     }
@@ -133,7 +141,8 @@ final class PullActions {
                     : pick(List.of(SettleReceiptsCommand.Action.values()));
             long delayMs =
                     what == SettleReceiptsCommand.Action.EXTEND ? random.nextInt(300) : random.nextInt(4) * 30L - 30;
-            settlements.add(new Settlement(receipt.queueId(), receipt.tag(), receipt.position(), what, delayMs));
+            settlements.add(new Settlement(
+                    receipt.queueId(), receipt.subscriptionId(), receipt.tag(), receipt.position(), what, delayMs));
         }
         return settle(settlements);
     }
@@ -141,7 +150,8 @@ final class PullActions {
     /** Acks everything that pull receives of the queue have. */
     Action ackAll(ModelQueue queue) {
         return settle(queue.pulls.holder.out.keySet().stream()
-                .map(tag -> new Settlement(queue.id, tag, 0, SettleReceiptsCommand.Action.ACK, 0))
+                .map(tag -> new Settlement(
+                        queue.id, queue.pulls.subscriptionId(), tag, 0, SettleReceiptsCommand.Action.ACK, 0))
                 .toList());
     }
 
@@ -165,7 +175,7 @@ final class PullActions {
         int acked = 0;
         for (int i = 0; i < settlements.size(); i++) {
             Settlement settlement = settlements.get(i);
-            ModelQueue queue = model.queues.get(settlement.queueId());
+            ModelQueue queue = ModelTopic.pulled(model, settlement.queueId(), settlement.subscriptionId());
             boolean held = queue != null && queue.pulls.settle(settlement);
             gone.set(i, !held);
             acked += held && settlement.action().outcome() == Outcome.ACK ? 1 : 0;

@@ -42,14 +42,14 @@ class PullReceiveTest {
     }
 
     private static ShardCommand receive(long number, int maxMessages, int waitMs) {
-        Request request = new Request(number, QUEUE, maxMessages, 1 << 20, waitMs, 1_000);
+        Request request = new Request(number, QUEUE, "", maxMessages, 1 << 20, waitMs, 1_000);
         return new ReceiveCommand(List.of(request)).from(TENANT, GROUP, ORIGIN, number);
     }
 
     /** From a gateway that did not receive the messages. */
     private List<Boolean> settle(Action action, long delayMs, Long... tags) {
         List<Settlement> all = Arrays.stream(tags)
-                .map(tag -> new Settlement(QUEUE, tag, 0, action, delayMs))
+                .map(tag -> new Settlement(QUEUE, 0, tag, 0, action, delayMs))
                 .toList();
         return settle(all);
     }
@@ -168,7 +168,7 @@ class PullReceiveTest {
 
     /** The message at that place, which is also its first tag. */
     private boolean late(Action action, long delayMs, long position) {
-        return settle(List.of(new Settlement(QUEUE, position, position, action, delayMs)))
+        return settle(List.of(new Settlement(QUEUE, 0, position, position, action, delayMs)))
                 .get(0);
     }
 

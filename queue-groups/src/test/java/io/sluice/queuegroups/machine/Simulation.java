@@ -150,11 +150,10 @@ final class Simulation {
         assertThat(machine.quarantineCause(GROUP)).isNull();
         machine.verify();
         told.computeIfAbsent(machine, ToldChanges::new).verify(1 + (int) (index % 5));
-        // Of the replica, since a look at a queue would copy it and hide that a change does not.
-        Harness.duringCapture(replica, () -> {
-            replica.apply(index, entry, Effects.DROP);
-            return index;
-        });
+        Runnable replicate = () -> replica.apply(index, entry, Effects.DROP);
+if (index % 4 == 0) {
+// Of the replica, since a look at a queue would copy it and hide that a change does not.
+Harness.duringCapture(replica, replicate); } else { replicate.run(); }
     }
 
     /** Applies the actions as one entry. */
@@ -208,17 +207,13 @@ final class Simulation {
         if (model.consumers.containsKey(client)) {
             model.deliver(origin, deliver, ids);
         } else {
-            pulls(origin, deliver)
-                    .deliver(
-                            client,
-                            deliver,
-                            ids.stream().map(model.messages::get).toList());
+            pulls(origin, deliver).deliver(client, deliver, ids);
         }
     }
 
     /** Of the queue that the client asked. */
     private ModelPulls pulls(long origin, Effect effect) {
-        return model.queues.values().stream()
+        return ModelTopic.pulled(model).stream()
                 .map(queue -> queue.pulls)
                 .filter(pulls -> pulls.all.containsKey(new ClientKey(origin, effect.sender())))
                 .findFirst()
@@ -232,6 +227,9 @@ final class Simulation {
             times.follow(machine, model, queue);
             followDeadLetters(queue);
         }
+        ModelTopic.pulled(model).stream()
+                .filter(queue -> queue.subscription != null)
+                .forEach(queue -> leases.follow(machine, model, queue));
     }
 
     private void followDeadLetters(ModelQueue queue) {

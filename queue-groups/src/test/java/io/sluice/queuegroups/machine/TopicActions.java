@@ -22,7 +22,10 @@ import java.util.Random;
 
 /** Makes random commands about topics for a {@link Simulation}. */
 final class TopicActions {
-    static final long[] TOPICS = {30, 31};
+    static final long[] TOPICS = {30, 31, 32, 33};
+    /** From this one on, topics are bounded, have declared subscriptions and serve pull receives. */
+    static final long FIRST_BOUNDED = 32;
+
     private static final String[] NAMES = {"", "", "a", "b", "c"};
     private static final String[] FILTERS = {"", "", "#", "*", "k0", "k1"};
 
@@ -45,7 +48,7 @@ final class TopicActions {
     }
 
     Action define(long topicId) {
-        QueueOptions options = QueueOptions.DEFAULT
+        QueueOptions unbounded = QueueOptions.DEFAULT
                 .with(QueueOption.FORM, GroupForm.TOPIC)
                 .with(QueueOption.MAX_DELIVERIES, (long) (1 + random.nextInt(4)))
                 .with(QueueOption.ORDER_BY_KEY, topicId == 31)
@@ -54,6 +57,17 @@ final class TopicActions {
                 // Where ids are few, the model would have to know when those of other queues are forgotten.
                 .with(QueueOption.DEDUPE_HEADER, topicId == 30 && !s.fewIds() ? Messages.HEADER : "")
                 .with(QueueOption.DEDUPE_WINDOW_MS, 200L);
+        QueueOptions options = topicId < FIRST_BOUNDED
+                ? unbounded
+                : unbounded.with(Map.of(
+                        "maxMessages",
+                        10,
+                        "overflow",
+                        topicId == FIRST_BOUNDED ? "reject" : "drop-oldest",
+                        "consumerMode",
+                        "shared",
+                        "subscriptions",
+                        Map.of("a", "*", "b", "*")));
         Action action = new Action(new DefineQueueCommand(s.controlIndex() + 10, topicId, 0, "t" + topicId, options)
                 .forGroup(Simulation.TENANT, Simulation.GROUP));
         action.before = () -> model.topics
@@ -75,7 +89,7 @@ final class TopicActions {
 
     Action subscribe(ClientKey client, long topicId, SubscriptionSpec spec, int prefetch) {
         long bytes = model.exactBytes ? (1 + random.nextInt(20)) * 60L : Long.MAX_VALUE;
-        Action action = new Action(new SubscribeCommand(topicId, prefetch, bytes, spec)
+        Action action = new Action(new SubscribeCommand(topicId, prefetch, bytes, spec, "key")
                 .from(Simulation.TENANT, Simulation.GROUP, client.origin(), client.sender()));
         boolean[] answered = new boolean[1];
         action.effect = (origin, effect) -> {

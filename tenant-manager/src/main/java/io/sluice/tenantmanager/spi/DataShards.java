@@ -126,7 +126,9 @@ public interface DataShards {
     enum Part {
         READY,
         DELAYED,
-        UNACKED
+        UNACKED,
+        /** The oldest ready message of each lane, in a queue with {@code fairBy} or {@code priority}. */
+        LANES
     }
 
     /** @param next place where to go on, 0 at the end */

@@ -12,7 +12,7 @@ import java.util.List;
  *
  * <p>Layout 1: {@code u32 epoch, u64 firstSequence, u32 message count, u16 section count}, then for each section
  * {@code u64 queueId, u32 count, u32 bytes, u16 flags}; with flag 2 {@code u16 count}, then for each ack {@code u64
- * groupId, u64 queueId, u64 tag, u64 position}; then the messages of all sections, in order.
+ * groupId, u64 queueId, u64 subscriptionId, u64 tag, u64 position}; then the messages of all sections, in order.
  *
  * @param atomic flag 1: all messages or none; otherwise those that fit are taken and the rest is rejected
  * @param acks without any, flag 2 is not set; with some, flag 1 is set too
@@ -34,7 +34,7 @@ public record PublishCommand(
     public record Section(long queueId, int count, int bytes, int flags) {}
 
     /** A pulled message that is done; see {@link SettleReceiptsCommand.Settlement}. */
-    public record Ack(long groupId, long queueId, long tag, long position) {}
+    public record Ack(long groupId, long queueId, long subscriptionId, long tag, long position) {}
 
     /** One that acks nothing. */
     public PublishCommand(int epoch, long firstSequence, boolean atomic, List<Section> sections, ByteBuffer messages) {
@@ -86,8 +86,11 @@ public record PublishCommand(
         }
         if (!acks.isEmpty()) {
             out.u16(acks.size());
-            acks.forEach(ack ->
-                    out.i64(ack.groupId()).i64(ack.queueId()).i64(ack.tag()).i64(ack.position()));
+            acks.forEach(ack -> out.i64(ack.groupId())
+                    .i64(ack.queueId())
+                    .i64(ack.subscriptionId())
+                    .i64(ack.tag())
+                    .i64(ack.position()));
         }
     }
 
@@ -127,7 +130,7 @@ public record PublishCommand(
         int count = in.u16();
         List<Ack> acks = new ArrayList<>(Math.min(count, 16));
         for (int i = 0; i < count; i++) {
-            acks.add(new Ack(in.i64(), in.i64(), in.i64(), in.i64()));
+            acks.add(new Ack(in.i64(), in.i64(), in.i64(), in.i64(), in.i64()));
         }
         if (acks.isEmpty() || (in.flags() & ATOMIC) == 0) {
             throw in.malformed("it acks " + count + " messages, and is " + (count == 0 ? "" : "not ") + "atomic");

@@ -9,17 +9,19 @@ import java.util.List;
  *
  * <p>Each is answered by {@code Received}, or {@code Failed}, to its own number. They may be repeated until then.
  *
- * <p>Layout 1: {@code u32 count}, then for each request {@code u64 number, u64 queueId, u32 maxMessages, u32 maxBytes,
- * u32 waitMs, u32 leaseMs}.
+ * <p>Layout 1: {@code u32 count}, then for each request {@code u64 number, u64 queueId, string subscription,
+ * u32 maxMessages, u32 maxBytes, u32 waitMs, u32 leaseMs}.
  */
 public record ReceiveCommand(List<Request> requests) implements Payload {
     /**
      * One client's request.
      *
      * @param number takes the place of the command's sender; numbers ascend within an origin
+     * @param subscription of a topic; empty for a work queue
      * @param maxMessages 0: the client does not wait any more, and what it was given returns without a failure
      */
-    public record Request(long number, long queueId, int maxMessages, int maxBytes, int waitMs, int leaseMs) {}
+    public record Request(
+            long number, long queueId, String subscription, int maxMessages, int maxBytes, int waitMs, int leaseMs) {}
 
     @Override
     public CommandType type() {
@@ -30,7 +32,8 @@ public record ReceiveCommand(List<Request> requests) implements Payload {
     public void write(PayloadWriter out) {
         out.i32(requests.size());
         for (Request r : requests) {
-            out.i64(r.number()).i64(r.queueId()).i32(r.maxMessages()).i32(r.maxBytes());
+            out.i64(r.number()).i64(r.queueId()).string(r.subscription());
+            out.i32(r.maxMessages()).i32(r.maxBytes());
             out.i32(r.waitMs()).i32(r.leaseMs());
         }
     }
@@ -39,7 +42,7 @@ public record ReceiveCommand(List<Request> requests) implements Payload {
         int count = in.count();
         List<Request> requests = new ArrayList<>(Math.min(count, 16));
         for (int i = 0; i < count; i++) {
-            requests.add(new Request(in.i64(), in.i64(), in.count(), in.count(), in.count(), in.count()));
+            requests.add(new Request(in.i64(), in.i64(), in.string(), in.count(), in.count(), in.count(), in.count()));
         }
         in.end();
         return new ReceiveCommand(requests);

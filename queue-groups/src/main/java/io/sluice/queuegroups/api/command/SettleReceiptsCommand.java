@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
  * What clients decided about messages that they got by pull receives, through any gateway. It may be repeated: what was
  * settled, or is with somebody else now, is ignored and said to be gone.
  *
- * <p>Layout 1: {@code u32 count}, then for each settlement {@code u64 queueId, u64 tag, u64 position, u8 action, u64
- * delayMs}.
+ * <p>Layout 1: {@code u32 count}, then for each settlement {@code u64 queueId, u64 subscriptionId, u64 tag,
+ * u64 position, u8 action, u64 delayMs}.
  */
 public record SettleReceiptsCommand(List<Settlement> settlements) implements Payload {
-    private static final int SETTLEMENT_BYTES = 33;
+    private static final int SETTLEMENT_BYTES = 41;
 
     /**
      * What was decided about one message.
@@ -24,7 +24,7 @@ public record SettleReceiptsCommand(List<Settlement> settlements) implements Pay
      * @param position of the message in its queue: it is found there when the lease is over
      * @param delayMs with {@code REQUEUE}, -1 for the queue's back-off; with {@code EXTEND} the new end, from now on
      */
-    public record Settlement(long queueId, long tag, long position, Action action, long delayMs) {}
+    public record Settlement(long queueId, long subscriptionId, long tag, long position, Action action, long delayMs) {}
 
     /** What becomes of a message. */
     public enum Action {
@@ -67,6 +67,7 @@ public record SettleReceiptsCommand(List<Settlement> settlements) implements Pay
         out.i32(settlements.size());
         for (Settlement s : settlements) {
             out.i64(s.queueId())
+                    .i64(s.subscriptionId())
                     .i64(s.tag())
                     .i64(s.position())
                     .u8(s.action().ordinal())
@@ -78,7 +79,7 @@ public record SettleReceiptsCommand(List<Settlement> settlements) implements Pay
         int count = in.count();
         List<Settlement> settlements = new ArrayList<>(Math.min(count, 16));
         for (int i = 0; i < count; i++) {
-            Settlement s = new Settlement(in.i64(), in.i64(), in.i64(), Action.read(in), in.i64());
+            Settlement s = new Settlement(in.i64(), in.i64(), in.i64(), in.i64(), Action.read(in), in.i64());
             if (s.tag() < 1 || s.tag() == Long.MAX_VALUE || s.action() == Action.EXTEND && s.delayMs() < 0) {
                 throw in.malformed(s.toString());
             }

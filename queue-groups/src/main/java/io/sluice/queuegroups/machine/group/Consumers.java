@@ -114,7 +114,7 @@ public final class Consumers {
         }
         return known != null
                 ? subscription(known)
-                : queue.join(subscribe.subscription(), (code, why) -> fail(command, code, why));
+                : queue.join(subscribe.subscription(), subscribe.keyName(), (code, why) -> fail(command, code, why));
     }
 
     void unsubscribe(CommandReader command) {

@@ -36,14 +36,15 @@ final class PullCommands {
                 ReceiveCommand.read(command.payload()).requests()) {
             ClientKey client = new ClientKey(command.origin(), request.number());
             Queue queue = queues.find(request.queueId());
-            Subscription subscription = queue == null ? null : queue.subscription(Subscription.ONLY);
             if (queue == null) {
                 refuse(client, ErrorCode.NOT_FOUND, "the queue does not exist");
-            } else if (subscription == null) {
-                refuse(client, ErrorCode.FORBIDDEN, "a topic has subscriptions, and a pull receive names none");
-            } else {
+                continue;
+            }
+            Subscription subscription =
+                    queue.pullFrom(request.subscription(), (code, why) -> refuse(client, code, why));
+            if (subscription != null) {
                 receive(subscription.openPulls(), client, request);
-                queues.touch(queue);
+                queues.touch(queue, subscription);
             }
         }
     }
@@ -82,32 +83,33 @@ final class PullCommands {
 
     /** Whether the client still has the message, or nobody has had it since. */
     boolean canAck(Ack ack) {
-        Pulls pulls = pulls(queues.find(ack.queueId()));
+        Pulls pulls = pulls(queues.find(ack.queueId()), ack.subscriptionId());
         return pulls != null && pulls.canAck(ack.tag(), ack.position());
     }
 
     /** Answers whether that was so. */
     boolean ack(Ack ack) {
-        return settle(new Settlement(ack.queueId(), ack.tag(), ack.position(), Action.ACK, 0));
+        return settle(new Settlement(ack.queueId(), ack.subscriptionId(), ack.tag(), ack.position(), Action.ACK, 0));
     }
 
-    private static @Nullable Pulls pulls(@Nullable Queue queue) {
-        Subscription subscription = queue == null ? null : queue.subscription(Subscription.ONLY);
+    private static @Nullable Pulls pulls(@Nullable Queue queue, long subscriptionId) {
+        Subscription subscription = queue == null ? null : queue.subscription(subscriptionId);
         return subscription == null ? null : subscription.pulls();
     }
 
     /** Answers whether the client still had the message, or nobody has had it since. */
     private boolean settle(Settlement settlement) {
         Queue queue = queues.find(settlement.queueId());
-        Pulls pulls = pulls(queue);
+        Pulls pulls = pulls(queue, settlement.subscriptionId());
         if (queue == null || pulls == null) {
             return false;
         }
-        queues.touch(queue);
         Outcome outcome = settlement.action().outcome();
         boolean held = outcome == null
                 ? pulls.extend(settlement.tag(), settlement.delayMs())
                 : pulls.settle(settlement.tag(), outcome, settlement.delayMs());
-        return held || pulls.settleLate(settlement.position(), outcome, settlement.delayMs());
+        held = held || pulls.settleLate(settlement.position(), outcome, settlement.delayMs());
+        queues.touch(queue, pulls.subscription());
+        return held;
     }
 }

@@ -39,6 +39,7 @@ final class PeekList {
                 }
             }
             case UNACKED -> addLeased(subscription.holders());
+            case LANES -> addFirstOfLanes(log);
         }
         return found;
     }
@@ -47,7 +48,7 @@ final class PeekList {
     List<StoredMessage> ofTopic(Peek.Part part, Collection<TopicLine> lines, Collection<Subscription> subscriptions) {
         if (part == Peek.Part.UNACKED) {
             addLeased(subscriptions.stream()
-                    .flatMap(subscription -> subscription.subscribers().stream())
+                    .flatMap(subscription -> subscription.holders().stream())
                     .toList());
             return found;
         }
@@ -55,7 +56,7 @@ final class PeekList {
         for (TopicLine line : lines) {
             if (part == Peek.Part.DELAYED) {
                 line.forEachDelayed(run -> oldest.add(run, Attempts.NONE));
-            } else {
+            } else if (part == Peek.Part.READY) {
                 line.ready.visit(after + 1, run -> oldest.add(run, Attempts.NONE));
             }
         }
@@ -90,6 +91,17 @@ final class PeekList {
         subscription.redeliveries().all().forEach(waiting -> oldest.add(waiting.run(), waiting.attempts()));
         for (RunDeque line : log.ready().lines()) {
             line.visit(this::wantsPlaced, run -> oldest.add(run, Attempts.NONE));
+        }
+        oldest.addAll();
+    }
+
+    private void addFirstOfLanes(QueueLog log) {
+        Oldest oldest = new Oldest();
+        for (RunDeque lane : log.ready().lines()) {
+            Run first = lane.first();
+            if (first != null) {
+                oldest.add(first.first(1), Attempts.NONE);
+            }
         }
         oldest.addAll();
     }

@@ -41,10 +41,20 @@ public interface Queue {
     /**
      * The subscription that a new consumer gets its messages from.
      *
+     * @param keyName with which the consumer logged in
      * @param refuse told why, where there is none for it; the answer is null then
      */
     @Nullable
-    Subscription join(SubscriptionSpec spec, BiConsumer<ErrorCode, String> refuse);
+    Subscription join(SubscriptionSpec spec, String keyName, BiConsumer<ErrorCode, String> refuse);
+
+    /** The same for a pull receive, which makes none. */
+    default @Nullable Subscription pullFrom(String name, BiConsumer<ErrorCode, String> refuse) {
+        if (name.isEmpty()) {
+            return subscription(Subscription.ONLY);
+        }
+        refuse.accept(ErrorCode.FORBIDDEN, "queue " + definition().name() + " is no topic: name no subscription");
+        return null;
+    }
 
     /** The consumers of a subscription, their credit or what they have changed: it gets a turn in the next dispatch. */
     void touched(Subscription subscription);

@@ -110,9 +110,14 @@ public final class TopicQueue implements Queue {
     }
 
     @Override
-    public @Nullable Subscription join(SubscriptionSpec spec, BiConsumer<ErrorCode, String> refuse) {
-        TopicSubscription joined = subscriptions.join(spec, refuse);
+    public @Nullable Subscription join(SubscriptionSpec spec, String keyName, BiConsumer<ErrorCode, String> refuse) {
+        TopicSubscription joined = subscriptions.join(spec, keyName, refuse);
         return joined == null ? null : joined.subscription();
+    }
+
+    @Override
+    public @Nullable Subscription pullFrom(String name, BiConsumer<ErrorCode, String> refuse) {
+        return subscriptions.pullFrom(name, refuse);
     }
 
     @Override

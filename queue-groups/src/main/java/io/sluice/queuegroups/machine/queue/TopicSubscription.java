@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.queue;
 
+import io.sluice.protocol.ConsumerMode;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.machine.context.GroupContext;
@@ -37,12 +38,15 @@ final class TopicSubscription implements RedriveTarget {
 
     final String name;
     final TopicLine line;
-    /** Whether it stays when its last consumer goes. */
-    boolean durable;
 
     private final long id;
     private final Shared shared;
     private final LineReader reader;
+    /** Whether it stays when its last consumer goes. */
+    private boolean durable;
+    /** Name of the key that made it durable while the topic served one consumer at a time; else empty. */
+    private String owner = "";
+
     private boolean paused;
     /** Messages that expired before it last became active. */
     private long expired;
@@ -55,7 +59,6 @@ final class TopicSubscription implements RedriveTarget {
         this.id = id;
         this.shared = shared;
         this.name = options.name();
-        this.durable = options.durable();
         this.line = options.line();
         this.reader = reader.apply(run -> active().holdings.restore(run));
     }
@@ -69,8 +72,8 @@ final class TopicSubscription implements RedriveTarget {
                 taker -> new LineReader(options.line().ready, shared.context().nowMs(), taker));
     }
 
-    /** @param name empty where it has none @param durable whether it stays when its last consumer goes */
-    record Options(String name, boolean durable, TopicLine line) {}
+    /** @param name empty where it has none */
+    record Options(String name, TopicLine line) {}
 
     /**
      * What all subscriptions of a topic have in common.
@@ -89,22 +92,43 @@ final class TopicSubscription implements RedriveTarget {
         return id;
     }
 
+    boolean isDurable() {
+        return durable;
+    }
+
+    /** A consumer makes it durable. */
+    void keepFor(String keyName) {
+        owner = durable || isShared() ? owner : keyName;
+        durable = true;
+    }
+
+    /** The topic's definition declares it. */
+    void keepForAll() {
+        owner = "";
+        durable = true;
+    }
+
+    boolean isOpenTo(String keyName) {
+        return isShared() || owner.isEmpty() || owner.equals(keyName);
+    }
+
+    private boolean isShared() {
+        return shared.topic().definition().consumerMode() == ConsumerMode.SHARED;
+    }
+
     boolean isDormant() {
         return active == null;
     }
 
     private Active active() {
         if (active == null) {
-            active = newActive();
+            Holdings holdings = new Holdings(shared.runs(), shared.topic().definition(), shared.topic());
+            active = new Active(
+                    holdings, new Subscription(id, shared.context(), holdings, reader, shared.deadLetters()));
             active.consumers.dispatcher().pauseAlone(paused);
             shared.activeIds().add(id);
         }
         return active;
-    }
-
-    private Active newActive() {
-        Holdings holdings = new Holdings(shared.runs(), shared.topic().definition(), shared.topic());
-        return new Active(holdings, new Subscription(id, shared.context(), holdings, reader, shared.deadLetters()));
     }
 
     /** One that had a pull receive stays active: its tags must never be used again. */
@@ -178,19 +202,20 @@ final class TopicSubscription implements RedriveTarget {
     }
 
     SubscriptionStats stats() {
-        // An empty one stands in where it is dormant.
-        Subscription consumers = (active == null ? newActive() : active).consumers;
-        long oldestMs = Math.min(reader.oldestMs(), consumers.oldestMs());
+        Subscription consumers = active == null ? null : active.consumers;
+        long oldestMs = Math.min(reader.oldestMs(), consumers == null ? Run.NEVER : consumers.oldestMs());
         return new SubscriptionStats(
                 name,
                 line.filter,
                 durable,
                 paused,
-                consumers.subscribers().size(),
-                reader.messages() + consumers.redeliveries().messages(),
-                reader.bytes() + consumers.redeliveries().bytes(),
+                consumers == null ? 0 : consumers.subscribers().size(),
+                reader.messages()
+                        + (consumers == null ? 0 : consumers.redeliveries().messages()),
+                reader.bytes()
+                        + (consumers == null ? 0 : consumers.redeliveries().bytes()),
                 oldestMs == Run.NEVER ? 0 : shared.context().nowMs() - oldestMs,
-                consumers.unacked(),
+                consumers == null ? 0 : consumers.unacked(),
                 reader.missed() + expired());
     }
 
@@ -217,6 +242,7 @@ final class TopicSubscription implements RedriveTarget {
         out.varint((durable ? DURABLE : 0) | (paused ? PAUSED : 0) | (active != null ? ACTIVE : 0));
         out.varint(line.id);
         reader.write(out);
+        out.string(owner);
         out.varint(expired());
         if (active != null) {
             active.consumers.write(out);
@@ -227,9 +253,11 @@ final class TopicSubscription implements RedriveTarget {
         long id = in.varint();
         String name = in.string();
         long flags = in.varint();
-        Options options = new Options(name, (flags & DURABLE) != 0, lines.get(in.varint()));
+        Options options = new Options(name, lines.get(in.varint()));
         TopicSubscription subscription =
                 new TopicSubscription(id, options, shared, taker -> LineReader.read(in, options.line().ready, taker));
+        subscription.durable = (flags & DURABLE) != 0;
+        subscription.owner = in.string();
         subscription.paused = (flags & PAUSED) != 0;
         subscription.expired = in.varint();
         if ((flags & ACTIVE) != 0) {

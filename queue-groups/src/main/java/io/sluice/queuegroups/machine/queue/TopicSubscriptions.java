@@ -12,6 +12,7 @@ import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.LineReader;
 import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.subscription.Subscription;
 import it.unimi.dsi.fastutil.objects.ObjectLinkedOpenHashSet;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -74,8 +75,14 @@ final class TopicSubscriptions {
 
     /** The subscription of this name, or a new one. @param refuse told why not, if the answer is null */
     @Nullable
-    TopicSubscription join(SubscriptionSpec spec, BiConsumer<ErrorCode, String> refuse) {
+    TopicSubscription join(SubscriptionSpec spec, String keyName, BiConsumer<ErrorCode, String> refuse) {
         TopicSubscription known = find(spec.name());
+        if (known != null && !known.isOpenTo(keyName)) {
+            refuse.accept(
+                    ErrorCode.FORBIDDEN,
+                    "subscription " + spec.name() + " belongs to another key: take another name, or delete it");
+            return null;
+        }
         if (known != null && !spec.filter().isEmpty() && !spec.filter().equals(known.line.filter)) {
             refuse.accept(
                     ErrorCode.ALREADY_EXISTS,
@@ -85,7 +92,9 @@ final class TopicSubscriptions {
         }
         if (known != null) {
             boolean joins = known.subscription().admitsAnother(refuse);
-            known.durable |= joins && spec.durable();
+            if (joins && spec.durable()) {
+                known.keepFor(keyName);
+            }
             return joins ? known : null;
         }
         String problem = spec.problem();
@@ -98,7 +107,25 @@ final class TopicSubscriptions {
                     "the tenant has the " + most
                             + " subscriptions that it may have (groups.maxSubscriptionsPerTenant)");
         } else {
-            return open(spec);
+            TopicSubscription opened = open(spec);
+            if (spec.durable()) {
+                opened.keepFor(keyName);
+            }
+            return opened;
+        }
+        return null;
+    }
+
+    /** Only a durable one will do, since leases outlive all consumers. */
+    @Nullable
+    Subscription pullFrom(String name, BiConsumer<ErrorCode, String> refuse) {
+        TopicSubscription found = find(name);
+        if (name.isEmpty()) {
+            refuse.accept(ErrorCode.FORBIDDEN, "the queue is a topic: name one of its durable subscriptions");
+        } else if (found == null || !found.isDurable()) {
+            refuse.accept(ErrorCode.NOT_FOUND, "there is no durable subscription " + name + ": declare it first");
+        } else {
+            return found.subscription();
         }
         return null;
     }
@@ -106,18 +133,14 @@ final class TopicSubscriptions {
     /** There must be such a subscription, whether or not it has consumers; one that exists keeps its filter. */
     void declare(String name, String filter) {
         TopicSubscription known = find(name);
-        if (known == null) {
-            open(new SubscriptionSpec(name, filter, true));
-        } else {
-            known.durable = true;
-        }
+        (known == null ? open(new SubscriptionSpec(name, filter, true)) : known).keepForAll();
     }
 
     private TopicSubscription open(SubscriptionSpec spec) {
         String filter = spec.filter().isEmpty() ? KeyFilter.ALL : spec.filter();
         TopicLine line = lines.find(filter);
         line = line == null ? lines.open(filter, nextId++) : line;
-        return add(new TopicSubscription(nextId++, new Options(spec.name(), spec.durable(), line), shared));
+        return add(new TopicSubscription(nextId++, new Options(spec.name(), line), shared));
     }
 
     private TopicSubscription add(TopicSubscription subscription) {

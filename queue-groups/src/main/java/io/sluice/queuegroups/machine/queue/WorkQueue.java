@@ -107,7 +107,7 @@ public final class WorkQueue implements Queue, RedriveTarget {
     }
 
     @Override
-    public @Nullable Subscription join(SubscriptionSpec spec, BiConsumer<ErrorCode, String> refuse) {
+    public @Nullable Subscription join(SubscriptionSpec spec, String keyName, BiConsumer<ErrorCode, String> refuse) {
         if (spec.equals(SubscriptionSpec.NONE)) {
             return subscription.admitsAnother(refuse) ? subscription : null;
         }

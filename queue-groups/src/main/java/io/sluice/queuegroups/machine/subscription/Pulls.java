@@ -65,6 +65,10 @@ public final class Pulls {
         this.holder = holder;
     }
 
+    public Subscription subscription() {
+        return subscription;
+    }
+
     Subscriber holder() {
         return holder;
     }
@@ -190,11 +194,11 @@ public final class Pulls {
                     lease.attempts().pulledMs(),
                     lease.run().position()));
         }
-        context.emit(answer.client(), new Received(answer.client().sender(), parts));
+        context.emit(answer.client(), new Received(answer.client().sender(), subscription.id(), parts));
     }
 
     private void tellNothing(ClientKey client) {
-        context.emit(client, new Received(client.sender(), List.of()));
+        context.emit(client, new Received(client.sender(), subscription.id(), List.of()));
     }
 
     private void refuse(ClientKey client, ErrorCode code, String why) {
