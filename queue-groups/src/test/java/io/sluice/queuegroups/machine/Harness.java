@@ -30,7 +30,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 /** One machine with its own log and clock, and group 1 of tenant 7. Verifies the machine after every entry. */
@@ -76,7 +75,8 @@ final class Harness {
 
     /** Applies the commands as one entry and returns what came of them. */
     List<Sent> apply(ShardCommand... commands) {
-        List<Sent> effects = new ArrayList<>(); duringCapture(machine, () -> effects.addAll(applyUnverified(commands)));
+        List<Sent> effects = new ArrayList<>();
+        duringCapture(machine, () -> effects.addAll(applyUnverified(commands)));
         machine.verify();
         return effects;
     }
@@ -89,7 +89,6 @@ final class Harness {
         if (capture.finish() != before) {
             throw new AssertionError("a change got into a capture that began before it");
         }
-        
     }
 
     static <T> T found(QueueSearch<T> search) {

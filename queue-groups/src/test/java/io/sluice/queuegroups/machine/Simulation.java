@@ -151,9 +151,12 @@ final class Simulation {
         machine.verify();
         told.computeIfAbsent(machine, ToldChanges::new).verify(1 + (int) (index % 5));
         Runnable replicate = () -> replica.apply(index, entry, Effects.DROP);
-if (index % 4 == 0) {
-// Of the replica, since a look at a queue would copy it and hide that a change does not.
-Harness.duringCapture(replica, replicate); } else { replicate.run(); }
+        if (index % 4 == 0) {
+            // Of the replica, since a look at a queue would copy it and hide that a change does not.
+            Harness.duringCapture(replica, replicate);
+        } else {
+            replicate.run();
+        }
     }
 
     /** Applies the actions as one entry. */

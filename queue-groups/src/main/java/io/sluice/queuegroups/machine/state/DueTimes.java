@@ -1,6 +1,6 @@
 package io.sluice.queuegroups.machine.state;
 
-import it.unimi.dsi.fastutil.longs.Long2LongLinkedOpenHashMap;
+import it.unimi.dsi.fastutil.longs.Long2LongAVLTreeMap;
 import it.unimi.dsi.fastutil.longs.LongArrayList;
 import java.util.TreeSet;
 
@@ -9,7 +9,8 @@ public final class DueTimes {
     public static final long NEVER = Long.MAX_VALUE;
 
     private final TreeSet<Due> times = new TreeSet<>();
-    private final Long2LongLinkedOpenHashMap byId = new Long2LongLinkedOpenHashMap();
+    /** A hash table of 100,000 would hold the machine while it grows. */
+    private final Long2LongAVLTreeMap byId = new Long2LongAVLTreeMap();
 
     private record Due(long atMs, long id) implements Comparable<Due> {
         @Override
