@@ -1,5 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+  xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
   <parent>
@@ -46,7 +47,8 @@
     <skipITs>${skipTests}</skipITs>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- Vert.x has no BOM here that resolves completely: each artifact is pinned on its own, vertx-core in bom/pom.xml. -->
+    <!-- Vert.x has no BOM here that resolves completely: each artifact is pinned on its own, vertx-core in bom/pom.xml.
+         -->
     <axe.version>4.11.1</axe.version>
     <selenium.version>4.53.0</selenium.version>
     <vertx.hazelcast.version>5.1.5</vertx.hazelcast.version>
@@ -90,7 +92,16 @@
     <checkstyle.version>12.3.1</checkstyle.version>
 
     <!-- Of Error Prone's warnings only those below, as errors: a warning nobody must act on is noise. -->
-    <errorprone.args>-XepDisableAllWarnings -XepExcludedPaths:.*/target/generated-.* ${errorprone.checks}</errorprone.args>
+    <errorprone.args>
+      -XepDisableAllWarnings -XepExcludedPaths:.*/target/generated-.* ${errorprone.checks}
+      -XepOpt:NullAway:OnlyNullMarked=true
+    </errorprone.args>
+    <picocli>picocli.CommandLine</picocli>
+    <nullaway.injected>${picocli}.Option,${picocli}.Spec,${picocli}.Mixin,${picocli}.Parameters</nullaway.injected>
+    <nullaway.args>
+      -Xep:NullAway:ERROR -Xep:RequireExplicitNullMarking:ERROR
+      -XepOpt:NullAway:ExcludedFieldAnnotations=${nullaway.injected}
+    </nullaway.args>
     <errorprone.checks>
       -Xep:AlmostJavadoc:ERROR
       -Xep:ArrayEquals:ERROR
@@ -173,7 +184,8 @@
     <!-- Whether a module is none that applications use, so that `install` and `deploy` leave it out. -->
     <internal>false</internal>
 
-    <!-- Where the build writes, and whether a module is one that is started, and so needs its class path in a folder. -->
+    <!-- Where the build writes, and whether a module is one that is started, and so needs its class path in a folder.
+         -->
     <build.folder>target</build.folder>
     <dist.skip>true</dist.skip>
     <dist.classpath>false</dist.classpath>
@@ -791,9 +803,9 @@
 
   <profiles>
     <profile>
-      <!-- What the launcher runs: it leaves out the checks, because a person who only runs Sluice may have a JDK that is newer than
-           those tools, and puts what a JVM needs into target/dist/lib. It compiles into a folder of its own, or else the next
-           checked build would take these unchecked classes for up to date. -->
+      <!-- What the launcher runs: it leaves out the checks, because a person who only runs Sluice may have a JDK that
+           is newer than those tools, and puts what a JVM needs into target/dist/lib. It compiles into a folder of its
+           own, or else the next checked build would take these unchecked classes for up to date. -->
       <id>quick</id>
       <activation>
         <property>
@@ -973,7 +985,7 @@
                     <dependencyConvergence />
                     <banDuplicatePomDependencyVersions />
                     <bannedDependencies>
-                      <message>See ARCHITECTURE.md: these bring untrusted deserialisation, a second Netty, a second log or known holes.</message>
+                      <message>These bring unsafe deserialisation, a second Netty or log, or known holes.</message>
                       <excludes>
                         <exclude>com.alipay.sofa:bolt</exclude>
                         <exclude>com.alipay.sofa:hessian</exclude>
@@ -992,7 +1004,8 @@
                         <exclude>net.jqwik:*</exclude>
                       </excludes>
                       <includes>
-                        <!-- Interfaces only; vertx-web needs them. The bridge itself is refused by the architecture tests. -->
+                        <!-- Interfaces only; vertx-web needs them. The bridge itself is refused by the architecture
+                             tests. -->
                         <include>io.vertx:vertx-eventbus-bridge-common</include>
                       </includes>
                     </bannedDependencies>
@@ -1025,7 +1038,7 @@
                   <compilerArgs>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
-                    <arg>-Xplugin:ErrorProne ${errorprone.args} -Xep:NullAway:ERROR -Xep:RequireExplicitNullMarking:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.Parameters</arg>
+                    <arg>-Xplugin:ErrorProne ${errorprone.args} ${nullaway.args}</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
@@ -1036,7 +1049,7 @@
                   <compilerArgs>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
-                    <arg>-Xplugin:ErrorProne ${errorprone.args} -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.Parameters</arg>
+                    <arg>-Xplugin:ErrorProne ${errorprone.args} -Xep:NullAway:OFF</arg>
                   </compilerArgs>
                 </configuration>
               </execution>

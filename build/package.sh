@@ -62,8 +62,10 @@ build() {
     [ -t 2 ] && tty=1
     echo "building Sluice with $JAVA (the first time also fetches its libraries; a few minutes)" >&2
     # -q would leave nothing to show.
-    if ! (cd "$ROOT" && ./mvnw -B -Dquick -DskipTests -pl "$MODULES" -am package 2>&1) | tee "$log" | progress "$tty"; then
-      reason=$(sed -n 's/^\(\[ERROR\] *\)\{1,\}//p; s/^\(Error: .*\)/\1/p' "$log" | grep -v -e '^$' -e '^COMPILATION ERROR' | head -n 1)
+    if ! (cd "$ROOT" && ./mvnw -B -Dquick -DskipTests -pl "$MODULES" -am package 2>&1) \
+      | tee "$log" | progress "$tty"; then
+      reason=$(sed -n 's/^\(\[ERROR\] *\)\{1,\}//p; s/^\(Error: .*\)/\1/p' "$log" \
+        | grep -v -e '^$' -e '^COMPILATION ERROR' | head -n 1)
       fail "the build failed: ${reason:-no reason given} (all of it: $log)"
     fi
   fi

@@ -83,14 +83,16 @@ final class ${2##*.} { $3 }"
 dependency() { # module, group:artifact[:version[:scope]]
   local group artifact version scope
   IFS=: read -r group artifact version scope <<<"$2"
-  awk -v text="<dependency><groupId>$group</groupId><artifactId>$artifact</artifactId>${version:+<version>$version</version>}${scope:+<scope>$scope</scope>}</dependency>" '
+  local text="<groupId>$group</groupId><artifactId>$artifact</artifactId>${version:+<version>$version</version>}"
+  text="<dependency>$text${scope:+<scope>$scope</scope>}</dependency>"
+  awk -v text="$text" '
     { print }
     /<\/parent>/ { inside = 1 }
     inside && !done && /^  <dependencies>/ { print text; done = 1 }
   ' "$COPY/$1/pom.xml" >"$LOG"
   cat "$LOG" >"$COPY/$1/pom.xml"
   grep -q "<artifactId>$artifact</artifactId>${version:+<version>$version}" "$COPY/$1/pom.xml" \
-    || sed -i.bak "s#^  <description>.*#&<dependencies><dependency><groupId>$group</groupId><artifactId>$artifact</artifactId>${version:+<version>$version</version>}</dependency></dependencies>#" "$COPY/$1/pom.xml"
+    || sed -i.bak "s#</description>#&<dependencies>$text</dependencies>#" "$COPY/$1/pom.xml"
   rm -f "$COPY/$1/pom.xml.bak"
 }
 

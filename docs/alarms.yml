@@ -28,7 +28,8 @@ groups:
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B left and refuses publishes below log.reserveBytes"
+          summary:
+            "{{ $labels.instance }} has {{ $value | humanize1024 }}B left and refuses publishes below log.reserveBytes"
           runbook: RUNBOOKS.md#a-disk-fills-up
       - alert: SluiceDiskFillsUp
         expr: predict_linear(node_filesystem_avail_bytes{mountpoint="/var/lib/sluice"}[2h], 24 * 3600) < 0
@@ -106,7 +107,8 @@ groups:
         for: 5m
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $labels.tenant }} has {{ $value }} messages that fail again and again, and no dead-letter queue takes them"
+          summary:
+            "{{ $labels.tenant }} has {{ $value }} messages that keep failing, and no dead-letter queue takes them"
           runbook: DEAD-LETTERS.md
       - alert: SluiceMessagesDropped
         expr: sum by (tenant, reason) (increase(sluice_dropped_total{reason=~"expired|overflow"}[15m])) > 0

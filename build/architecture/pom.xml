@@ -1,5 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+  xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.sluice</groupId>
@@ -10,7 +11,9 @@
 
   <artifactId>sluice-architecture</artifactId>
   <name>Sluice architecture</name>
-  <description>Tests of the whole code base's shape: a room of its own, because it must see every module's classes.</description>
+  <description>
+    Tests of the whole code base's shape: a room of its own, because it must see every module's classes.
+  </description>
 
   <dependencies>
     <dependency>

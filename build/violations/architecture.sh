@@ -2,8 +2,8 @@
 # shellcheck shell=bash disable=SC2046
 
 # -Dquick: the other checks would refuse these classes first.
-ARCHITECTURE=(test -Dquick -Dmaven.test.skip=false '-Dtest=io.sluice.architecture.*Test' -Dsurefire.failIfNoSpecifiedTests=false
-  -Denforcer.skip -pl build/architecture -am)
+ARCHITECTURE=(test -Dquick -Dmaven.test.skip=false '-Dtest=io.sluice.architecture.*Test'
+  -Dsurefire.failIfNoSpecifiedTests=false -Denforcer.skip -pl build/architecture -am)
 must_pass "the tree's architecture" "${ARCHITECTURE[@]}"
 
 EXPECTED=()
@@ -14,16 +14,22 @@ breaks() { # test, module, class name with package, members
 
 # --- layering
 breaks LayeringTest.everyClassBelongsToAModule config io.sluice.nowhere.Homeless ''
-breaks LayeringTest.modulesImportOnlyTheModulesBelowThem gateway io.sluice.gateway.ReadsLog 'io.sluice.log.api.LogStatus f;'
+breaks LayeringTest.modulesImportOnlyTheModulesBelowThem gateway io.sluice.gateway.ReadsLog \
+  'io.sluice.log.api.LogStatus f;'
 source_file log io.sluice.log.Inside <<<'package io.sluice.log; /** Planted. */ public final class Inside {}'
-source_file queue-groups io.sluice.queuegroups.Inside <<<'package io.sluice.queuegroups; /** Planted. */ public final class Inside {}'
-source_file queue-groups io.sluice.queuegroups.shard.Deep <<<'package io.sluice.queuegroups.shard; /** Planted. */ public final class Deep {}'
+source_file queue-groups io.sluice.queuegroups.Inside \
+  <<<'package io.sluice.queuegroups; /** Planted. */ public final class Inside {}'
+source_file queue-groups io.sluice.queuegroups.shard.Deep \
+  <<<'package io.sluice.queuegroups.shard; /** Planted. */ public final class Deep {}'
 breaks LayeringTest.modulesSeeOnlyWhatOthersShow queue-groups io.sluice.queuegroups.Peeks 'io.sluice.log.Inside f;'
 breaks LayeringTest.modulesSeeOnlyWhatOthersShow app io.sluice.app.PeeksDeep 'io.sluice.queuegroups.shard.Deep f;'
 dependency gateway com.hazelcast:hazelcast
-breaks LayeringTest.onlyAppNamesHazelcast gateway io.sluice.gateway.NamesHazelcast 'com.hazelcast.core.HazelcastInstance f;'
-breaks LayeringTest.onlyLogNamesTheConsensusLibrary queue-groups io.sluice.queuegroups.NamesRaft 'com.alipay.sofa.jraft.Status f;'
-breaks LayeringTest.nobodyBridgesTheEventBusToClients gateway io.sluice.gateway.Bridges 'io.vertx.ext.web.handler.sockjs.SockJSHandler f;'
+breaks LayeringTest.onlyAppNamesHazelcast gateway io.sluice.gateway.NamesHazelcast \
+  'com.hazelcast.core.HazelcastInstance f;'
+breaks LayeringTest.onlyLogNamesTheConsensusLibrary queue-groups io.sluice.queuegroups.NamesRaft \
+  'com.alipay.sofa.jraft.Status f;'
+breaks LayeringTest.nobodyBridgesTheEventBusToClients gateway io.sluice.gateway.Bridges \
+  'io.vertx.ext.web.handler.sockjs.SockJSHandler f;'
 dependency protocol org.slf4j:slf4j-api
 breaks LayeringTest.protocolKnowsBuffersAndNothingElse protocol io.sluice.protocol.Logs 'org.slf4j.Logger f;'
 
@@ -43,7 +49,8 @@ machine machineDoesNotTouchTheSystem ReadsEnvironment 'String f() { return Syste
 machine machineHasNoRandom ThrowsDice 'java.util.Random f;'
 machine machineHasNoRandom MathRandom 'double f() { return Math.random(); }'
 machine machineHasNoRandom MakesIds 'Object f() { return java.util.UUID.randomUUID(); }'
-machine machineHasNoThreads ThrowsDiceHere 'int f() { return java.util.concurrent.ThreadLocalRandom.current().nextInt(); }'
+machine machineHasNoThreads ThrowsDiceHere \
+  'int f() { return java.util.concurrent.ThreadLocalRandom.current().nextInt(); }'
 machine machineDoesNoInputOrOutput ReadsFile 'java.nio.file.Path f;'
 machine machineDoesNoInputOrOutput Streams 'java.io.InputStream f;'
 machine machineDoesNoInputOrOutput Connects 'java.net.URI f;'
@@ -56,7 +63,8 @@ machine machineHasNoCollectionsWithoutOrder Hashes 'java.util.Map<String, String
 machine machineHasNoCollectionsWithoutOrder HashesSet 'java.util.Set<String> f = new java.util.HashSet<>();'
 machine machineHasNoCollectionsWithoutOrder MapOf 'Object f() { return java.util.Map.of("a", "b"); }'
 machine machineHasNoCollectionsWithoutOrder SetOf 'Object f() { return java.util.Set.of("a", "b"); }'
-machine machineHasNoCollectionsWithoutOrder Collects 'Object f(java.util.List<String> l) { return l.stream().collect(java.util.stream.Collectors.toSet()); }'
+machine machineHasNoCollectionsWithoutOrder Collects \
+  'Object f(java.util.List<String> l) { return l.stream().collect(java.util.stream.Collectors.toSet()); }'
 machine machineHasNoCollectionsWithoutOrder OpenHash 'it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap<String> f;'
 machine machineHasNoIdentityHash HashesObject 'int f(Object o) { return o.hashCode(); }'
 machine machineHasNoIdentityHash HashesEnum 'int f(java.time.DayOfWeek o) { return o.hashCode(); }'
@@ -73,15 +81,18 @@ house() { # test, class, members
   breaks "HouseRulesTest.$1" metrics "io.sluice.metrics.$2" "$3"
 }
 house staticFieldsAreFinal StaticField 'static int f;'
-house staticFieldsHoldNothingThatChanges StaticMap 'static final java.util.Map<String, String> OK = java.util.Map.of(); static final java.util.HashMap<String, String> f = new java.util.HashMap<>();'
-house staticFieldsHoldNothingThatChanges StaticCounter 'static final java.util.concurrent.atomic.AtomicLong f = new java.util.concurrent.atomic.AtomicLong();'
+house staticFieldsHoldNothingThatChanges StaticMap 'static final java.util.Map<String, String> OK = java.util.Map.of();
+  static final java.util.HashMap<String, String> f = new java.util.HashMap<>();'
+house staticFieldsHoldNothingThatChanges StaticCounter \
+  'static final java.util.concurrent.atomic.AtomicLong f = new java.util.concurrent.atomic.AtomicLong();'
 house arraysThatOthersSeeAreNotStatic StaticArray 'static final int[] f = {1};'
 house aSimpleNameStandsForOneClass ShardMachine ''
 house onlyMainsExit Exits 'void f() { System.exit(1); }'
 source_file metrics io.sluice.metrics.Moody <<<'package io.sluice.metrics; enum Moody { A; int mood; }'
 source_file metrics io.sluice.metrics.Open <<<'package io.sluice.metrics; class Open {}'
 source_file metrics io.sluice.metrics.Heir <<<'package io.sluice.metrics; final class Heir extends Open {}'
-EXPECTED+=("HouseRulesTest.enumsHoldNoState io.sluice.metrics.Moody" "HouseRulesTest.concreteClassesAreFinal io.sluice.metrics.Open"
+EXPECTED+=("HouseRulesTest.enumsHoldNoState io.sluice.metrics.Moody"
+  "HouseRulesTest.concreteClassesAreFinal io.sluice.metrics.Open"
   "HouseRulesTest.nobodyInheritsFromOurConcreteClasses io.sluice.metrics.Heir")
 planted cli io.sluice.cli.ExitsToo 'void f() { System.exit(1); }'
 
@@ -92,7 +103,8 @@ for pair in "${EXPECTED[@]}"; do
   test=${pair% *}
   class=${pair#* }
   # The part of the report that is about this test, from its headline to the next one.
-  awk -v test="io.sluice.architecture.$test " '/ -- Time elapsed: / { inside = index($0, test) == 1 } inside' "$REPORTS"/*"${test%.*}".txt >"$LOG" 2>/dev/null || : >"$LOG"
+  awk -v test="io.sluice.architecture.$test " '/ -- Time elapsed: / { inside = index($0, test) == 1 } inside' \
+    "$REPORTS"/*"${test%.*}".txt >"$LOG" 2>/dev/null || : >"$LOG"
   because "$test: ${class##*.}" "$(printf '%s' "$class" | sed 's/\./\\./g')\b"
 done
 cat "$REPORTS"/*.txt >"$LOG"

@@ -14,12 +14,15 @@ final class Derefs {
     static int f(@Nullable String s) { return s.length(); }
     static int g(Map<String, String> map) { return map.get(\"k\").length(); }
 }"
-planted config $P.Unset 'private final String f; Unset(boolean b) { if (b) { f = "x"; } else { f = null; } } String f() { return f; }'
+planted config $P.Unset \
+  'private final String f; Unset(boolean b) { if (b) { f = "x"; } else { f = null; } } String f() { return f; }'
 planted config $P.unmarked.Unmarked ''
 planted config $P.EnumSwitch 'enum E { A, B } static int f(E e) { switch (e) { case A: return 1; } return 2; }'
-planted config $P.FallsThrough 'static int f(int i) { int r = 0; switch (i) { case 1: r = 1; case 2: r = 2; break; default: r = 3; } return r; }'
+planted config $P.FallsThrough \
+  'static int f(int i) { int r = 0; switch (i) { case 1: r = 1; case 2: r = 2; break; default: r = 3; } return r; }'
 planted config $P.Forgets 'static void f(java.util.concurrent.ExecutorService e) { e.submit(() -> {}); }'
-planted config $P.Swallows 'static void f() { try { Integer.parseInt("1"); } catch (NumberFormatException e) { e.printStackTrace(); } }'
+planted config $P.Swallows \
+  'static void f() { try { Integer.parseInt("1"); } catch (NumberFormatException e) { e.printStackTrace(); } }'
 planted config $P.Units 'static void g(long timeoutMs) {} static void f(long timeoutNs) { g(timeoutNs); }'
 planted config $P.Overflows 'static long f(int i) { return i * 1000; }'
 planted config $P.Compares 'static boolean f(Integer a, Integer b) { return a == b; }'
@@ -49,7 +52,8 @@ because "missing @Override" 'NoOverride\.java.*\[MissingOverride\]'
 restore
 
 source_file config $P.SloppyTest test <<<"package $P;
-final class SloppyTest { private static int idle() { return 1; } static int f(String s) { return 1; } static int g() { return f(null); } }"
+final class SloppyTest { private static int idle() { return 1; }
+  static int f(String s) { return 1; } static int g() { return f(null); } }"
 must_fail test-compile -pl config -am $OFF
 because "bug in a test" 'SloppyTest\.java.*\[UnusedMethod\]'
 tolerates "null passed in a test" 'SloppyTest\.java.*NullAway'

@@ -11,7 +11,8 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 
 {{- define "sluice.name" -}}
-{{- if eq .Release.Name "sluice" }}sluice{{ else }}{{ printf "%s-sluice" .Release.Name | trunc 50 | trimSuffix "-" }}{{ end }}
+{{- if eq .Release.Name "sluice" }}sluice
+{{- else }}{{ printf "%s-sluice" .Release.Name | trunc 50 | trimSuffix "-" }}{{ end }}
 {{- end }}
 
 {{- define "sluice.tokenSecret" -}}

@@ -12,7 +12,7 @@ import io.sluice.queuegroups.api.command.SubscribeCommand;
 import io.sluice.queuegroups.api.command.UnsubscribeCommand;
 import org.jspecify.annotations.Nullable;
 
-/** The commands of one consumer. <em>Confined to:</em> one event shards. */
+/** The commands of one consumer. <em>Confined to:</em> one event loop. */
 public final class ConsumerCommands implements SettleBatcher.Target {
     /** With less than this a few large messages are all that a consumer has: it waits for each ack to count. */
     private static final int PATIENT_BYTES = 1 << 20;
