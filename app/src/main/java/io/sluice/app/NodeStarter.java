@@ -11,7 +11,6 @@ import io.sluice.log.api.LogNode;
 import io.sluice.log.api.LogNodeOptions;
 import io.sluice.log.api.ReplicatedLog;
 import io.sluice.metrics.Event.Kind;
-import io.sluice.metrics.Events;
 import io.sluice.metrics.MicrometerMeters;
 import io.sluice.metrics.ReadableMeters;
 import io.sluice.queuegroups.QueueGroupsFactory;
@@ -37,8 +36,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +54,7 @@ final class NodeStarter {
     private final SluiceConfig config;
     private final Membership membership;
     private final Lost lost;
+    private final ClusterEntry entry;
     private final ClosingStack parts = new ClosingStack();
     private final Readiness readiness = new Readiness();
     private final ClusterClock clock =
@@ -67,6 +65,7 @@ final class NodeStarter {
         this.lost = lost;
         this.config = loaded.config();
         this.membership = Membership.of(config);
+        this.entry = new ClusterEntry(config, membership, lost, clock, parts, readiness);
     }
 
     Node start() throws StartRefused {
@@ -90,19 +89,19 @@ final class NodeStarter {
         ClusterKeys keys = ClusterSecret.read(config.cluster().secretKey(), data.path(), membership.isAlone());
         MicrometerMeters registry = parts.add("meters", registry());
         ReadableMeters meters = new ReadableMeters(registry);
-        Vertx vertx = startBus();
+        Vertx vertx = entry.startBus();
         LogNode logs = parts.add("logs", LogNodes.start(logOptions(data), meters, Shutdown::fatal));
         logs.onRemoved(NodeStarter::removed);
         Promise<RoutedShards.Open> shardsOpen = Promise.promise();
         RoutedShards shards = new RoutedShards(shardsOpen.future());
-        ClusterReports reports = parts.add("reports", reports(vertx, logs));
+        ClusterReports reports = parts.add("reports", entry.reports(vertx, logs));
         ClusterOverview cluster = new ClusterOverview(config.node().id(), reports);
-        TokenSource tokens = tokens(vertx, meters, reports);
+        TokenSource tokens = entry.tokens(vertx, meters, reports);
         TenantManager tenants =
                 startTenants(new TenantManagerEnvironment(logs, vertx, shards, cluster, meters, tokens, keys), token);
         reports.members(() -> tenants.clusterMap().members().size());
         reports.own().holds(() -> List.of(controlStatus(tenants.controlLog())));
-        ClusterMap map = enterCluster(vertx, tenants, cluster);
+        ClusterMap map = entry.enterCluster(vertx, tenants, cluster);
         TenantLink link = new TenantLink(meters, tenants.directory(), tenants.admission());
         ShardFollower placed = new ShardFollower(data.path(), config.node().id(), logs);
         placed.follow(map);
@@ -117,13 +116,13 @@ final class NodeStarter {
         Handler<HttpServerRequest> admin = StartStep.await("the admin interface", tenants.adminRoutes())::handle;
         OperatorRoutes routes = new OperatorRoutes(vertx, readiness, registry, token, tenants::admits, admin);
         startOperatorListener(vertx, routes);
-        joinGrid(vertx);
+        entry.joinGrid(vertx);
         Gateway gateway = startGateway(vertx, groups, tenants, cluster, meters, routes);
         Endpoints endpoints = Endpoints.of(config.node().id(), config.gateway(), gateway.tcpPort(), gateway.httpPort());
         reports.own().serves(endpoints);
         reports.report();
         if (!membership.isAlone()) {
-            watchForIsolation(vertx, tenants, groups, cluster, gateway, meters.events());
+            entry.watchForIsolation(vertx, tenants, groups, cluster, gateway, meters.events());
             parts.add("balance", new LeaderBalance(vertx, logs, config.node().id(), cluster::balance));
         }
         parts.add("members", new MemberDriver(vertx, config.node().id(), logs, tenants, groups, placed));
@@ -135,33 +134,6 @@ final class NodeStarter {
     private MicrometerMeters registry() {
         return new MicrometerMeters(
                 config.metrics().maxTenantSeries(), config.metrics().maxQueueSeries());
-    }
-
-    private ClusterReports reports(Vertx vertx, LogNode logs) {
-        ClusterReports reports = new ClusterReports(
-                vertx,
-                config.node().id(),
-                nodes(vertx),
-                clock,
-                logs,
-                config.log().reserveBytes());
-        reports.own().fits(config.mostShards(Runtime.getRuntime().maxMemory()));
-        return reports;
-    }
-
-    private ClusterMap enterCluster(Vertx vertx, TenantManager tenants, ClusterOverview cluster)
-            throws IOException, StartRefused {
-        cluster.follow(tenants::clusterMap);
-        if (!membership.isAlone()) {
-            Grid.directory(vertx).numbered(number -> tenants.clusterMap().id(number));
-        }
-        StartTime.await(clock, config.node().id(), membership.controlMembers().voters());
-        ClusterMap map =
-                membership.enter(tenants, config.log().shards(), config.log().replicas(), lost.secret());
-        if (!membership.isAlone()) {
-            follow(tenants, cluster);
-        }
-        return map;
     }
 
     private static ShardStatus controlStatus(ReplicatedLog log) {
@@ -177,40 +149,11 @@ final class NodeStarter {
                         config.cluster().name()));
     }
 
-    /** Ids of all nodes, this one among them. */
-    private Supplier<List<String>> nodes(Vertx vertx) {
-        return membership.isAlone() ? membership::nodes : Grid.directory(vertx)::getNodes;
-    }
-
-    private Vertx startBus() throws IOException {
-        Vertx vertx = membership.isAlone()
-                ? Grid.alone(config)
-                : StartStep.await(
-                        "binding cluster.busPort %d on %s (cluster.host)"
-                                .formatted(
-                                        config.cluster().busPort(),
-                                        config.cluster().host()),
-                        Grid.start(config));
-        parts.add("grid", () -> StartStep.await("leaving the cluster", vertx.close()));
-        return vertx;
-    }
-
     /** Of a shard that others took over the control shard tells. */
     private static void removed(String log, String why) {
         if (log.equals(ClusterMap.CONTROL)) {
             Shutdown.removed(why);
         }
-    }
-
-    /** Last: the logs elect their leaders, or catch up, while it takes its time. */
-    private void joinGrid(Vertx vertx) throws IOException {
-        if (membership.isAlone()) {
-            return;
-        }
-        StartStep.await(
-                "joining the cluster on %s (cluster.host) with cluster.gridPort %d"
-                        .formatted(config.cluster().host(), config.cluster().gridPort()),
-                Grid.directory(vertx).joined());
     }
 
     private LogNodeOptions logOptions(DataFolder data) {
@@ -227,41 +170,6 @@ final class NodeStarter {
                         .map(member -> member.id() + "=" + member.host() + ":" + member.raftPort())
                         .toList());
         return new ClusterTls(cluster.tls()).secure(options);
-    }
-
-    private void follow(TenantManager tenants, ClusterOverview cluster) {
-        tenants.follow(controlLeaderHeard(tenants, cluster));
-        readiness.require("the control shard's leader was not heard of for 5 s", () -> !tenants.isStale());
-    }
-
-    /** A learner is told of no election, so it goes by what the leader's node says of itself. */
-    private BooleanSupplier controlLeaderHeard(TenantManager tenants, ClusterOverview cluster) {
-        ReplicatedLog log = tenants.controlLog();
-        return membership.votesInControl() ? () -> !log.leader().isEmpty() : cluster::hearsControlLeader;
-    }
-
-    private void watchForIsolation(
-            Vertx vertx,
-            TenantManager tenants,
-            QueueGroups groups,
-            ClusterOverview cluster,
-            Gateway gateway,
-            Events events) {
-        String self = config.node().id();
-        BooleanSupplier control = controlLeaderHeard(tenants, cluster);
-        parts.add(
-                "isolation",
-                new CutOffNotice(
-                        vertx,
-                        () -> control.getAsBoolean()
-                                || groups.shards().stream()
-                                        .anyMatch(shard -> !shard.leader().isEmpty()),
-                        isolated -> {
-                            gateway.isolated(isolated, cluster.otherClientAddresses());
-                            if (isolated) {
-                                events.happened(Kind.NODE_CUT_OFF, self, "Node " + self + " reaches no leader.");
-                            }
-                        }));
     }
 
     private QueueGroups startGroups(
@@ -296,19 +204,10 @@ final class NodeStarter {
                 membership.controlMembers());
         parts.add("tenant manager", tenants);
         if (!membership.isAlone()) {
-            parts.add("usage reports", tenants.shareUsage(config.node().id(), nodes(needed.vertx())));
+            parts.add("usage reports", tenants.shareUsage(config.node().id(), entry.nodes(needed.vertx())));
         }
         readiness.require("the tenants are not all known yet", tenants::isReady);
         return tenants;
-    }
-
-    /** A node alone counts rates by itself; those of a cluster hold over all its nodes. */
-    private TokenSource tokens(Vertx vertx, ReadableMeters meters, ClusterReports reports) {
-        if (membership.isAlone()) {
-            return TenantManager.localTokens();
-        }
-        LateBuckets buckets = new LateBuckets(Grid.directory(vertx).joined(), reports, clock::nowMs);
-        return parts.add("rate limits", TenantManager.leasedTokens(buckets, meters));
     }
 
     private void startOperatorListener(Vertx vertx, OperatorRoutes routes) throws IOException {

@@ -38,14 +38,14 @@ final class Sending {
     void send(SqsRequest request) {
         Parameters parameters = request.parameters();
         Target target = target(request);
-        MessageToSend draft = MessageToSend.read(parameters);
+        MessageToSend outgoing = MessageToSend.read(parameters);
         if (target != null) {
-            parameters.check(checkIds(draft, target.settings));
-            parameters.check(check(draft, target.settings));
+            parameters.check(checkIds(outgoing, target.settings));
+            parameters.check(check(outgoing, target.settings));
         }
         if (!request.isRefused() && target != null) {
             Reply reply = request.reply();
-            publish(target, draft, result -> reply.answer(Action.SEND_MESSAGE, result), reply::refuse);
+            publish(target, outgoing, result -> reply.answer(Action.SEND_MESSAGE, result), reply::refuse);
         }
     }
 
@@ -56,12 +56,12 @@ final class Sending {
             return;
         }
         Batch batch = new Batch(request, entries);
-        MessageToSend[] drafts = new MessageToSend[entries.size()];
+        MessageToSend[] toSend = new MessageToSend[entries.size()];
         int bytes = 0;
-        for (int i = 0; i < drafts.length; i++) {
-            drafts[i] = MessageToSend.read(entries.get(i));
-            bytes += drafts[i].sizeBytes();
-            Fault unnamed = checkIds(drafts[i], target.settings);
+        for (int i = 0; i < toSend.length; i++) {
+            toSend[i] = MessageToSend.read(entries.get(i));
+            bytes += toSend[i].sizeBytes();
+            Fault unnamed = checkIds(toSend[i], target.settings);
             if (unnamed != null) {
                 request.reply().refuse(Fault.invalid(unnamed.message()));
                 return;
@@ -75,15 +75,15 @@ final class Sending {
                                     + " bytes."));
             return;
         }
-        for (int i = 0; i < drafts.length; i++) {
+        for (int i = 0; i < toSend.length; i++) {
             int index = i;
             Parameters entry = entries.get(i);
-            entry.check(check(drafts[i], target.settings));
+            entry.check(check(toSend[i], target.settings));
             Fault fault = entry.fault();
             if (fault == null) {
                 publish(
                         target,
-                        drafts[i],
+                        toSend[i],
                         result -> batch.succeeded(index, result),
                         (refusal, retryAfterMs) -> batch.failed(index, refusal, retryAfterMs));
             } else {
@@ -97,26 +97,28 @@ final class Sending {
         return queue == null ? null : new Target(request, queue.address(), queue.settings());
     }
 
-    private static @Nullable Fault check(MessageToSend draft, QueueSettings settings) {
-        if (draft.sizeBytes() > settings.maxMessageBytes()) {
+    private static @Nullable Fault check(MessageToSend outgoing, QueueSettings settings) {
+        if (outgoing.sizeBytes() > settings.maxMessageBytes()) {
             return Fault.invalid("One or more parameters are invalid. Reason: Message must be shorter than "
                     + settings.maxMessageBytes() + " bytes.");
         }
         if (settings.fifo()) {
-            return draft.delaySeconds() > 0 ? otherType("DelaySeconds", draft.delaySeconds()) : null;
+            return outgoing.delaySeconds() > 0 ? otherType("DelaySeconds", outgoing.delaySeconds()) : null;
         }
-        return draft.deduplicationId().isEmpty() ? null : otherType("MessageDeduplicationId", draft.deduplicationId());
+        return outgoing.deduplicationId().isEmpty()
+                ? null
+                : otherType("MessageDeduplicationId", outgoing.deduplicationId());
     }
 
     /** Without these a FIFO queue refuses a batch as a whole. */
-    private static @Nullable Fault checkIds(MessageToSend draft, QueueSettings settings) {
+    private static @Nullable Fault checkIds(MessageToSend outgoing, QueueSettings settings) {
         if (!settings.fifo()) {
             return null;
         }
-        if (draft.groupId().isEmpty()) {
+        if (outgoing.groupId().isEmpty()) {
             return Fault.missing("MessageGroupId");
         }
-        return !draft.deduplicationId().isEmpty() || settings.deduplicatesContent()
+        return !outgoing.deduplicationId().isEmpty() || settings.deduplicatesContent()
                 ? null
                 : Fault.invalid("The queue should either have ContentBasedDeduplication enabled or"
                         + " MessageDeduplicationId provided explicitly");
@@ -128,29 +130,29 @@ final class Sending {
 
     private void publish(
             Target target,
-            MessageToSend draft,
+            MessageToSend outgoing,
             Consumer<JsonObject> whenStored,
             BiConsumer<Fault, Integer> whenRefused) {
         QueueSettings settings = target.settings;
-        byte[] body = draft.body().getBytes(StandardCharsets.UTF_8);
-        String deduplicationId = settings.fifo() && draft.deduplicationId().isEmpty()
+        byte[] body = outgoing.body().getBytes(StandardCharsets.UTF_8);
+        String deduplicationId = settings.fifo() && outgoing.deduplicationId().isEmpty()
                 ? HexFormat.of().formatHex(SignedHead.sha256().digest(body))
-                : draft.deduplicationId();
+                : outgoing.deduplicationId();
         SqsMessage message = new SqsMessage(
                 UUID.randomUUID(),
                 body,
-                draft.attributes(),
+                outgoing.attributes(),
                 target.request.accessKeyId(),
-                draft.traceHeader().isEmpty() ? target.request.traceHeader() : draft.traceHeader(),
-                draft.groupId(),
+                outgoing.traceHeader().isEmpty() ? target.request.traceHeader() : outgoing.traceHeader(),
+                outgoing.groupId(),
                 deduplicationId,
                 settings.fifo() ? sequences.next() : 0);
-        String scope = settings.deduplicatesByGroup() ? draft.groupId() + " " : "";
-        long delayMs = settings.fifo() || draft.delaySeconds() == MessageToSend.NO_DELAY
+        String scope = settings.deduplicatesByGroup() ? outgoing.groupId() + " " : "";
+        long delayMs = settings.fifo() || outgoing.delaySeconds() == MessageToSend.NO_DELAY
                 ? Message.QUEUE_DELAY
-                : draft.delaySeconds() * 1_000L;
+                : outgoing.delaySeconds() * 1_000L;
         Message form = StoredForm.toMessage(message, settings.fifo() ? scope + deduplicationId : "", delayMs);
-        JsonObject answer = answer(message, draft.traceHeader());
+        JsonObject answer = answer(message, outgoing.traceHeader());
         target.request.session().publish(target.queue, MessageWriter.toBuffer(form), new KeySession.Outcome() {
             @Override
             public void stored() {

@@ -37,10 +37,10 @@ final class MessageToSendTest {
                 .put("MessageDeduplicationId", "d")
                 .put("DelaySeconds", "7")
                 .put("MessageSystemAttributes", new JsonObject().put("AWSTraceHeader", value("String", "Root=1"))));
-        MessageToSend draft = MessageToSend.read(parameters);
+        MessageToSend outgoing = MessageToSend.read(parameters);
         assertThat(parameters.fault()).isNull();
-        assertThat(draft).isEqualTo(new MessageToSend("text", draft.attributes(), "Root=1", "g!", "d", 7));
-        assertThat(draft.sizeBytes()).isEqualTo("text".length() + "size".length() + "Number".length() + 6);
+        assertThat(outgoing).isEqualTo(new MessageToSend("text", outgoing.attributes(), "Root=1", "g!", "d", 7));
+        assertThat(outgoing.sizeBytes()).isEqualTo("text".length() + "size".length() + "Number".length() + 6);
     }
 
     @Test

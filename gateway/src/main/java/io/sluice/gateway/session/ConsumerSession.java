@@ -1,7 +1,6 @@
 package io.sluice.gateway.session;
 
 import io.sluice.gateway.flow.Prefetch;
-import io.sluice.gateway.flow.UnackedShare;
 import io.sluice.gateway.shards.Backoff;
 import io.sluice.gateway.shards.ConsumerCloser;
 import io.sluice.gateway.shards.ConsumerCommands;
@@ -16,11 +15,9 @@ import io.sluice.protocol.frame.ConsumerClosed;
 import io.sluice.protocol.frame.Ranges;
 import io.sluice.protocol.frame.Settled;
 import io.sluice.protocol.frame.Subscribed;
-import io.sluice.protocol.frame.Throttled;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
-import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.spi.NodeClients;
 import org.jspecify.annotations.Nullable;
 
@@ -54,17 +51,14 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     private final Backoff backoff = new Backoff();
     private final RetransmissionTimer timer;
     private final Runnable flush = this::flush;
-    private final Runnable tellPrefetch = this::tellPrefetch;
+    private final ConsumerPrefetch prefetch;
     private State state = State.OPENING;
-    private Prefetch prefetch;
-    private final UnackedShare share;
     private boolean dirty;
     private boolean retrying;
     private int handle;
     private SettleBatcher settles;
     private int opens = 1;
     private boolean resumed;
-    private boolean prefetchOpen;
 
     /** Its prefetch was reserved. Call {@link #subscribe} or {@link #takeOver} next. */
     ConsumerSession(
@@ -73,19 +67,18 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         this.handles = handles;
         this.requestId = requestId;
         this.queue = queue;
-        this.prefetch = prefetch;
-        this.share = new UnackedShare(scope.flow.gate, prefetch.count());
         this.sender = scope.shards.senders().addSecretly(this::on);
         this.commands = new ConsumerCommands(scope.shards, scope.principal.tenantId(), queue, sender);
         this.missing = new MissingDeliveries(scope, commands);
         this.deliveries = missing.deliveries();
         this.settles = new SettleBatcher(commands, 0);
         this.timer = new RetransmissionTimer(scope.shards.retransmissions(), this, OVERDUE_SWEEPS);
+        this.prefetch = new ConsumerPrefetch(scope, commands, timer, prefetch);
         timer.requested();
     }
 
     void subscribe(SubscriptionSpec subscription) {
-        commands.subscribe(prefetch, subscription, scope.principal.keyName());
+        commands.subscribe(prefetch.current(), subscription, scope.principal.keyName());
     }
 
     /** Another connection had it, on any node. @param oldSender its number there @param lastTag last one received */
@@ -96,12 +89,12 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     }
 
     int prefetchBytes() {
-        return prefetch.bytes();
+        return prefetch.current().bytes();
     }
 
     /** For people. */
     NodeClients.Consumer view() {
-        return new NodeClients.Consumer(queue.address(), prefetch.count(), deliveries.unackedCount());
+        return new NodeClients.Consumer(queue.address(), prefetch.current().count(), deliveries.unackedCount());
     }
 
     /** ACK or NACK of the client. */
@@ -125,7 +118,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         }
         settles.frameDone();
         scope.flow.operations.settled(settles.gatheredCount() - before);
-        if (settles.gatheredCount() > 2 * share.count() + Ranges.MAX_COUNT) {
+        if (settles.gatheredCount() > 2 * prefetch.share().count() + Ranges.MAX_COUNT) {
             scope.abused("consumer " + handle + " settles the same messages over and over");
         } else if (!dirty) {
             dirty = true;
@@ -134,30 +127,9 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     }
 
     void setPrefetch(Prefetch wanted) {
-        if (state != State.ACTIVE) {
-            return;
+        if (state == State.ACTIVE) {
+            prefetch.change(wanted);
         }
-        if (share.change(wanted.count()) instanceof Verdict.Refused refused) {
-            scope.link.send(new Throttled(refused.limit(), "tenant", 0, 0, 0));
-            return;
-        }
-        prefetch = wanted;
-        scope.flow.operations.charge(1);
-        if (scope.flow.operations.holds(tellPrefetch)) {
-            int waitMs = (int) scope.flow.operations.waitMs();
-            scope.link.send(new Throttled("operations.perSecond", "tenant", waitMs, 0, 0));
-        } else {
-            tellPrefetch();
-        }
-    }
-
-    private void tellPrefetch() {
-        if (state != State.ACTIVE) {
-            return;
-        }
-        commands.setPrefetch(prefetch);
-        prefetchOpen = true;
-        timer.requested();
     }
 
     private void on(ShardEvent event) {
@@ -192,7 +164,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     private void compare(ShardEvent.ConsumerState now) {
         if (state == State.ACTIVE && now.epoch() == settles.epoch()) {
             settled(new ShardEvent.Settled(sender, now.epoch(), now.settledFrames()));
-            prefetchOpen = now.prefetchCount() != prefetch.count() || now.prefetchBytes() != prefetch.bytes();
+            prefetch.compare(now);
             missing.compare(now);
             if (awaitsAnswer()) {
                 timer.requested();
@@ -213,13 +185,13 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
                 requestId,
                 handle,
                 id,
-                prefetch.count(),
-                prefetch.bytes(),
+                prefetch.current().count(),
+                prefetch.current().bytes(),
                 subscribed.ordersByKey(),
                 subscribed.bounds()));
         deliveries.open(handle);
         if (resumed) {
-            tellPrefetch();
+            prefetch.send();
         }
     }
 
@@ -272,9 +244,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
             commands.resendOpen();
         } else if (state == State.ACTIVE) {
             settles.resend();
-            if (prefetchOpen) {
-                commands.setPrefetch(prefetch);
-            }
+            prefetch.resend();
             missing.askAgain();
         } else if (state == State.LEAVING) {
             settles.resend();
@@ -291,7 +261,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     public boolean awaitsAnswer() {
         return switch (state) {
             case OPENING -> true;
-            case ACTIVE -> settles.awaitsAnswer() || prefetchOpen || missing.awaitsAnswer();
+            case ACTIVE -> settles.awaitsAnswer() || prefetch.awaitsAnswer() || missing.awaitsAnswer();
             case LEAVING -> true;
             case CLOSED -> false;
         };
@@ -372,7 +342,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
             long suspectTag = crashed && state == State.ACTIVE ? deliveries.sentTag() : 0;
             leave(resumable || suspectTag > 0 ? () -> commands.detach(graceMs, suspectTag) : commands::unsubscribe);
         }
-        Runnable release = resumable ? () -> {} : share.releaseLater();
+        Runnable release = resumable ? () -> {} : prefetch.share().releaseLater();
         finish();
         ConsumerCloser.takeOver(scope.shards, sender, commands, settles, release);
     }
@@ -380,6 +350,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     private void leave(Runnable command) {
         state = State.LEAVING;
         missing.close();
+        prefetch.stop();
         settles.flushAll();
         command.run();
         timer.requested();
@@ -389,7 +360,8 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         if (state != State.CLOSED) {
             state = State.CLOSED;
             missing.close();
-            share.release();
+            prefetch.stop();
+            prefetch.share().release();
             scope.shards.consumerProbe().remove(this);
             scope.shards.senders().remove(sender);
             handles.closed(this, handle);
