@@ -66,10 +66,10 @@
         </configuration>
         <executions>
           <execution>
-            <!-- Two tests at a time. -->
+            <!-- Three tests at a time: they often wait for a node. -->
             <id>default</id>
             <configuration>
-              <forkCount>2</forkCount>
+              <forkCount>3</forkCount>
               <excludedGroups>alone | long</excludedGroups>
             </configuration>
           </execution>

@@ -23,13 +23,7 @@ import org.slf4j.LoggerFactory;
 @Timeout(600)
 class ChaosIT {
     private static final Logger LOG = LoggerFactory.getLogger(ChaosIT.class);
-    private static final List<ChaosFault> FAULTS = List.of(
-            ChaosFault.CUT_CLIENTS,
-            ChaosFault.REST,
-            ChaosFault.DISK_SLOW,
-            ChaosFault.POWER_CUT,
-            ChaosFault.CLOCK_JUMP,
-            ChaosFault.KILL_MAJORITY);
+
     private static final Load LOAD = new Load(3, 2_000);
 
     @TempDir
@@ -37,11 +31,17 @@ class ChaosIT {
 
     @Test
     void nothingIsLostDoubledOrReorderedWhateverHappensToTheNodes() throws Exception {
-        ChaosReport report = suffer(FAULTS, true);
+        ChaosReport report = suffer(List.of(ChaosFault.CUT_CLIENTS, ChaosFault.REST, ChaosFault.POWER_CUT), true);
         assertThat(report.messages())
                 .as("messages by kind of client")
                 .containsKeys("json-producer", "json-consumer", "small-tenant", "backlog")
                 .doesNotContainValue(0L);
+    }
+
+    @Test
+    @Tag("long")
+    void norWithASlowDiskAClockThatJumpsAndAMajorityKilled() throws Exception {
+        suffer(List.of(ChaosFault.DISK_SLOW, ChaosFault.CLOCK_JUMP, ChaosFault.KILL_MAJORITY), true);
     }
 
     /** Late packets only where network namespaces can be made. */

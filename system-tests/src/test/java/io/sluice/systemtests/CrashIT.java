@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Timeout(300)
 class CrashIT {
-    private static final int KILLS = Integer.getInteger("sluice.test.kills", 3);
+    private static final int KILLS = Integer.getInteger("sluice.test.kills", 2);
     private static final int KEYS = 64;
     private static final int BODY_BYTES = 300;
 

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
@@ -76,6 +77,7 @@ class PullReceiveIT {
     }
 
     @Test
+    @Tag("long") // Also covered by ClusterIT and ReceiverIT.
     void receiptsAndWaitsOutliveAKilledNode() throws Exception {
         publish("a", "b", "c");
         List<ReceivedMessage> taken = receiver.receive(2, WAIT_MS);

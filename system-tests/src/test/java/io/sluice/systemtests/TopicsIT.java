@@ -23,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -60,6 +61,7 @@ class TopicsIT {
     }
 
     @Test
+    @Tag("long") // Also covered by MachineSimulationTest.
     void eachSubscriptionGetsItsMessagesOverKills() throws Exception {
         String key = onboard("topics");
         Set<Integer> shared = ConcurrentHashMap.newKeySet();

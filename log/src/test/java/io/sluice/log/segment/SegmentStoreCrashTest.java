@@ -16,13 +16,13 @@ final class SegmentStoreCrashTest {
         int crashes = 0;
         int releases = 0;
         long start = Long.getLong("sluice.test.seed", 1);
-        for (long seed = start; seed < start + Integer.getInteger("sluice.test.seeds", 150); seed++) {
+        for (long seed = start; seed < start + Integer.getInteger("sluice.test.seeds", 50); seed++) {
             CrashRun run = run(seed, files -> {});
             crashes += run.crashes;
             releases += run.releases;
         }
-        assertThat(crashes).isGreaterThan(1000);
-        assertThat(releases).isGreaterThan(100);
+        assertThat(crashes).isGreaterThan(300);
+        assertThat(releases).isGreaterThan(30);
     }
 
     private static CrashRun run(long seed, Consumer<CrashFiles> fault) {

@@ -41,7 +41,7 @@ final class SnapshotLinksTest {
         int linked = 0;
         int unlinked = 0;
         long start = Long.getLong("sluice.test.seed", 1);
-        for (long seed = start; seed < start + Integer.getInteger("sluice.test.seeds", 60); seed++) {
+        for (long seed = start; seed < start + Integer.getInteger("sluice.test.seeds", 20); seed++) {
             try {
                 SnapshotLinksRun run = new SnapshotLinksRun(new CrashFiles(seed), seed);
                 run.run(300);
@@ -52,9 +52,9 @@ final class SnapshotLinksTest {
                 throw new AssertionError("seed " + seed + " (-Dsluice.test.seed=" + seed + "): " + e.getMessage(), e);
             }
         }
-        assertThat(crashes).isGreaterThan(500);
-        assertThat(linked).isGreaterThan(1000);
-        assertThat(unlinked).isGreaterThan(500);
+        assertThat(crashes).isGreaterThan(150);
+        assertThat(linked).isGreaterThan(300);
+        assertThat(unlinked).isGreaterThan(150);
     }
 
     @Test

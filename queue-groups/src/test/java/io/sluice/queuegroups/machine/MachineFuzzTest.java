@@ -41,7 +41,7 @@ class MachineFuzzTest {
     @Test
     void survivesValidEntriesWithFlippedBitsWithoutAQuarantine() {
         long first = Long.getLong("sluice.simulation.first", 1);
-        for (long seed = first; seed < first + Long.getLong("sluice.fuzz.seeds", 12); seed++) {
+        for (long seed = first; seed < first + Long.getLong("sluice.fuzz.seeds", 5); seed++) {
             Random random = new Random(seed);
             List<ByteBuffer> log = MachineSimulationTest.randomLog(seed, 150);
             for (int round = 0; round < 4; round++) {

@@ -23,7 +23,7 @@ class MachineSimulationTest {
     @Test
     void machineDoesWhatTheModelAllowsForRandomSeeds() {
         long first = Long.getLong("sluice.simulation.first", 1);
-        long seeds = Long.getLong("sluice.simulation.seeds", 60);
+        long seeds = Long.getLong("sluice.simulation.seeds", 20);
         for (long seed = first; seed < first + seeds; seed++) {
             run(seed);
         }

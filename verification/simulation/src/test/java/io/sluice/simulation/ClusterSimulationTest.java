@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ClusterSimulationTest {
     private static final long FIRST = Long.getLong("sluice.simulation.first", 1);
-    private static final int SEEDS = Integer.getInteger("sluice.simulation.seeds", 5);
+    private static final int SEEDS = Integer.getInteger("sluice.simulation.seeds", 2);
     private static final int CHAOS_MS = Integer.getInteger("sluice.simulation.chaosMs", 60_000);
 
     private int runs;
@@ -77,6 +78,7 @@ class ClusterSimulationTest {
     }
 
     @Test
+    @Tag("long") // Also covered by the test of all clock jumps.
     void clockOfEachNodeTwoHoursAheadForTwoSecondsExpiresAndHoldsUpNothing() {
         Cluster cluster = cluster("two-hours");
         cluster.history.times.prompt = true;

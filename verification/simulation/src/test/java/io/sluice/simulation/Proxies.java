@@ -4,12 +4,21 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Stands in for interfaces of Vert.x by objects that have some of their methods; one that is missing says so when it is
  * called.
  */
 final class Proxies {
+    private static final ClassValue<Map<Method, Method>> METHODS = new ClassValue<>() {
+        @Override
+        protected Map<Method, Method> computeValue(Class<?> type) {
+            return new ConcurrentHashMap<>();
+        }
+    };
+
     private Proxies() {}
 
     /** @param target has public methods of the same names and parameters; what it lacks is refused */
@@ -26,14 +35,22 @@ final class Proxies {
 
     private static Object invoke(Object target, Method method, Object[] arguments) throws Throwable {
         try {
-            Method own = target.getClass().getMethod(method.getName(), method.getParameterTypes());
-            own.setAccessible(true);
-            return own.invoke(target, arguments);
-        } catch (NoSuchMethodException e) {
-            throw new UnsupportedOperationException(
-                    "not simulated: " + method.getName() + Arrays.toString(method.getParameterTypes()), e);
+            return METHODS.get(target.getClass())
+                    .computeIfAbsent(method, wanted -> find(target.getClass(), wanted))
+                    .invoke(target, arguments);
         } catch (InvocationTargetException e) {
             throw e.getCause();
+        }
+    }
+
+    private static Method find(Class<?> type, Method wanted) {
+        try {
+            Method own = type.getMethod(wanted.getName(), wanted.getParameterTypes());
+            own.setAccessible(true);
+            return own;
+        } catch (NoSuchMethodException e) {
+            throw new UnsupportedOperationException(
+                    "not simulated: " + wanted.getName() + Arrays.toString(wanted.getParameterTypes()), e);
         }
     }
 }

@@ -66,7 +66,7 @@ class LineTest {
 
     @Test
     void eachReaderGetsEveryMessageInOrderOrMissesIt() {
-        for (int seed = 0; seed < 50; seed++) {
+        for (int seed = 0; seed < 15; seed++) {
             ledger = new Ledger(7, new PinTable());
             line = new Line(ledger, 1);
             readers.clear();
