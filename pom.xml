@@ -193,10 +193,11 @@
     <!-- A fixed heap: touching fresh memory is slow, and a test that needs more should say so. -->
     <test.heap>512m</test.heap>
     <!-- A test's JVM lives for seconds: the optimising compiler takes more CPU time than it saves. Huge pages
-         exist on Linux only. -->
+         exist on Linux only. Vert.x encrypts each TLS key for a store in memory, with 10,000 rounds by default. -->
     <test.jvm.brief>
       -XX:TieredStopAtLevel=1 -XX:+UseSerialGC
       -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages
+      -Dkeystore.pkcs12.keyPbeIterationCount=1
     </test.jvm.brief>
     <test.jvm.args />
     <!-- JVMs that run the tests of a module beside each other. -->

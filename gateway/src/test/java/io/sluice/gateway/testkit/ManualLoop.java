@@ -2,17 +2,18 @@ package io.sluice.gateway.testkit;
 
 import io.sluice.gateway.spi.Timers;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
+import java.util.PriorityQueue;
 import java.util.concurrent.Executor;
 
 /** An event loop whose turns and whose time a test moves on. */
 public final class ManualLoop implements Timers, Executor {
-    private record Timer(long atNs, Runnable task) {}
+    private record Timer(long atNs, long number, Runnable task) {}
 
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
-    private final List<Timer> timers = new ArrayList<>();
+    private final PriorityQueue<Timer> timers =
+            new PriorityQueue<>(Comparator.comparingLong(Timer::atNs).thenComparingLong(Timer::number));
+    private long timerCount;
     private long nowNs = 1_000_000_000_000L;
 
     @Override
@@ -27,7 +28,7 @@ public final class ManualLoop implements Timers, Executor {
 
     @Override
     public void after(long delayMs, Runnable task) {
-        timers.add(new Timer(nowNs + delayMs * 1_000_000, task));
+        timers.add(new Timer(nowNs + delayMs * 1_000_000, timerCount++, task));
     }
 
     /** What the loop does now takes so long. */
@@ -49,15 +50,8 @@ public final class ManualLoop implements Timers, Executor {
     public void pass(long ms) {
         long untilNs = nowNs + ms * 1_000_000;
         run();
-        while (true) {
-            Timer next = timers.stream()
-                    .filter(timer -> timer.atNs <= untilNs)
-                    .min(Comparator.comparingLong(Timer::atNs))
-                    .orElse(null);
-            if (next == null) {
-                break;
-            }
-            timers.remove(next);
+        while (!timers.isEmpty() && timers.peek().atNs <= untilNs) {
+            Timer next = timers.remove();
             nowNs = Math.max(nowNs, next.atNs);
             next.task.run();
             run();

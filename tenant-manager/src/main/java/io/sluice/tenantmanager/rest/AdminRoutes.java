@@ -23,9 +23,12 @@ import io.vertx.ext.web.openapi.router.OpenAPIRoute;
 import io.vertx.ext.web.openapi.router.RequestExtractor;
 import io.vertx.ext.web.openapi.router.RouterBuilder;
 import io.vertx.openapi.contract.OpenAPIContract;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -90,7 +93,7 @@ public final class AdminRoutes {
         handlers.put("getSession", new SessionHandler(control.state())::get);
         Consumer<Request> age = request -> request.age(control.staleMs());
         handlers.replaceAll((operation, handler) -> age.andThen(handler));
-        return vertx.fileSystem().readFile(DESCRIPTION).compose(text -> {
+        return vertx.executeBlocking(AdminRoutes::readDescription).compose(text -> {
             JsonObject description = checked(text);
             Failures failures = new Failures(maxBodyBytes, new SchemaProblems(fields(description)));
             return OpenAPIContract.from(vertx, description).map(contract -> {
@@ -98,6 +101,13 @@ public final class AdminRoutes {
                 return router(vertx, text, routes, failures, beforeBody, maxBodyBytes);
             });
         });
+    }
+
+    /** Not through the file system of Vert.x, which would copy the whole package to a temporary folder. */
+    private static Buffer readDescription() throws IOException {
+        try (InputStream file = AdminRoutes.class.getResourceAsStream("/" + DESCRIPTION)) {
+            return Buffer.buffer(Objects.requireNonNull(file, DESCRIPTION).readAllBytes());
+        }
     }
 
     /** Names of all properties of all schemas. */

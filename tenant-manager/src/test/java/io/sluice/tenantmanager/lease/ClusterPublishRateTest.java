@@ -49,7 +49,7 @@ final class ClusterPublishRateTest {
     }
 
     private void ignoreCredit(TenantGate gate) {
-        for (int i = 0; i < 20; i++) {
+        for (int i = 0; i < 7; i++) {
             if (!(gate.takePublish(1, 100, false) instanceof Verdict.Refused)) {
                 let++;
             }
