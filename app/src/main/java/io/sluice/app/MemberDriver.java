@@ -18,10 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings about what the control shard decided on nodes and shards: on each node the shards that it is to hold are
- * opened and the others given up; where a log is led, its members become those that it shall have, and the control
- * shard is told. A new leader goes on where the last one stopped. <em>Confined to:</em> one event loop, which waits for
- * nothing.
+ * Applies the control shard's decisions on nodes and shards. Each node opens the shards that it must hold, and drops
+ * the others. The leader of a log changes its members, and reports to the control shard. A new leader goes on where the
+ * last one stopped. <em>Confined to:</em> one event loop, which waits for nothing.
  */
 final class MemberDriver implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberDriver.class);

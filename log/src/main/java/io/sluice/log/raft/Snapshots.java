@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <p><b>Why releasing a segment is safe at any crash.</b> Which segments are dead is asked on the apply thread at the
  * very index N that the snapshot captures, of segments that end at or below N. They are marked dead only when snapshot
  * N is on disk under its final name. After a crash the state is rebuilt from N or a newer snapshot and the entries
- * above N: the state at N refers to nothing in those segments; an entry above N can refer to what the state refers to,
+ * above N. The state at N refers to nothing in those segments. An entry above N can refer to what the state refers to,
  * or to itself, so no later state refers to them either ("dead" never ends). And replay needs no entry of them: the
  * store gives a segment away only below the durable start of the Raft range, which JRaft moves after the snapshot is
  * saved, to the snapshot before it. The same holds right after a restore of N. {@link #restore} says why more is dead

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * once.
  *
  * <p><b>Why what is written is what was there.</b> A body is taken from another replica only when it has the index,
- * term, type, length and CRC that the record's own header states, and the header is proved by its own CRC, which starts
+ * term, type, length and CRC that the record's own header states. The header is proved by its own CRC, which starts
  * from a secret number. Entries of one index and term are the same on every replica, so this needs no knowledge of what
  * is committed. A header that lost one bit is found by trying all of them; the footer of a sealed segment is made again
  * from the records before it. Anything worse is left as it is. A crash in the middle leaves a damaged record again.

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A replica that lost what it had must not vote as if it had never had it: in a group of A, B and C an entry is
- * confirmed by A and B, B loses its disk, A dies, and B and C together would elect a leader that knows nothing of it.
+ * A replica that lost what it had must not vote as if it had never had it. In a group of A, B and C an entry is
+ * confirmed by A and B. B loses its disk, A dies, and B and C together would elect a leader that knows nothing of it.
  */
 final class LostReplicaTest {
     @TempDir

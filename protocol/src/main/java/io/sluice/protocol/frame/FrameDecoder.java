@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * Bytes to frames, incrementally: fed buffers cut anywhere, it hands out each frame as soon as it is whole.
  *
  * <p>It neither retains nor releases what it is fed. Messages in a frame are views of the fed buffer or, when a frame
- * came in pieces, of a heap buffer of its own that is used for no other frame: so with unpooled buffers (as Vert.x
- * hands them out) frames stay valid as long as they are reachable; with pooled ones they must be used or copied before
+ * came in pieces, of a heap buffer of its own that is used for no other frame. So with unpooled buffers (as Vert.x
+ * hands them out) frames stay valid as long as they are reachable. With pooled ones they must be used or copied before
  * the buffer is released.
  *
  * <p><em>Invariants:</em> never throws for what a peer sent; holds at most one incomplete frame and at most twice the
