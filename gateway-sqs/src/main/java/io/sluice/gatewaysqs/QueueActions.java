@@ -156,7 +156,7 @@ final class QueueActions {
 
     /** Queues that send their dead letters there. */
     static List<QueueAddress> sources(SqsRequest request, QueueAddress letters) {
-        return request.tenant().groups().values().stream()
+        return Stream.ofNullable(request.tenant().groups().get(letters.group()))
                 .flatMap(QueueActions::addresses)
                 .filter(queue -> isSource(request, queue, letters))
                 .toList();
@@ -227,11 +227,15 @@ final class QueueActions {
     }
 
     /** A page of the queues that the key has anything to do with, by name. */
-    private static void list(SqsRequest request, String field, Predicate<QueueAddress> wanted) {
+    private void list(SqsRequest request, String field, Predicate<QueueAddress> wanted) {
         Parameters parameters = request.parameters();
         int most = parameters.number("MaxResults", PAGE, 1, PAGE);
         String after = new String(parameters.bytes("NextToken"), StandardCharsets.UTF_8);
         if (request.isRefused()) {
+            return;
+        }
+        if (admin.admitList(request.caller()) instanceof Verdict.Refused refused) {
+            refuse(request, refused);
             return;
         }
         List<QueueAddress> found = request.tenant().groups().values().stream()

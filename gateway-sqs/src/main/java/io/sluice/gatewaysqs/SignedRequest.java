@@ -54,7 +54,7 @@ final class SignedRequest implements RequestReceiver {
         if (result instanceof AuthResult.Refused refused) {
             reply.refuse(fault(refused));
         } else if (result instanceof AuthResult.Granted granted && key != null) {
-            serve(credential, granted.principal(), key, body);
+            serve(credential, granted, key, body);
         }
     }
 
@@ -67,7 +67,8 @@ final class SignedRequest implements RequestReceiver {
                 : Fault.of(refused.code(), refused.message());
     }
 
-    private void serve(Credential.Signature credential, Principal principal, KnownKey key, Buffer body) {
+    private void serve(Credential.Signature credential, AuthResult.Granted granted, KnownKey key, Buffer body) {
+        Principal principal = granted.principal();
         if (!loop.services().proven(request, principal.tenantId())) {
             reply.refuseUnread(
                     new Fault(Code.REQUEST_THROTTLED, "The node has no room for another connection of this tenant."));
@@ -87,7 +88,8 @@ final class SignedRequest implements RequestReceiver {
                 read.get().action(),
                 new Parameters(read.get().parameters()),
                 reply,
-                loop.session(credential, request.remoteAddress().hostAddress()),
+                loop.session(
+                        credential, granted.secretId(), request.remoteAddress().hostAddress()),
                 new QueueAdmin.Caller(principal, request.remoteAddress().hostAddress()),
                 head.accessKeyId(),
                 tenant,

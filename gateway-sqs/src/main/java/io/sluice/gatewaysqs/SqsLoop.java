@@ -34,7 +34,9 @@ final class SqsLoop implements LoopProtocol {
     private final QueueActions queues;
     private final QueueSetup setup;
     private final MoveTasks moves;
-    private final Map<String, KeySession> sessions = new HashMap<>();
+    /** By the id of the secret: when one of the two of a rotated key ends, only its own requests do. */
+    private final Map<Long, KeySession> sessions = new HashMap<>();
+
     private boolean checking;
 
     SqsLoop(
@@ -98,11 +100,11 @@ final class SqsLoop implements LoopProtocol {
     }
 
     /** The session of the key; the credential was found right. */
-    KeySession session(Credential.Signature credential, String remoteHost) {
-        KeySession session = sessions.get(credential.accessKeyId());
+    KeySession session(Credential.Signature credential, long secretId, String remoteHost) {
+        KeySession session = sessions.get(secretId);
         if (session == null || session.isOver()) {
             session = new KeySession(services, remoteHost);
-            sessions.put(credential.accessKeyId(), session);
+            sessions.put(secretId, session);
             session.open(credential);
             checkLater();
         }

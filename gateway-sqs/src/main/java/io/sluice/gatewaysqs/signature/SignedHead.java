@@ -17,6 +17,8 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,7 @@ public record SignedHead(String accessKeyId, String scope, String time, byte[] s
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'");
     private static final int SCOPE_PARTS = 5;
     private static final int SIGNATURE_CHARS = 64;
+    private static final int MAX_SIGNED_HEADERS = 100;
 
     /** A domain name and a port. A list of queues repeats it a thousand times. */
     private static final int MAX_HOST_CHARS = 260;
@@ -84,6 +87,9 @@ public record SignedHead(String accessKeyId, String scope, String time, byte[] s
         if (!signed.contains("host") || !signed.contains("x-amz-date")) {
             return refused(Code.SIGNATURE_DOES_NOT_MATCH, "'Host' and 'X-Amz-Date' must be signed headers.");
         }
+        if (!isEachOnce(signed)) {
+            return incomplete("'SignedHeaders' can name " + MAX_SIGNED_HEADERS + " headers, each of them once.");
+        }
         if (String.valueOf(headers.get("Host")).length() > MAX_HOST_CHARS) {
             return refused(Code.INVALID_ADDRESS, "'Host' can have " + MAX_HOST_CHARS + " characters.");
         }
@@ -98,6 +104,12 @@ public record SignedHead(String accessKeyId, String scope, String time, byte[] s
         } catch (IllegalArgumentException e) {
             return incomplete("The signature, or the query string, is not encoded properly.");
         }
+    }
+
+    /** Otherwise a stranger could have one long header copied thousands of times. */
+    private static boolean isEachOnce(List<String> names) {
+        Set<String> seen = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        return names.size() <= MAX_SIGNED_HEADERS && names.stream().allMatch(seen::add);
     }
 
     private static Map<String, String> fields(String text) {

@@ -81,6 +81,7 @@ final class SignedHeadTest {
         "/sqs/, /s3/, SIGNATURE_DOES_NOT_MATCH, KEY/DATE/REGION/sqs",
         "/20261223/, /20261222/, SIGNATURE_DOES_NOT_MATCH, KEY/DATE/REGION/sqs",
         "host;, '', SIGNATURE_DOES_NOT_MATCH, must be signed",
+        "host;, host;HOST;, INCOMPLETE_SIGNATURE, each of them once",
         "5fa00f, xyz00f, INCOMPLETE_SIGNATURE, not encoded",
     })
     void refusesWhatMakesNoSense(String text, String replaced, Code code, String message) {

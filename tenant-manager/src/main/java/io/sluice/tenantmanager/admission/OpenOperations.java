@@ -21,9 +21,14 @@ public final class OpenOperations {
         this.admission = admission;
     }
 
+    /** Takes one for a request that is answered at once. */
+    public Verdict take(long tenantId) {
+        return admission.gate(tenantId).takeOperations(1);
+    }
+
     /** Takes one; why the tenant has to wait, or null. Then {@link #close} must follow. */
     public Verdict.@Nullable Refused open(long tenantId) {
-        if (admission.gate(tenantId).takeOperations(1) instanceof Verdict.Refused refused) {
+        if (take(tenantId) instanceof Verdict.Refused refused) {
             return refused;
         }
         if (open.merge(tenantId, 1, Integer::sum) <= MOST_AT_ONCE) {

@@ -72,4 +72,7 @@ public interface QueueAdmin {
 
     /** Counts the messages of a queue. Every key of the tenant may do this. */
     Future<Counts> count(Caller caller, QueueAddress queue);
+
+    /** Only counts the operation: the caller lists the queues that the {@link Directory} has. */
+    Verdict admitList(Caller caller);
 }

@@ -124,6 +124,11 @@ public final class ClientQueues implements QueueAdmin {
                                 silent -> none(refused(ErrorCode.UNAVAILABLE, "queue " + queue + " did not answer"))));
     }
 
+    @Override
+    public Verdict admitList(Caller caller) {
+        return operations.take(caller.key().tenantId());
+    }
+
     private static Counts none(Verdict refused) {
         return new Counts(refused, 0, 0, 0);
     }

@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
@@ -46,6 +48,9 @@ final class FailoverIT {
     private final AtomicInteger numbers = new AtomicInteger();
     private final Set<String> confirmed = ConcurrentHashMap.newKeySet();
     private final Set<String> received = ConcurrentHashMap.newKeySet();
+    /** A permit for each answer that the load got, and for each of its threads that ended. */
+    private final Semaphore steps = new Semaphore(0);
+
     private volatile boolean sending = true;
 
     @AfterEach
@@ -108,19 +113,19 @@ final class FailoverIT {
         clients.get(node).deleteMessage(request -> request.queueUrl(url).receiptHandle(message.receiptHandle()));
     }
 
-    private void startLoad(String url) throws Exception {
+    private void startLoad(String url) {
         for (int i = 0; i < clients.size(); i++) {
             int node = i;
-            await(() -> knows(node));
-            producers.add(threads.submit(() -> produce(node, url)));
-            consumers.add(threads.submit(() -> consume(node, url)));
+
+            producers.add(start(() -> produce(node, url)));
+            consumers.add(start(() -> consume(node, url)));
         }
     }
 
-    private static boolean knows(int node) throws IOException {
-        var asked = NODES.cluster().node(node);
-        return asked.admin("GET", "/v1/tenants/shop", "").contains("\"load\"")
-                && new JsonObject(asked.admin("GET", "/v1/pending", "")).getInteger("count") == 0;
+    private Future<?> start(Runnable task) {
+        CompletableFuture<Void> running = CompletableFuture.runAsync(task, threads);
+        var unused = running.whenComplete((done, failure) -> steps.release());
+        return running;
     }
 
     private void produce(int node, String url) {
@@ -161,6 +166,8 @@ final class FailoverIT {
                                 && !refused.isThrottlingException()) {
                     throw e;
                 }
+            } finally {
+                steps.release();
             }
         }
     }
@@ -175,7 +182,8 @@ final class FailoverIT {
         while (!condition.call()) {
             rethrow(producers);
             rethrow(consumers);
-            Thread.sleep(20);
+            steps.acquire();
+            steps.drainPermits();
         }
     }
 
@@ -191,7 +199,7 @@ final class FailoverIT {
         return new JsonObject(cluster.node(0).admin("GET", GROUP, "")).getInteger("shard");
     }
 
-    private static int leader(LocalCluster cluster, int shard) throws Exception {
+    private int leader(LocalCluster cluster, int shard) throws Exception {
         while (true) {
             for (Object each : new JsonObject(cluster.node(0).admin("GET", "/v1/cluster", "")).getJsonArray("shards")) {
                 JsonObject log = (JsonObject) each;
@@ -200,7 +208,7 @@ final class FailoverIT {
                     return cluster.index(log.getString("leader"));
                 }
             }
-            Thread.sleep(20);
+            steps.acquire();
         }
     }
 }

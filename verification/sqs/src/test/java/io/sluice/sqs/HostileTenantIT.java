@@ -137,7 +137,8 @@ final class HostileTenantIT {
                 client.send(receive);
             }
             while (unsentBytes(cluster) < 1e6) {
-                Thread.sleep(20);
+                // Goes through the log behind a receive that is under way.
+                sqs.receiveMessage(request -> request.queueUrl(url).visibilityTimeout(0));
             }
             // Meanwhile the node could have served all of them.
             for (int i = 0; i < requests; i++) {
@@ -180,6 +181,42 @@ final class HostileTenantIT {
                         assertThat(refused.isThrottlingException()).isTrue();
                         assertThat(refused.numAttempts()).isEqualTo(2);
                     });
+        }
+    }
+
+    @Test
+    void listingQueuesCountsAsAnOperation(LocalCluster cluster) throws Exception {
+        byte[] list = RawClient.signed(SqsAccess.make(cluster, "listing"), "ListQueues", new JsonObject());
+        try (RawClient client = new RawClient(access.endpoint())) {
+            client.send(list);
+            assertThat(client.read()).isEqualTo("{}");
+            cluster.node(0).admin("PATCH", "/v1/tenants/listing", "{\"limits\":{\"operations.perSecond\":1}}");
+            String answer;
+            do {
+                client.send(list);
+                answer = client.read();
+            } while (answer.equals("{}"));
+            assertThat(answer).contains("RequestThrottled", "operations.perSecond");
+        }
+    }
+
+    @Test
+    void aLongPollEndsWithTheSecretThatSignedIt(LocalCluster cluster) throws Exception {
+        SqsAccess stolen = SqsAccess.make(cluster, "rotating");
+        String key = "/v1/tenants/rotating/keys/sdk3";
+        String secret = new JsonObject(cluster.node(0).admin("POST", key + "/rotate", "{}")).getString("key");
+        try (SqsClient owner = stolen.withSecret(secret).client();
+                RawClient thief = new RawClient(stolen.endpoint())) {
+            String url =
+                    owner.createQueue(request -> request.queueName("mails")).queueUrl();
+            thief.send(
+                    RawClient.signed(stolen, "ReceiveMessage", JsonObject.of("QueueUrl", url, "WaitTimeSeconds", 20)));
+            owner.receiveMessage(request -> request.queueUrl(url));
+
+            cluster.node(0).admin("DELETE", key + "/secrets/old", "");
+            owner.sendMessage(request -> request.queueUrl(url).messageBody("confidential"));
+
+            assertThat(thief.read()).doesNotContain("confidential");
         }
     }
 
