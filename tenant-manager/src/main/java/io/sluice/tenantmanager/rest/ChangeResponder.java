@@ -44,7 +44,9 @@ final class ChangeResponder {
             Function<Done, JsonObject> view,
             Function<Done, @Nullable Problem> flaw) {
         if (request.dryRun()) {
-            preview(request, changes.preview(command, request.requester()));
+            changes.preview(command, request.requester())
+                    .onFailure(failure -> failed(request, failure))
+                    .onSuccess(result -> preview(request, result));
             return;
         }
         changes.perform(command, request.requester(), request.asynchronous() ? 1 : ChangeRequests.CONFIRM_WAIT_MS)

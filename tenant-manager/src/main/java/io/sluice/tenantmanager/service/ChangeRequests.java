@@ -13,6 +13,7 @@ import io.vertx.core.Future;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Changes that the operator or a tenant's key asks for, over whatever protocol: checked, logged, and waited for until
@@ -36,9 +37,8 @@ public final class ChangeRequests {
     public record Outcome(ControlResult result, boolean inForce) {}
 
     /** What the command would do now; changes nothing. */
-    public ControlResult preview(ControlCommand command, Requester requester) {
-        Refused refused = requester.refuse(command);
-        return refused != null ? refused : control.preview(command);
+    public Future<ControlResult> preview(ControlCommand command, Requester requester) {
+        return unlessRefused(command, requester, () -> Future.succeededFuture(control.preview(command)));
     }
 
     /** Fails as {@link ControlService#propose} does. @param waitMs longest wait for data shards */
@@ -55,14 +55,17 @@ public final class ChangeRequests {
     }
 
     private Future<ControlResult> propose(ControlCommand command, Requester requester) {
+        return unlessRefused(command, requester, () -> control.propose(command, requester.who(), requester.from()));
+    }
+
+    private Future<ControlResult> unlessRefused(
+            ControlCommand command, Requester requester, Supplier<Future<ControlResult>> then) {
         Refused refused = requester.refuse(command);
         if (refused != null) {
             return Future.succeededFuture(refused);
         }
         return filters.check(command, requester)
-                .compose(conflict -> conflict.isPresent()
-                        ? Future.succeededFuture(conflict.get())
-                        : control.propose(command, requester.who(), requester.from()));
+                .compose(conflict -> conflict.isPresent() ? Future.succeededFuture(conflict.get()) : then.get());
     }
 
     /** Drops the messages of a queue. @param anew see {@link DataShards#purgeQueue} */

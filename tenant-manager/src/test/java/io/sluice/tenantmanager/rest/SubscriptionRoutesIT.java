@@ -79,7 +79,9 @@ class SubscriptionRoutesIT {
 
     @Test
     void oneThatAConsumerMadeIsDeclaredWithItsOwnFilterOnly() throws Exception {
-        Answer refused = server.put(TOPIC, "{'subscriptions':{'audit':'#','billing':'#'}}");
+        String declared = "{'subscriptions':{'audit':'#','billing':'#'}}";
+        assertThat(server.put(TOPIC + "?dryRun=true", declared).status()).isEqualTo(409);
+        Answer refused = server.put(TOPIC, declared);
         assertThat(refused.status()).isEqualTo(409);
         assertThat(refused.json().getString("detail")).contains("'billing'", "'orders.#'");
         assertThat(server.put(TOPIC, "{'subscriptions':{'bill':'#','billing':'orders.#'}}")
