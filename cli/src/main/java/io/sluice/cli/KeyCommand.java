@@ -35,13 +35,25 @@ final class KeyCommand extends CommandGroup {
                             description = "for clients of AWS protocols, which sign their requests: adds an access key"
                                     + " id; a queue that they name alone is one of GROUP")
                     @Nullable
-                    String signing) {
+                    String signing,
+            @Option(names = "--valid", paramLabel = "TIME", description = "revoke it after so long, such as 1h or 7d")
+                    @Nullable
+                    String valid,
+            @Option(names = "--reason", description = "with --valid: why it is made; the tenant can read it") @Nullable
+                    String reason) {
         TenantItem key = admin.item(words);
         ObjectNode body = JsonNodeFactory.instance.objectNode().put("name", key.name());
         ArrayNode array = body.putArray("permissions");
         permissions.forEach(array::add);
         if (signing != null) {
             body.putObject("signing").put("group", signing);
+        }
+        if (valid != null) {
+            body.putObject("expiry")
+                    .put("afterMs", Durations.toMs("--valid", valid))
+                    .put("reason", reason == null ? "" : reason);
+        } else if (reason != null) {
+            throw CliException.usage("--reason is for a key that expires: add --valid");
         }
         admin.key(key, admin.api().post(AdminApi.path("tenants", key.tenant(), "keys"), body));
     }
@@ -58,6 +70,7 @@ final class KeyCommand extends CommandGroup {
                                 TableColumn.of("PERMISSIONS", "permissions"),
                                 new TableColumn("ACCESS KEY ID", KeyCommand::accessKeyId),
                                 TableColumn.time("CREATED", "created"),
+                                TableColumn.time("EXPIRES", "expires"),
                                 TableColumn.time("ROTATED", "rotated"),
                                 TableColumn.time("OLD SECRET ENDS", "oldSecretEnds"),
                                 TableColumn.of("MADE BY", "madeBy")));

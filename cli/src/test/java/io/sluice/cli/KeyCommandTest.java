@@ -91,6 +91,9 @@ class KeyCommandTest {
                 "key revoke acme app --secret new       | DELETE /v1/tenants/acme/keys/app/secrets/new",
                 "key revoke acme app                    | DELETE /v1/tenants/acme/keys/app",
                 "key revoke acme app --made             | DELETE /v1/tenants/acme/keys/app?made=true",
+                "key create acme k -p consume:*/* --valid 1m --reason x | POST /v1/tenants/acme/keys"
+                        + " {\"name\":\"k\",\"permissions\":[\"consume:*/*\"],"
+                        + "\"expiry\":{\"afterMs\":60000,\"reason\":\"x\"}}",
                 "key list acme                          | GET /v1/tenants/acme/keys",
                 "queue put acme orders/created --label team=a --label old=none | PUT"
                         + " /v1/tenants/acme/groups/orders/queues/created {\"labels\":{\"team\":\"a\",\"old\":null}}",

@@ -47,6 +47,7 @@ public final class ConsoleFiles {
             "pages/messages.js",
             "pages/now.js",
             "pages/onboarding.js",
+            "pages/placement.js",
             "pages/plans.js",
             "pages/secret.js",
             "pages/subscriptions.js",

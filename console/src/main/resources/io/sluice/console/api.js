@@ -40,10 +40,25 @@ function matches(pattern, text) {
   return text.startsWith(first) && text.slice(at).endsWith(last);
 }
 
+const basic = (tenant, key) => `Basic ${btoa(String.fromCharCode(...new TextEncoder().encode(`${tenant}:${key}`)))}`;
+
+/** Opens a tenant's view in a new tab. Its key is in no address, and the tab keeps nothing of this one's credential. */
+export async function openAs(tenant, makeKey) {
+  const tab = open();
+  if (!tab) throw new Problem(0, { detail: "The browser opened no new tab. Allow pop-ups for this page." });
+  try {
+    tab.sessionStorage.setItem(KEY, basic(tenant, await makeKey()));
+  } catch (problem) {
+    tab.close();
+    throw problem;
+  }
+  tab.location = location.href;
+  tab.opener = null;
+}
+
 /** @param tenant empty for the operator, whose secret is the admin token */
 export async function signIn(tenant, secret) {
-  const bytes = new TextEncoder().encode(`${tenant}:${secret}`);
-  sessionStorage.setItem(KEY, tenant ? `Basic ${btoa(String.fromCharCode(...bytes))}` : `Bearer ${secret}`);
+  sessionStorage.setItem(KEY, tenant ? basic(tenant, secret) : `Bearer ${secret}`);
   try {
     await restore();
   } catch (problem) {

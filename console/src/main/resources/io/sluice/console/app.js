@@ -21,17 +21,19 @@ const MENU = [
   ["history", "History"],
 ];
 const KEYS = { n: "now", t: "tenants", o: "connections", c: "cluster", p: "plans", h: "history" };
+/** Parts of the address go into requests. With `..`, a link could send the credential to any path of this host. */
+const NAME = /^[\w-][\w.-]*$/;
 const ROOT = document.getElementById("app");
 
 /** `#tenant/acme/limits?range=24h` means page, path and filters. */
 function route() {
   const [path, query] = location.hash.slice(1).split("?");
-  const [page, ...rest] = path.split("/").map(decodeURIComponent);
+  const [page, ...rest] = path.split("/").filter((part) => NAME.test(part));
   const filters = new URLSearchParams(query);
   if (api.me && !api.isOperator()) {
     return { page: "tenant", path: [api.me.tenant, ...(page === "tenant" ? rest.slice(1) : [])], query: filters };
   }
-  return { page: page in PAGES ? page : "now", path: rest, query: filters };
+  return { page: Object.hasOwn(PAGES, page) ? page : "now", path: rest, query: filters };
 }
 
 let scheduled = false;

@@ -49,7 +49,7 @@ export function percent(share) {
 /** The time of day today, else with its date. */
 export function time(iso) {
   const then = new Date(iso);
-  return Date.now() - then.getTime() < 43_200_000 ? clock.format(then) : date.format(then);
+  return Math.abs(Date.now() - then.getTime()) < 43_200_000 ? clock.format(then) : date.format(then);
 }
 
 /** The value of a limit, in its own unit. */

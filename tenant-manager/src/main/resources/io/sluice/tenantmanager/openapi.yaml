@@ -914,6 +914,22 @@ paths:
           $ref: "#/components/responses/AuditPage"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/audit:
+    get:
+      operationId: listTenantAudit
+      x-permission: tenant
+      summary: The newest records of the audit log about this tenant
+      description: >-
+        Records have no `sequence` here, and there is no next page. A tenant's key gets what was done, without moves
+        between shards and without the operator's address.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Limit"
+      responses:
+        "200":
+          $ref: "#/components/responses/AuditPage"
+        default:
+          $ref: "#/components/responses/Problem"
 components:
   securitySchemes:
     adminToken:
@@ -1827,6 +1843,22 @@ components:
             group:
               description: The home group, which is meant where such a client names a queue alone.
               $ref: "#/components/schemas/Name"
+        expiry:
+          description: Makes a key that is revoked by itself. It cannot have `manage:keys`.
+          type: object
+          additionalProperties: false
+          required: [afterMs]
+          properties:
+            afterMs:
+              type: integer
+              minimum: 1
+              maximum: 31536000000
+              description: How long it is valid, at most 365 days.
+            reason:
+              type: string
+              maxLength: 200
+              pattern: "^[^\\x00-\\x1f\\x7f-\\x9f]*$"
+              description: Why it is made, in one line. The tenant can read it.
     # What the interface answers. Answers may get more fields in later releases.
     Signing:
       type: object
@@ -2048,6 +2080,10 @@ components:
           $ref: "#/components/schemas/Time"
         rotated:
           $ref: "#/components/schemas/Time"
+        expires:
+          $ref: "#/components/schemas/Time"
+        reason:
+          type: string
         oldSecretEnds:
           $ref: "#/components/schemas/Time"
         signing:
@@ -2084,6 +2120,10 @@ components:
               $ref: "#/components/schemas/Time"
             rotated:
               $ref: "#/components/schemas/Time"
+            expires:
+              $ref: "#/components/schemas/Time"
+            reason:
+              type: string
             oldSecretEnds:
               $ref: "#/components/schemas/Time"
             signing:
@@ -2869,6 +2909,7 @@ components:
             - shard-without-leader
             - node-silent
             - disk-short
+            - group-quarantined
             - tenant-refused
             - log-slow
             - tenant-waits
@@ -3050,7 +3091,7 @@ components:
         - $ref: "#/components/schemas/Changes"
     AuditRecord:
       type: object
-      required: [sequence, time, who, from, action, target, what, result]
+      required: [time, who, from, action, target, what, result]
       properties:
         sequence:
           type: integer

@@ -13,7 +13,11 @@ export function finding(found, part = false) {
 
 function remedies({ kind, tenant, cause }) {
   const links = {
-    "tenant-waits": [[`#tenant/${cause}/limits`, `Limit ${cause}…`], [`#tenant/${tenant}`, `Look at ${tenant}`]],
+    "tenant-waits": [
+      [`#tenant/${cause}/limits`, `Limit ${cause}…`], [`#tenant/${tenant}/shards`, `Move ${tenant} to another shard…`],
+      [`#tenant/${tenant}/limits`, `Give ${tenant} more weight…`],
+    ],
+    "group-quarantined": [[`#tenant/${tenant}/queues`, `Queues of ${tenant}`]],
     "tenant-held-back": [[`#tenant/${tenant}/limits`, `Limits of ${tenant}…`]],
     "tenant-refused": [
       [`#tenant/${tenant}/limits`, `Limits of ${tenant}…`], [`#tenant/${tenant}/queues`, "Its queues"],

@@ -1,7 +1,6 @@
 // What happened and who changed what, in one list, the newest first.
 
 import { html, nothing } from "../lit-html.js";
-import { isOperator } from "../api.js";
 import { use } from "../store.js";
 import { filter, loaded, table } from "../ui.js";
 import { tenantOf, what, when } from "./events.js";
@@ -11,30 +10,29 @@ const KINDS = [["", "Everything"], ["events", "What happened"], ["changes", "Wha
 
 /** Of all tenants and the cluster. */
 export const history = ({ query }) => html`<div class="title"><h1>History</h1></div>
-  ${list("history", "events", query, [tenantOf], () => true)}`;
+  ${list("history", "", query, [tenantOf])}`;
 
 /** Of one tenant. */
-export const ownHistory = ({ tenant }, query) =>
-  list(`tenant/${tenant}/history`, `tenants/${tenant}/events`, query, [], (change) => change.tenant === tenant);
+export const ownHistory = ({ tenant }, query) => list(`tenant/${tenant}/history`, `tenants/${tenant}/`, query, []);
 
-function list(page, path, query, whose, concerns) {
+function list(page, path, query, whose) {
   const find = query.get("find") ?? "";
   const show = query.get("show") ?? "";
-  const events = use(`${path}?limit=500`, EVERY_MS);
-  const audit = isOperator() ? use("audit?limit=1000", EVERY_MS) : { data: { audit: [] } };
+  const events = use(`${path}events?limit=500`, EVERY_MS);
+  const audit = use(`${path}audit?limit=500`, EVERY_MS);
   const matches = (row) => Object.values(row).join(" ").toLowerCase().includes(find.toLowerCase());
   const columns = [
     ["Time", when],
     ...whose,
     ["What", (row) => (row.kind ? what(row) : changed(row))],
-    ...(isOperator() ? [["Who", ({ who, from }) => (who ? `${who} ${from && `from ${from}`}` : nothing), "wide"]] : []),
+    ["Who", ({ who, from }) => (who ? `${who} ${from && `from ${from}`}` : nothing), "wide"],
   ];
   return html`${filter(page, query, "Find any text")}
-    ${isOperator() ? html`<nav class="tabs" aria-label="What is shown">${KINDS.map(([kind, text]) => html`
+    <nav class="tabs" aria-label="What is shown">${KINDS.map(([kind, text]) => html`
       <a href="#${page}?${new URLSearchParams({ find, show: kind })}"
-        aria-current=${kind === show ? "page" : nothing}>${text}</a>`)}</nav>` : nothing}
+        aria-current=${kind === show ? "page" : nothing}>${text}</a>`)}</nav>
     ${loaded(events, (happened) => loaded(audit, (records) => {
-      const changes = show === "events" ? [] : records.audit.map(change).filter(concerns);
+      const changes = show === "events" ? [] : records.audit.map(change);
       const rows = [...(show === "changes" ? [] : happened.events), ...changes].filter(matches);
       rows.sort((a, b) => Date.parse(b.until ?? b.time) - Date.parse(a.until ?? a.time));
       return table(columns, rows, find ? "Nothing matches." : "Nothing happened yet.");
@@ -43,7 +41,7 @@ function list(page, path, query, whose, concerns) {
 
 /** An audit record with the tenant that it is about, if any: `acme:orders/created` names it first. */
 const change = (record) => ({
-  ...record, tenant: /(plan|node|log)$/.test(record.action) ? undefined : record.target.split(":")[0],
+  ...record, tenant: /(plan|node|log|shard)$/.test(record.action) ? undefined : record.target.split(":")[0],
 });
 
 function changed({ action, target, what: details, result }) {

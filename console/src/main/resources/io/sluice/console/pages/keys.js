@@ -14,8 +14,9 @@ let made;
 export function keys(data) {
   const { tenant: name } = data;
   const columns = [
-    ["Key", ({ name: key, signing }) => html`${key}
-      ${signing ? html`<code title="access key id">${signing.accessKeyId}</code>` : nothing}`],
+    ["Key", ({ name: key, signing, expires, reason }) => html`${key}
+      ${signing ? html`<code title="access key id">${signing.accessKeyId}</code>` : nothing}
+      ${expires ? html`<div class="warn">until ${time(expires)}${reason && `: ${reason}`}</div>` : nothing}`],
     ["May", (key) => key.permissions.map((one) => html`<code>${one}</code> `)],
     ["Made", (key) => time(key.created), "wide"],
     ["Secret", ({ oldSecretEnds: end }) => (end ? `the old one is valid until ${time(end)}` : nothing), "wide"],

@@ -1,7 +1,7 @@
 // Messages of one queue, to look at: nothing is given out, counted or changed.
 
 import { html, nothing } from "../lit-html.js";
-import { get, isOperator } from "../api.js";
+import { call, get, isOperator, openAs } from "../api.js";
 import { bytes, count, time } from "../format.js";
 import { use } from "../store.js";
 import * as ui from "../ui.js";
@@ -10,6 +10,7 @@ import { subscriptions } from "./subscriptions.js";
 
 const STATES = [["ready", "Waiting"], ["delayed", "Delayed"], ["unacked", "With consumers"]];
 const PAGE = 25;
+const LOOK_MS = 3_600_000;
 
 /** @param data the tenant, with the definitions of its queues */
 export function messages(data, group, queue, query) {
@@ -28,9 +29,7 @@ export function messages(data, group, queue, query) {
         <a href="${here}?state=${key}" aria-current=${key === state ? "page" : nothing}>${text}</a>`)}
     </nav>
     ${state === "ready" ? dead.sendBack() : nothing}
-    ${isOperator()
-      ? html`<p class="faint">Keys, headers and bodies are the tenant's: sign in with one of its keys to see them.</p>`
-      : nothing}
+    ${isOperator() ? lookInside(tenant, `${group}/${queue}`) : nothing}
     ${ui.loaded(use(`${path} ${dead.progress}`, 0, () => get(path)), (page) => html`
       ${ui.table(columns(dead.columns(state)), page.messages, "There is no message here.")}
       <p class="buttons">
@@ -39,6 +38,24 @@ export function messages(data, group, queue, query) {
           ? nothing
           : html`<a class="button" href="${here}?state=${state}&after=${page.next}">Next</a>`}
       </p>`)}`;
+}
+
+function lookInside(tenant, address) {
+  const submit = ui.act("look inside", ({ reason }) => openAs(tenant, async () => {
+    const made = await call("POST", `tenants/${tenant}/keys`, {
+      name: `operator-${Date.now().toString(36)}`, permissions: [`consume:${address}`],
+      expiry: { afterMs: LOOK_MS, reason },
+    });
+    return made.key;
+  }));
+  return html`<details class="aside"><summary>Look inside as ${tenant}…</summary>
+    <p class="faint">Keys, headers and bodies are the tenant's. This makes a key that may consume from this queue for
+      an hour. ${tenant} sees that key and your reason.</p>
+    <form class="row" @submit=${submit}>
+      <label class="grow">Reason <input name="reason" required maxlength="200" autocomplete="off"></label>
+      <button ?disabled=${ui.busy("look inside")}>Open in a new tab</button>
+    </form>${ui.trouble("look inside")}
+  </details>`;
 }
 
 function columns(own) {

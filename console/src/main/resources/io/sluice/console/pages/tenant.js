@@ -15,15 +15,18 @@ import { ownHistory } from "./history.js";
 import { keys } from "./keys.js";
 import { limits } from "./limits.js";
 import { messages } from "./messages.js";
+import { placement } from "./placement.js";
 import { trial } from "./trial.js";
 
 const TABS = [
   ["", "Overview"], ["queues", "Queues"], ["connections", "Connections"], ["limits", "Limits"], ["keys", "Keys"],
-  ["history", "History"],
+  ["shards", "Shards"], ["history", "History"],
 ];
 
 export function tenant({ path: [name, tab = "", group, queue], query }) {
   const entry = use(`tenants/${name}`, 10_000);
+  const tabs = TABS.filter(([key]) => key !== "shards" || isOperator());
+  const page = tabs.some(([key]) => key === tab) ? PAGES[tab] : missing;
   return ui.loaded(entry, (data) => html`
     <div class="title">
       <h1>${isOperator() ? html`<a href="#tenants">Tenants</a> › ` : nothing}${name}</h1>
@@ -33,10 +36,10 @@ export function tenant({ path: [name, tab = "", group, queue], query }) {
     </div>
     ${ui.trouble("tenant")}
     <nav class="tabs" aria-label="About ${name}">
-      ${TABS.map(([key, text]) => html`
+      ${tabs.map(([key, text]) => html`
         <a href="#tenant/${name}${key && `/${key}`}" aria-current=${key === tab ? "page" : nothing}>${text}</a>`)}
     </nav>
-    ${tab === "queues" && queue ? messages(data, group, queue, query) : PAGES[tab]?.(data, query) ?? missing()}`);
+    ${tab === "queues" && queue ? messages(data, group, queue, query) : page(data, query)}`);
 }
 
 const missing = () => html`<p class="empty">There is no such page.</p>`;
@@ -73,7 +76,9 @@ async function change(name, action) {
   await reload(`tenants/${name}`);
 }
 
-const PAGES = { "": overview, queues, connections: ownConnections, limits, keys, history: ownHistory };
+const PAGES = {
+  "": overview, queues, connections: ownConnections, limits, keys, shards: placement, history: ownHistory,
+};
 
 const row = (name) => tenantNow(name).tenant;
 

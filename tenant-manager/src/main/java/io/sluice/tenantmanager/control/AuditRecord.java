@@ -15,7 +15,13 @@ public record AuditRecord(
     /** How {@code who} begins for a tenant's key. */
     public static final String KEY = "key ";
 
-    boolean byKey() {
+    /** Whether it is about that tenant or something of it. A plan or a node may have the same name. */
+    public boolean isAbout(String tenant) {
+        return target.startsWith(tenant)
+                && (target.equals(tenant) ? action.endsWith(" tenant") : target.charAt(tenant.length()) == ':');
+    }
+
+    public boolean byKey() {
         return who.startsWith(KEY);
     }
 

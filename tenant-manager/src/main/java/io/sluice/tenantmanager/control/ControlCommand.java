@@ -102,6 +102,19 @@ public interface ControlCommand {
         }
     }
 
+    /** Revokes a key if it has expired. */
+    record ExpireKey(String tenant, String key) implements ControlCommand {
+        @Override
+        public String action() {
+            return "expire key";
+        }
+
+        @Override
+        public String target() {
+            return tenant + ":" + key;
+        }
+    }
+
     /** @param made whether all keys that were made with it are revoked, too, and those that were made with these */
     record RevokeKey(String tenant, String key, boolean made) implements ControlCommand {
         @Override
@@ -368,7 +381,11 @@ public interface ControlCommand {
     }
 
     /** @param hash of a key that was made for it before the command was proposed; used only if the name is new */
-    record KeySpec(String name, String hash, List<String> permissions) {}
+    record KeySpec(String name, String hash, List<String> permissions, Key.@Nullable Expiry expiry) {
+        public KeySpec(String name, String hash, List<String> permissions) {
+            this(name, hash, permissions, null);
+        }
+    }
 
     /**
      * What makes a key a signing key.

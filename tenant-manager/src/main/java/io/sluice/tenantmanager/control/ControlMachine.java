@@ -83,6 +83,8 @@ public final class ControlMachine {
             return KeyRules.add(pending, add);
         } else if (command instanceof ControlCommand.RevokeKey revoke) {
             return KeyRules.revoke(pending, revoke);
+        } else if (command instanceof ControlCommand.ExpireKey expire) {
+            return KeyRules.expire(pending, expire);
         } else if (command instanceof ControlCommand.RotateKey rotate) {
             return KeyRules.rotate(pending, rotate);
         } else if (command instanceof ControlCommand.EndSecret end) {
@@ -154,7 +156,9 @@ public final class ControlMachine {
 
     /** Logged by nodes on their own, so only changes are recorded. */
     private static boolean isRoutine(ControlCommand command) {
-        return command instanceof NodeCommand.EnterNode || command instanceof ControlCommand.SealSecret;
+        return command instanceof NodeCommand.EnterNode
+                || command instanceof ControlCommand.SealSecret
+                || command instanceof ControlCommand.ExpireKey;
     }
 
     private static String summary(Done done) {

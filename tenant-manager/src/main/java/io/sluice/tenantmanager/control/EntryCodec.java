@@ -37,6 +37,7 @@ public final class EntryCodec {
         DELETE_TENANT(ControlCommand.DeleteTenant.class),
         ADD_KEY(ControlCommand.AddKey.class),
         REVOKE_KEY(ControlCommand.RevokeKey.class),
+        EXPIRE_KEY(ControlCommand.ExpireKey.class),
         ROTATE_KEY(ControlCommand.RotateKey.class),
         END_SECRET(ControlCommand.EndSecret.class),
         SEAL_SECRET(ControlCommand.SealSecret.class),

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *     them they can resume with the next
  * @param old the one before {@code secret}, while it is valid still
  * @param signing set where clients may also sign requests with the secret
+ * @param expiry set where the key is revoked by itself
  */
 public record Key(
         String name,
@@ -21,7 +22,13 @@ public record Key(
         String seed,
         Secret secret,
         @Nullable Secret old,
-        @Nullable Signing signing) {
+        @Nullable Signing signing,
+        @Nullable Expiry expiry) {
+    /**
+     * @param afterMs since the key was made
+     * @param reason why it was made, for the tenant and the audit log; may be empty
+     */
+    public record Expiry(long afterMs, String reason) {}
 
     /**
      * @param accessKeyId names the key in a signature; no other key of the cluster has it
@@ -52,17 +59,22 @@ public record Key(
         }
     }
 
+    /** Machine time from which it is not valid any more. */
+    public long expiresMs() {
+        return expiry == null ? Long.MAX_VALUE : createdMs + expiry.afterMs();
+    }
+
     /** Those that are valid. */
     public Stream<Secret> secrets() {
         return old == null ? Stream.of(secret) : Stream.of(secret, old);
     }
 
     Key withPermissions(List<String> replaced) {
-        return new Key(name, List.copyOf(replaced), createdMs, seed, secret, old, signing);
+        return new Key(name, List.copyOf(replaced), createdMs, seed, secret, old, signing, expiry);
     }
 
     Key withSecrets(Secret current, @Nullable Secret before) {
-        return new Key(name, permissions, createdMs, seed, current, before, signing);
+        return new Key(name, permissions, createdMs, seed, current, before, signing, expiry);
     }
 
     /**
@@ -76,7 +88,7 @@ public record Key(
     /** This key, just made, as one whose clients sign. */
     Key signedBy(ControlCommand.SigningSpec spec) {
         Signing with = new Signing(spec.accessKeyId(), spec.group());
-        return new Key(name, permissions, createdMs, seed, secret.sealedAs(spec.sealed()), old, with);
+        return new Key(name, permissions, createdMs, seed, secret.sealedAs(spec.sealed()), old, with, expiry);
     }
 
     /** With the secret of that id, if it is there still, encrypted anew. */

@@ -21,10 +21,18 @@ final class KeyRules {
         TreeMap<String, Key> keys = new TreeMap<>(tenant.keys());
         for (KeySpec spec : specs) {
             Key before = keys.get(spec.name());
+            Key.Expiry expiry = before == null ? spec.expiry() : before.expiry();
+            if (expiry != null && spec.permissions().contains("manage:keys")) {
+                return Refused.invalid(
+                        "permissions",
+                        "key '" + spec.name()
+                                + "' expires, so it cannot have manage:keys: it could make one that stays");
+            }
             if (before == null) {
-                keys.put(spec.name(), made(pending, spec));
+                Key key = made(pending, spec);
+                keys.put(spec.name(), key);
                 pending.createdKeys.add(spec.name());
-                pending.changes.add(Change.create("key " + spec.name()));
+                pending.changes.add(Change.create(describe(key)));
             } else if (!before.permissions().equals(spec.permissions())) {
                 keys.put(spec.name(), before.withPermissions(spec.permissions()));
                 pending.changes.add(Change.update(
@@ -48,7 +56,24 @@ final class KeyRules {
     /** The seed has to be secret, and the hash of the first secret is: nodes alone know it. */
     private static Key made(ChangeSet pending, KeySpec spec) {
         Key.Secret secret = new Key.Secret(pending.nextId(), spec.hash(), pending.timeMs(), 0, pending.key(), null);
-        return new Key(spec.name(), List.copyOf(spec.permissions()), pending.timeMs(), spec.hash(), secret, null, null);
+        return new Key(
+                spec.name(),
+                List.copyOf(spec.permissions()),
+                pending.timeMs(),
+                spec.hash(),
+                secret,
+                null,
+                null,
+                spec.expiry());
+    }
+
+    private static String describe(Key key) {
+        Key.Expiry expiry = key.expiry();
+        if (expiry == null) {
+            return "key " + key.name();
+        }
+        String reason = expiry.reason().isEmpty() ? "" : ": " + expiry.reason();
+        return "key " + key.name() + " until " + Instant.ofEpochMilli(key.expiresMs()) + reason;
     }
 
     static @Nullable Refused rotate(ChangeSet pending, ControlCommand.RotateKey rotate) {
@@ -152,6 +177,15 @@ final class KeyRules {
             replace(pending, tenant, key.sealedAs(seal.id(), seal.sealed()));
         }
         return null;
+    }
+
+    /** The name may belong to another key by now. */
+    static @Nullable Refused expire(ChangeSet pending, ControlCommand.ExpireKey expire) {
+        TenantRecord tenant = pending.state().tenant(expire.tenant());
+        Key key = tenant == null ? null : tenant.keys().get(expire.key());
+        return key == null || key.expiresMs() > pending.timeMs()
+                ? null
+                : revoke(pending, new ControlCommand.RevokeKey(expire.tenant(), expire.key(), false));
     }
 
     static @Nullable Refused revoke(ChangeSet pending, ControlCommand.RevokeKey revoke) {

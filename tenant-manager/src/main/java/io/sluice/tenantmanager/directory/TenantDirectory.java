@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +33,7 @@ public final class TenantDirectory implements Directory {
 
     private final ControlState state;
     private final SigningSecrets secrets;
+    private final LongSupplier nowMs;
     private final Signatures signatures = new Signatures();
     private final ConcurrentHashMap<String, TenantEntry> byName = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, TenantEntry> byId = new ConcurrentHashMap<>();
@@ -41,7 +43,9 @@ public final class TenantDirectory implements Directory {
     private volatile boolean caughtUp;
     private volatile boolean stale;
 
-    public TenantDirectory(ControlState state, SigningSecrets secrets) {
+    /** @param nowMs time of the control log */
+    public TenantDirectory(ControlState state, SigningSecrets secrets, LongSupplier nowMs) {
+        this.nowMs = nowMs;
         this.state = state;
         this.secrets = secrets;
     }
@@ -81,7 +85,7 @@ public final class TenantDirectory implements Directory {
                 : find((Credential.Key) credential);
         TenantEntry entry =
                 granted == null ? null : byId.get(granted.principal().tenantId());
-        if (entry == null || granted == null) {
+        if (entry == null || granted == null || hasExpired(entry, granted)) {
             return caughtUp
                     ? new AuthResult.Refused(ErrorCode.UNAUTHENTICATED, "tenant or key is not right")
                     : new AuthResult.Refused(
@@ -92,6 +96,12 @@ public final class TenantDirectory implements Directory {
                     ErrorCode.TENANT_SUSPENDED, "tenant '" + entry.view().name() + "' is suspended: ask the operator");
         }
         return granted;
+    }
+
+    /** The key is revoked soon after, but only while the control shard has a leader. */
+    private boolean hasExpired(TenantEntry entry, AuthResult.Granted granted) {
+        Key key = entry.tenant().keys().get(granted.principal().keyName());
+        return key != null && key.expiry() != null && key.expiresMs() <= nowMs.getAsLong();
     }
 
     private AuthResult.@Nullable Granted find(Credential.Key shown) {

@@ -69,17 +69,13 @@ public final class AdminRoutes {
         addTenants(handlers, tenants);
         addKeys(handlers, new KeyHandlers(control.state(), changes, control.secrets()));
         addGroups(handlers, groups);
-        MessageHandlers messages = new MessageHandlers(vertx, control.state(), admission, shards);
-        handlers.put("peek", messages::peek);
+        handlers.put("peek", new MessageHandlers(vertx, control.state(), admission, shards)::peek);
         SubscriptionHandlers subscriptions = new SubscriptionHandlers(control.state(), changes, shards);
         handlers.put("listSubscriptions", subscriptions::list);
         handlers.put("deleteSubscription", subscriptions::delete);
         handlers.put("patchSubscription", subscriptions::patch);
         handlers.put("purgeSubscription", subscriptions::purge);
-        RedriveHandlers redrives = new RedriveHandlers(control.state(), new Redrives(requests, shards));
-        handlers.put("redrive", redrives::redrive);
-        handlers.put("stopRedrive", redrives::stop);
-        handlers.put("discardMessages", redrives::discard);
+        addRedrives(handlers, new RedriveHandlers(control.state(), new Redrives(requests, shards)));
         handlers.put("listAllQueues", new QueueList(control.state(), admission, shards)::list);
         addOperator(handlers, operator, new NodeHandlers(control.state(), changes, cluster));
         NowHandlers now = new NowHandlers(control.state(), figures.samples(), cluster);
@@ -90,6 +86,7 @@ public final class AdminRoutes {
         EventHandlers events = new EventHandlers(control.state(), figures.events());
         handlers.put("listAllEvents", events::listAll);
         handlers.put("listEvents", events::list);
+        handlers.put("listTenantAudit", new TenantAudit(control.state())::list);
         handlers.put("getSession", new SessionHandler(control.state())::get);
         Consumer<Request> age = request -> request.age(control.staleMs());
         handlers.replaceAll((operation, handler) -> age.andThen(handler));
@@ -170,6 +167,12 @@ public final class AdminRoutes {
         handlers.put("patchQueue", groups::patchQueue);
         handlers.put("deleteQueue", groups::deleteQueue);
         handlers.put("purgeQueue", groups::purge);
+    }
+
+    private static void addRedrives(Map<String, Consumer<Request>> handlers, RedriveHandlers redrives) {
+        handlers.put("redrive", redrives::redrive);
+        handlers.put("stopRedrive", redrives::stop);
+        handlers.put("discardMessages", redrives::discard);
     }
 
     private static void addConnections(Map<String, Consumer<Request>> handlers, ConnectionHandlers connections) {

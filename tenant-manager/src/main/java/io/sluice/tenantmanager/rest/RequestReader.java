@@ -6,6 +6,7 @@ import io.sluice.tenantmanager.control.Amount;
 import io.sluice.tenantmanager.control.ControlCommand.GroupSpec;
 import io.sluice.tenantmanager.control.ControlCommand.KeySpec;
 import io.sluice.tenantmanager.control.ControlCommand.QueueSpec;
+import io.sluice.tenantmanager.control.Key;
 import io.sluice.tenantmanager.control.LimitName;
 import io.sluice.tenantmanager.control.LimitPatch;
 import io.sluice.tenantmanager.directory.CompiledPermissions;
@@ -158,7 +159,11 @@ final class RequestReader {
         KeyMaterial.Made made = material.make();
         String name = body.getString("name");
         keys.put(name, made.key());
-        return new KeySpec(name, made.hash(), permissions);
+        return new KeySpec(name, made.hash(), permissions, expiry(body.getJsonObject("expiry")));
+    }
+
+    private static Key.@Nullable Expiry expiry(@Nullable JsonObject json) {
+        return json == null ? null : new Key.Expiry(json.getLong("afterMs"), json.getString("reason", ""));
     }
 
     private static void unique(Set<String> names, String name, String field) {

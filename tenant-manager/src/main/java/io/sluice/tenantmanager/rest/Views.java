@@ -150,6 +150,10 @@ final class Views {
                     "signing",
                     new JsonObject().put("accessKeyId", signing.accessKeyId()).put("group", signing.group()));
         }
+        Key.Expiry expiry = key.expiry();
+        if (expiry != null) {
+            json.put("expires", time(key.expiresMs())).put("reason", expiry.reason());
+        }
         if (!key.secret().madeBy().isEmpty()) {
             json.put("madeBy", key.secret().madeBy());
         }

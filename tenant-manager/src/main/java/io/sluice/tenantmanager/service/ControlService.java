@@ -59,7 +59,7 @@ public final class ControlService implements AutoCloseable {
         this.vertx = parts.vertx();
         this.clock = new LogClock(LOG_NAME, parts.cluster()::nowMs);
         this.secrets = new SigningSecrets(parts.keys());
-        this.directory = new TenantDirectory(state, secrets);
+        this.directory = new TenantDirectory(state, secrets, this::nowMs);
         this.node = node;
         ControlShard shard = new ControlShard(state, machine, directory);
         LogNode logs = parts.logs();

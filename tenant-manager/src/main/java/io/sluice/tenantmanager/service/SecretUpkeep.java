@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.service;
 
 import io.sluice.tenantmanager.control.ControlCommand;
 import io.sluice.tenantmanager.control.ControlCommand.EndSecret;
+import io.sluice.tenantmanager.control.ControlCommand.ExpireKey;
 import io.sluice.tenantmanager.control.ControlCommand.SealSecret;
 import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.control.Key;
@@ -19,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends old secrets of rotated keys when their time has come, and encrypts secrets anew that an older key of the cluster
- * has encrypted. Where this node leads the control shard, it proposes so, and the log decides for all nodes. While
- * there is nothing to wait for, no timer runs.
+ * Ends keys that expire and old secrets of rotated keys when their time has come. Encrypts secrets anew that an older
+ * key of the cluster has encrypted. Where this node leads the control shard, it proposes so, and the log decides for
+ * all nodes. While there is nothing to wait for, no timer runs.
  *
  * <p><i>Confined to:</i> its Vert.x context, but for {@link #changed}, {@link #lead} and {@link #close}.
  */
@@ -86,10 +87,16 @@ final class SecretUpkeep implements AutoCloseable {
         }
         long now = nowMs.getAsLong();
         long nextMs = Long.MAX_VALUE;
+        List<ExpireKey> expired = new ArrayList<>();
         List<EndSecret> ended = new ArrayList<>();
         List<SealSecret> sealed = new ArrayList<>();
         for (TenantRecord tenant : state.tenants().values()) {
             for (Key key : tenant.keys().values()) {
+                if (key.expiresMs() <= now) {
+                    expired.add(new ExpireKey(tenant.name(), key.name()));
+                    continue;
+                }
+                nextMs = Math.min(nextMs, key.expiresMs());
                 Key.Secret old = key.old();
                 if (old != null && old.endsMs() <= now) {
                     ended.add(new EndSecret(tenant.name(), key.name(), true, old.id()));
@@ -104,6 +111,7 @@ final class SecretUpkeep implements AutoCloseable {
         if (nextMs < Long.MAX_VALUE) {
             lookIn(Math.min(nextMs - now, LONGEST_WAIT_MS));
         }
+        expired.forEach(command -> perform(command, "it has expired"));
         ended.forEach(command -> perform(command, "the old secret has ended"));
         sealed.forEach(command -> perform(command, "the secret is encrypted with the cluster's new key"));
     }

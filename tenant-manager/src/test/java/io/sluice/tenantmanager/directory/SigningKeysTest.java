@@ -30,7 +30,7 @@ class SigningKeysTest {
     private final ControlState state = new ControlState();
     private final ControlMachine machine = new ControlMachine(state);
     private final SigningSecrets secrets = new SigningSecrets(ClusterKeys.parse("k".repeat(43)));
-    private final TenantDirectory directory = new TenantDirectory(state, secrets);
+    private final TenantDirectory directory = new TenantDirectory(state, secrets, state::timeMs);
     private long index;
 
     private void apply(ControlCommand command) {

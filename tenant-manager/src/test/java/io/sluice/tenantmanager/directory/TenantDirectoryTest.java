@@ -12,6 +12,7 @@ import io.sluice.tenantmanager.control.ControlCommand;
 import io.sluice.tenantmanager.control.ControlEntry;
 import io.sluice.tenantmanager.control.ControlMachine;
 import io.sluice.tenantmanager.control.ControlState;
+import io.sluice.tenantmanager.control.Key;
 import io.sluice.tenantmanager.control.LimitPatch;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -23,7 +24,7 @@ class TenantDirectoryTest {
     private final ControlState state = new ControlState();
     private final ControlMachine machine = new ControlMachine(state);
     private final SigningSecrets secrets = new SigningSecrets(ClusterKeys.parse("k".repeat(43)));
-    private final TenantDirectory directory = new TenantDirectory(state, secrets);
+    private final TenantDirectory directory = new TenantDirectory(state, secrets, state::timeMs);
     private final KeyMaterial material = new KeyMaterial();
     private long index;
 
@@ -133,5 +134,22 @@ class TenantDirectoryTest {
             assertThat(keys.add(made.key())).isTrue();
             assertThat(made.toString()).doesNotContain(made.key());
         }
+    }
+
+    @Test
+    void refusesAnExpiredKeyBeforeItIsRevoked() {
+        directory.caughtUp();
+        onboard("acme", "publish:*/*");
+        KeyMaterial.Made made = material.make();
+        var spec = new ControlCommand.KeySpec("look", made.hash(), List.of("consume:*/*"), new Key.Expiry(2, ""));
+        apply(new ControlCommand.AddKey("acme", spec, null));
+        // Each entry is a millisecond, so this comes too early.
+        apply(new ControlCommand.ExpireKey("acme", "look"));
+        assertThat(directory.authenticate(new Credential.Key("acme", made.key())))
+                .isInstanceOf(AuthResult.Granted.class);
+
+        onboard("other", "publish:*/*");
+
+        assertThat(refused("acme", made.key()).code()).isEqualTo(ErrorCode.UNAUTHENTICATED);
     }
 }

@@ -77,6 +77,8 @@ class DescriptionIT {
             "POST /cluster/shards {'shard':3}",
             "DELETE /cluster/nodes/n4?dryRun=true",
             "POST /cluster/nodes {'id':'n5','host':'10.0.0.5','raftPort':7612}",
+            "POST /tenants/acme/keys {'name':'look','permissions':['consume:*/*'],'expiry':{'afterMs':600000}}",
+            "GET /tenants/acme/audit",
             "GET /audit?limit=2",
             "DELETE /tenants/acme");
 

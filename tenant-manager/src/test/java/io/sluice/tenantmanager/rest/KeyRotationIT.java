@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -137,5 +138,44 @@ class KeyRotationIT {
                 .isEqualTo(404);
         assertThat(server.delete("/tenants/acme/keys/app/secrets/both").status())
                 .isEqualTo(400);
+    }
+
+    private Answer expiring(String name, String permission, String expiry) throws Exception {
+        return server.post(
+                "/tenants/acme/keys",
+                "{'name':'%s','permissions':['%s'],'expiry':%s}".formatted(name, permission, expiry));
+    }
+
+    @Test
+    @Timeout(60)
+    void aKeyIsRevokedWhenItExpires() throws Exception {
+        expiring("look", "consume:*/*", "{'afterMs':1,'reason':'ticket 17'}");
+        TenantChange change;
+        do {
+            change = changes.take();
+        } while (!(change instanceof TenantChange.KeyRevoked));
+        assertThat(server.get("/tenants/acme/keys").raw().body())
+                .contains("app")
+                .doesNotContain("look");
+        assertThat(server.get("/audit").raw().body()).contains("expire key", "ticket 17");
+    }
+
+    @Test
+    void aKeyThatExpiresCannotOutliveItsTime(Vertx vertx) throws Exception {
+        String expires =
+                expiring("look", "consume:*/*", "{'afterMs':600000}").json().getString("expires");
+        server.close();
+        server = new AdminServer(vertx, log);
+
+        assertThat(server.post("/tenants/acme/keys/look/rotate", "{}").raw().body())
+                .contains(expires);
+        assertThat(expiring("boss", "manage:keys", "{'afterMs':600000}").raw().body())
+                .contains("cannot have manage:keys");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{}", "{'afterMs':0}", "{'afterMs':9223372036854775807}", "{'afterMs':1,'reason':'a\\nb'}"})
+    void refusesAnExpiryThatMakesNoSense(String expiry) throws Exception {
+        assertThat(expiring("look", "consume:*/*", expiry).status()).isEqualTo(400);
     }
 }

@@ -381,4 +381,20 @@ class TenantAccessIT {
         assertThat(known.raw().body()).isEqualTo(unknown.raw().body());
         assertThat(get("/session", "Basic %%%").status()).isEqualTo(401);
     }
+
+    @Test
+    void aKeyReadsWhatWasDoneToItsOwnTenantOnly() throws Exception {
+        server.put("/plans/acme", "{'limits':{'queues':7}}");
+        server.put("/tenants/acme2", "{}");
+        server.delete("/tenants/acme/keys/nosuch");
+        server.post("/tenants/acme/groups/orders/move", "{'shard':1}");
+        assertThat(get("/tenants/acme/audit", reader).raw().body())
+                .contains("create tenant acme", "key reader")
+                .doesNotContain("put plan", "acme2", "umbra", "nosuch", "move", "sequence", "127.0.0.1");
+        assertThat(server.get("/tenants/acme/audit").raw().body()).contains("nosuch", "shard of group", "127.0.0.1");
+        assertThat(get("/tenants/umbra/audit", reader).status()).isEqualTo(404);
+        server.delete("/tenants/acme");
+        server.put("/tenants/acme", "{}");
+        assertThat(server.get("/tenants/acme/audit").raw().body()).doesNotContain("key reader");
+    }
 }

@@ -67,9 +67,22 @@ final class Browser implements AutoCloseable {
         driver.executeScript("location.hash = arguments[0]", hash);
     }
 
+    /** Goes to the tab that the page opened. */
+    void otherTab() {
+        String own = driver.getWindowHandle();
+        driver.switchTo()
+                .window(waiting("there is another tab")
+                        .until(any -> driver.getWindowHandles().stream()
+                                .filter(tab -> !tab.equals(own))
+                                .findFirst()
+                                .orElse(null)));
+    }
+
     /** Waits until the page shows the text. */
     void sees(String text) {
-        waiting("the page shows \"" + text + "\"").until(any -> text().contains(text));
+        waiting("the page shows \"" + text + "\"")
+                .ignoring(StaleElementReferenceException.class)
+                .until(any -> text().contains(text));
     }
 
     String text() {

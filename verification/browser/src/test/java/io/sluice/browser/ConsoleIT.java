@@ -115,6 +115,27 @@ class ConsoleIT {
     }
 
     @Test
+    void anOperatorLooksInsideAndTheTenantSeesWhy(LocalCluster cluster, Tenant shop) throws Exception {
+        shop.createQueue("orders/created");
+        try (var client = shop.connect();
+                var orders = client.publisher("orders")) {
+            orders.publish("created", Message.of("order 4711")).get(30, TimeUnit.SECONDS);
+        }
+        signInAsOperator(cluster.node(0));
+        // What is no name must not get into a request.
+        browser.go("tenant/../..%2F/%/" + shop.name() + "/queues/orders/created");
+        browser.click("Look inside");
+        browser.type("reason", "ticket 17");
+        browser.enter();
+        browser.otherTab();
+        browser.sees("order 4711");
+        browser.click("Keys");
+        browser.sees("ticket 17");
+        browser.click("History");
+        browser.sees("make key " + shop.name() + ":operator-");
+    }
+
+    @Test
     void aSubscriptionOfATopicIsSeenToFallBehindAndPurged(LocalCluster cluster, Tenant shop) throws Exception {
         shop.createQueue("orders/news", "{\"form\": \"topic\", \"subscriptions\": {\"billing\": \"orders.#\"}}");
         try (var client = shop.connect();
@@ -242,6 +263,7 @@ class ConsoleIT {
                 Map.entry(tenant + "/connections", "No client is connected"),
                 Map.entry(tenant + "/limits", "publish.messagesPerSecond"),
                 Map.entry(tenant + "/keys", "Permissions"),
+                Map.entry(tenant + "/shards", "Queue group"),
                 Map.entry("connections", "Connections"),
                 Map.entry("cluster", "Shards"),
                 Map.entry("plans", "unlimited"),
@@ -277,7 +299,19 @@ class ConsoleIT {
     @Nested
     class OwnNode {
         @RegisterExtension
-        static final SluiceExtension OWN = SluiceExtension.nodes(1);
+        static final SluiceExtension OWN = SluiceExtension.nodes(1, "--log-shards", "2");
+
+        @Test
+        void aGroupIsMovedToAnotherShard() throws Exception {
+            LocalNode node = OWN.cluster().node(0);
+            node.admin("PUT", "/v1/tenants/hats", "{\"groups\":[{\"name\":\"orders\"}]}");
+            signInAsOperator(node);
+            browser.go("tenant/hats/shards");
+            browser.click("Move…");
+            browser.sees("Move hats/orders to shard 1?");
+            browser.agree();
+            browser.sees("to shard 0");
+        }
 
         @Test
         void aNodeThatIsGoneIsToldUntilItIsBack() throws Exception {
