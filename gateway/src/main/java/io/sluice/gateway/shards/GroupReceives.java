@@ -4,8 +4,10 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.ReceiveCommand;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -22,7 +24,9 @@ final class GroupReceives {
     private final long sender;
     private final Backoff backoff = new Backoff();
     private final Set<PullReceive> open = new LinkedHashSet<>();
+    private final Map<QueueReceives.Source, QueueReceives> queues = new HashMap<>();
     private Set<PullReceive> gathered = new LinkedHashSet<>();
+    private long openedCount;
     private boolean retrying;
 
     GroupReceives(PullReceives all, Route route) {
@@ -41,7 +45,7 @@ final class GroupReceives {
     }
 
     PullReceive open(PullReceive.Wish wish, PullReceive.Client client) {
-        PullReceive opened = new PullReceive(this, wish, client);
+        PullReceive opened = new PullReceive(this, wish, client, ++openedCount);
         open.add(opened);
         return opened;
     }
@@ -54,9 +58,19 @@ final class GroupReceives {
         return open.isEmpty();
     }
 
-    void finished(PullReceive request) {
+    void start(PullReceive request) {
+        queues.computeIfAbsent(request.source(), id -> new QueueReceives(shards.timers()))
+                .start(request);
+    }
+
+    /** @param served whether it got messages */
+    void finished(PullReceive request, boolean served) {
         if (open.remove(request)) {
             gathered.remove(request);
+            queues.computeIfPresent(request.source(), (id, queue) -> {
+                queue.finished(request, served);
+                return queue.isEmpty() ? null : queue;
+            });
             backoff.succeeded();
             all.finished(this);
             if (isIdle()) {

@@ -23,6 +23,7 @@ public final class PullReceive implements RetransmissionTimer.Requester {
 
     private final GroupReceives group;
     private final Wish wish;
+    private final long order;
     private final long untilNs;
     private final RetransmissionTimer timer;
     private final TreeMap<Long, Delivered> messages = new TreeMap<>();
@@ -31,7 +32,8 @@ public final class PullReceive implements RetransmissionTimer.Requester {
     /** Given as it is sent: the shard takes a number below the last one for an old request. 0 until then. */
     private long number;
 
-    private boolean started;
+    private boolean parked;
+    private boolean sent;
     private boolean repeated;
     private int repeats;
 
@@ -50,22 +52,54 @@ public final class PullReceive implements RetransmissionTimer.Requester {
         void refused(ErrorCode code, String message);
     }
 
-    PullReceive(GroupReceives group, Wish wish, Client client) {
+    /** @param order ascends among the requests of the group */
+    PullReceive(GroupReceives group, Wish wish, Client client, long order) {
+        this.order = order;
         this.group = group;
         this.wish = wish;
         this.client = client;
         this.untilNs = group.shards().timers().nowNs() + wish.waitMs() * 1_000_000L;
-        int sweeps = OVERDUE_SWEEPS + wish.waitMs() / RetransmissionQueue.SWEEP_MS;
-        this.timer = new RetransmissionTimer(group.shards().retransmissions(), this, sweeps);
+        this.timer = new RetransmissionTimer(group.shards().retransmissions(), this, sweepsUntilOverdue());
         timer.requested();
+    }
+
+    QueueReceives.Source source() {
+        return new QueueReceives.Source(wish.queueId(), wish.subscription());
+    }
+
+    long order() {
+        return order;
+    }
+
+    long untilNs() {
+        return untilNs;
+    }
+
+    private int leftMs() {
+        return (int) Math.max(0, (untilNs - group.shards().timers().nowNs()) / 1_000_000);
+    }
+
+    private int sweepsUntilOverdue() {
+        return OVERDUE_SWEEPS + leftMs() / RetransmissionQueue.SWEEP_MS;
     }
 
     /** Asks the shard. Until then the client waits as at an empty queue. */
     public void start() {
-        started = true;
         if (group.isOpen(this)) {
-            group.send(this);
+            group.start(this);
         }
+    }
+
+    /** Its {@link QueueReceives} sends it later, or ends its wait. */
+    void park() {
+        parked = true;
+    }
+
+    void send() {
+        parked = false;
+        sent = true;
+        timer.restart(sweepsUntilOverdue());
+        group.send(this);
     }
 
     /** For a command that is sent now. */
@@ -73,16 +107,9 @@ public final class PullReceive implements RetransmissionTimer.Requester {
         if (number == 0) {
             number = group.shards().senders().add(this::on);
         }
-        long leftMs = Math.max(0, (untilNs - group.shards().timers().nowNs()) / 1_000_000);
         int maxMessages = client == null ? 0 : wish.maxMessages();
         return new ReceiveCommand.Request(
-                number,
-                wish.queueId(),
-                wish.subscription(),
-                maxMessages,
-                wish.maxBytes(),
-                (int) leftMs,
-                wish.leaseMs());
+        number, wish.queueId(), wish.subscription(), maxMessages, wish.maxBytes(), leftMs(), wish.leaseMs());
     }
 
     /** The client wants no answer any more. */
@@ -128,7 +155,7 @@ public final class PullReceive implements RetransmissionTimer.Requester {
         }
     }
 
-    private void tellNothing() {
+    void tellNothing() {
         finish();
         if (client != null) {
             client.received(List.of(), new Received(number, 0, List.of()));
@@ -182,7 +209,7 @@ public final class PullReceive implements RetransmissionTimer.Requester {
 
     private void finish() {
         group.shards().senders().remove(number);
-        group.finished(this);
+        group.finished(this, answer != null);
     }
 
     @Override
@@ -192,12 +219,12 @@ public final class PullReceive implements RetransmissionTimer.Requester {
 
     @Override
     public boolean awaitsAnswer() {
-        return group.isOpen(this);
+        return !parked && group.isOpen(this);
     }
 
     @Override
     public void retransmit() {
-        if (!started) {
+        if (!sent) {
             tellNothing();
             return;
         }
@@ -218,7 +245,7 @@ public final class PullReceive implements RetransmissionTimer.Requester {
     }
 
     void repeat() {
-        if (started) {
+        if (sent) {
             repeated = true;
             group.send(this);
         }

@@ -11,7 +11,7 @@ public final class RetransmissionTimer {
 
     private final RetransmissionQueue queue;
     private final Requester requester;
-    private final int firstSweeps;
+    private int firstSweeps;
     private int limit;
     private int sweepsWithoutAnswer;
     private boolean moved;
@@ -52,6 +52,13 @@ public final class RetransmissionTimer {
             moved = true;
             queue.add(this);
         }
+    }
+
+    /** The same, for an answer that is overdue after so many sweeps from now. */
+    void restart(int sweeps) {
+        firstSweeps = sweeps;
+        moved = true;
+        requested();
     }
 
     /** An answer came. */

@@ -21,7 +21,9 @@ import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardEvent;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PullSessionTest {
@@ -105,6 +107,56 @@ class PullSessionTest {
         harness.shards.endWaits();
         harness.time.run();
         assertThat(client.link.last(Received.class)).isEqualTo(new Received(2, List.of()));
+    }
+
+    /** Requests 1 to 4 wait at the shard, 5 to 50 in the gateway: the later, the longer. */
+    private void waitAtAnIdleQueue() {
+        IntStream.rangeClosed(1, 4).forEach(id -> client.send(receive(id, 1, 20_000)));
+        pass(1_000);
+        IntStream.rangeClosed(5, 50).forEach(id -> client.send(receive(id, 1, 5_000 + id)));
+        pass(500);
+        assertThat(harness.shards.count(CommandType.RECEIVE)).isEqualTo(4);
+    }
+
+    @Test
+    void parkedRequestsEndInTimeWithoutTheLog() {
+        waitAtAnIdleQueue();
+        client.send(new CancelReceive(7), receive(51, 1, 2_000));
+        pass(4_500);
+        assertThat(client.link.all(Received.class))
+                .extracting(Received::requestId)
+                .containsExactly(7, 51);
+        pass(250);
+        assertThat(client.link.all(Received.class)).hasSize(47);
+        assertThat(harness.shards.count(CommandType.RECEIVE)).isEqualTo(4);
+    }
+
+    @Test
+    void messagesReachAllParkedRequestsWithoutAWait() {
+        waitAtAnIdleQueue();
+        publish(Collections.nCopies(50, "a").toArray(String[]::new));
+        assertThat(client.link.all(Received.class)).flatMap(Received::items).hasSize(50);
+        assertThat(harness.shards.count(CommandType.RECEIVE)).isLessThanOrEqualTo(7);
+    }
+
+    @Test
+    void parkedRequestsReplaceThoseThatLeaveTheShardAlsoIfTheirCommandIsLost() {
+        waitAtAnIdleQueue();
+        harness.shards.drop(CommandType.RECEIVE, 1);
+        harness.shards.endWaits();
+        harness.time.run();
+        publish("a");
+        pass(6_000);
+        assertThat(client.link.all(Received.class)).flatMap(Received::items).hasSize(1);
+    }
+
+    @Test
+    void parkedRequestsEndWithTheirConnection() {
+        waitAtAnIdleQueue();
+        client.send(new Close());
+        publish("a");
+        assertThat(ready()).isEqualTo(1);
+        assertThat(harness.loop.pulls().count(Harness.ACME)).isZero();
     }
 
     @Test

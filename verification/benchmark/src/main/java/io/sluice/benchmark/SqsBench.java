@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
         },
         mixinStandardHelpOptions = true)
 final class SqsBench implements Callable<Integer> {
-    private static final int QUEUES = 20;
+
     private static final int LONGEST_WAIT_SECONDS = 20;
 
     @Mixin
@@ -52,6 +52,9 @@ final class SqsBench implements Callable<Integer> {
                     "long polls that wait, 0 for none; they need a heap of 64 kB each (default: ${DEFAULT-VALUE})")
     private int polls;
 
+    @Option(names = "--queues", defaultValue = "20", description = "at which they wait (default: ${DEFAULT-VALUE})")
+    private int queues;
+
     @Option(
             names = "--elasticmq",
             paramLabel = "FOLDER",
@@ -64,7 +67,7 @@ final class SqsBench implements Callable<Integer> {
     @Option(
             names = "--warmup-runs",
             defaultValue = "1",
-            description = "runs of the load that do not count (default: ${DEFAULT-VALUE})")
+            description = "runs of the load, and rounds of the polls, that do not count (default: ${DEFAULT-VALUE})")
     private int warmupRuns;
 
     private final Vertx vertx = Vertx.vertx();
@@ -167,7 +170,7 @@ final class SqsBench implements Callable<Integer> {
     private void wait(Server server, Access access, Medians medians) throws Exception {
         SqsCaller caller = new SqsCaller(vertx, access, polls);
         List<JsonObject> wishes = new ArrayList<>();
-        for (int i = 0; i < QUEUES; i++) {
+        for (int i = 0; i < queues; i++) {
             wishes.add(new JsonObject()
                     .put("QueueUrl", caller.createQueue("idle-" + i))
                     .put("WaitTimeSeconds", LONGEST_WAIT_SECONDS));
@@ -177,7 +180,7 @@ final class SqsBench implements Callable<Integer> {
         AtomicBoolean over = new AtomicBoolean();
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
         for (int i = 0; i < polls; i++) {
-            JsonObject wish = wishes.get(i % QUEUES);
+            JsonObject wish = wishes.get(i % queues);
             Promise<Void> done = Promise.promise();
             done.future().onFailure(failure::set);
             SqsLoad.repeat(() -> caller.ask("ReceiveMessage", wish), over::get, done);
@@ -189,7 +192,7 @@ final class SqsBench implements Callable<Integer> {
         medians.add("heap of an idle long poll, kB", (server.liveKb() - heapKb) / (double) polls, Medians::plain);
         medians.add("its resident memory, kB", (residentKb(server) - residentKb) / (double) polls, Medians::plain);
         // Until each has ended and begun again.
-        Thread.sleep(LONGEST_WAIT_SECONDS * 1_000L);
+        Thread.sleep(LONGEST_WAIT_SECONDS * 1_000L * warmupRuns);
         for (int run = 0; run < options.runs(); run++) {
             ThreadFigures before = ThreadFigures.of(server.node().pid(), server.cpuNs());
             Thread.sleep(options.seconds() * 1_000L);

@@ -1,0 +1,91 @@
+package io.sluice.gateway.shards;
+
+import io.sluice.gateway.spi.Timers;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The pull receives of one event loop in one queue. While the queue is idle, a few wait in its shard. The others are
+ * <em>parked</em>: they wait here, and cost the log nothing.
+ *
+ * <p><em>Invariants:</em> while one is parked, at least {@link #SENT_WHILE_IDLE} are at the shard, so a message is
+ * noticed at once. <em>Confined to:</em> the event loop.
+ */
+final class QueueReceives {
+    private static final int SENT_WHILE_IDLE = 4;
+    /** Without a message for so long, a queue is idle. Shorter waits are never parked. */
+    private static final long IDLE_NS = 1_000_000_000L;
+    /** Parked waits end in steps, so that the loop wakes up less often. */
+    private static final long STEP_NS = 100_000_000L;
+
+    private final Timers timers;
+    private final Set<PullReceive> sent = new HashSet<>();
+    private final TreeSet<PullReceive> parked =
+            new TreeSet<>(Comparator.comparingLong(PullReceive::untilNs).thenComparingLong(PullReceive::order));
+    private long activeNs;
+    private long dueNs = Long.MAX_VALUE;
+
+    /** Each subscription of a topic counts as a queue: one may have messages while another is idle. */
+    record Source(long queueId, String subscription) {}
+
+    QueueReceives(Timers timers) {
+        this.timers = timers;
+        this.activeNs = timers.nowNs();
+    }
+
+    boolean isEmpty() {
+        return sent.isEmpty();
+    }
+
+    void start(PullReceive request) {
+        long nowNs = timers.nowNs();
+        if (sent.size() < SENT_WHILE_IDLE || nowNs - activeNs < IDLE_NS || request.untilNs() - nowNs <= IDLE_NS) {
+            send(request);
+        } else {
+            request.park();
+            parked.add(request);
+            planEnd();
+        }
+    }
+
+    private void send(PullReceive request) {
+        sent.add(request);
+        request.send();
+    }
+
+    /** @param served whether it got messages */
+    void finished(PullReceive request, boolean served) {
+        if (!sent.remove(request)) {
+            parked.remove(request);
+        } else if (served) {
+            activeNs = timers.nowNs();
+            // There may be more messages. Each answer brings several requests, so a few rounds reach all of them.
+            for (int i = 0; i < SENT_WHILE_IDLE && !parked.isEmpty(); i++) {
+                send(parked.pollFirst());
+            }
+        } else if (sent.size() < SENT_WHILE_IDLE && !parked.isEmpty()) {
+            // The one that can stay there longest.
+            send(parked.pollLast());
+        }
+    }
+
+    private void planEnd() {
+        long atNs = parked.isEmpty() ? Long.MAX_VALUE : (parked.first().untilNs() / STEP_NS + 1) * STEP_NS;
+        if (atNs < dueNs) {
+            dueNs = atNs;
+            timers.after(Math.max(0, atNs - timers.nowNs()) / 1_000_000 + 1, () -> endWaits(atNs));
+        }
+    }
+
+    private void endWaits(long atNs) {
+        if (atNs == dueNs) {
+            while (!parked.isEmpty() && parked.first().untilNs() <= atNs) {
+                parked.pollFirst().tellNothing();
+            }
+            dueNs = Long.MAX_VALUE;
+            planEnd();
+        }
+    }
+}
