@@ -47,6 +47,7 @@ final class Diagnosis {
                         this::shardWithoutLeader,
                         this::silentNode,
                         this::shortDisk,
+                        this::quarantined,
                         this::refused,
                         this::waits,
                         this::heldBack)
@@ -59,7 +60,8 @@ final class Diagnosis {
     /** For the only tenant that was given. */
     Finding findOwn() {
         String name = tenants.get(0).tenant();
-        return refused()
+        return quarantined()
+                .or(this::refused)
                 .or(this::heldBack)
                 .orElseGet(
                         () -> Finding.of(Kind.FINE, "Nothing holds " + name + " back", "It is within all its limits."));
@@ -95,6 +97,17 @@ final class Diagnosis {
                         bytes(node.freeDiskBytes())
                                 + " are free, less than its reserve. Publishes are refused as THROTTLED once too few"
                                 + " nodes have room. Consume or purge messages, or give it a larger disk."));
+    }
+
+    private Optional<Finding> quarantined() {
+        return most(tenant -> tenant.get(Figure.QUARANTINED_GROUPS))
+                .map(tenant -> new Finding(
+                        Kind.GROUP_QUARANTINED,
+                        "A queue group of " + tenant.tenant() + " is stopped after an error in Sluice",
+                        "Its messages stay on disk, and other groups go on. Report it with the logs of the nodes.",
+                        tenant.tenant(),
+                        "",
+                        ""));
     }
 
     private Optional<Finding> refused() {

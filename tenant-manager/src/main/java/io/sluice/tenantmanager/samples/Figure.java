@@ -32,7 +32,8 @@ enum Figure {
     REFUSED_FOR_UNACKED_MESSAGES(Kind.REFUSALS, LimitName.UNACKED_MESSAGES),
     LOG_WAIT_MS(Kind.EVENTS, "sluice_log_wait_ms_total"),
     LOG_COMMANDS(Kind.EVENTS, "sluice_log_commands_total"),
-    LOG_BYTES(Kind.EVENTS, "sluice_log_bytes_total");
+    LOG_BYTES(Kind.EVENTS, "sluice_log_bytes_total"),
+    QUARANTINED_GROUPS(Kind.LEVEL, "sluice_quarantined_groups");
 
     static final int COUNT = values().length;
 

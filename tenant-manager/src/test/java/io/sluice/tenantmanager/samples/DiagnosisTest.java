@@ -30,6 +30,8 @@ class DiagnosisTest {
                 .isEqualTo(Kind.SHARD_WITHOUT_LEADER);
         assertThat(kind(List.of(UP, SILENT, FULL), List.of(LED), tenants)).isEqualTo(Kind.NODE_SILENT);
         assertThat(kind(List.of(UP, FULL), List.of(LED), tenants)).isEqualTo(Kind.DISK_SHORT);
+        TenantSample stopped = tenant("hit", Map.of(Figure.QUARANTINED_GROUPS, 1.0));
+        assertThat(kind(List.of(UP), List.of(LED), List.of(REFUSED, stopped))).isEqualTo(Kind.GROUP_QUARANTINED);
         assertThat(kind(List.of(UP), List.of(LED), tenants)).isEqualTo(Kind.TENANT_REFUSED);
         assertThat(kind(List.of(UP), List.of(LED), List.of(HELD, WAITS, FLOODS)))
                 .isEqualTo(Kind.TENANT_WAITS);

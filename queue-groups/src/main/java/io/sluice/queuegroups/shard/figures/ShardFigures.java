@@ -8,6 +8,7 @@ import io.sluice.queuegroups.machine.ShardMachine;
 import it.unimi.dsi.fastutil.longs.Long2LongOpenHashMap;
 import it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,9 @@ public final class ShardFigures implements ChangeVisitor {
     private final Long2ObjectOpenHashMap<TenantHoldings> queueSums = new Long2ObjectOpenHashMap<>();
     private final ConcurrentHashMap<Long, TenantHoldings> tenants = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, SubscriptionLags.Topic> topics = new ConcurrentHashMap<>();
+    /** The tenant of each quarantined group. */
+    private final Long2LongOpenHashMap quarantined = new Long2LongOpenHashMap();
+
     private Map<Long, List<Held>> consumers = new LinkedHashMap<>();
     private @Nullable ShardMachine machine;
     private boolean looking;
@@ -99,6 +103,7 @@ public final class ShardFigures implements ChangeVisitor {
         tenants.forEach((tenantId, held) -> node.memory().add(tenantId, -held.heapBytes()));
         tenants.clear();
         topics.clear();
+        quarantined.clear();
         liveBytes.set(0);
         counts = false;
     }
@@ -141,9 +146,15 @@ public final class ShardFigures implements ChangeVisitor {
 
     @Override
     public void group(long tenantId, long groupId) {
+        if (machine().quarantinedIndex(groupId) > 0) {
+            quarantined.put(groupId, tenantId);
+        } else {
+            quarantined.remove(groupId);
+        }
         TenantHoldings now = queueSums
                 .getOrDefault(tenantId, TenantHoldings.NONE)
-                .plus(TenantHoldings.of(machine().usage(tenantId)));
+                .plus(TenantHoldings.of(
+                        machine().usage(tenantId), Collections.frequency(quarantined.values(), tenantId)));
         TenantHoldings before = now.equals(TenantHoldings.NONE) ? tenants.remove(tenantId) : tenants.put(tenantId, now);
         liveBytes.addAndGet(now.storageBytes() - (before == null ? 0 : before.storageBytes()));
         node.memory().add(tenantId, now.heapBytes() - (before == null ? 0 : before.heapBytes()));

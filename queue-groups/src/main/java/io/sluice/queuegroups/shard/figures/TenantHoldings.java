@@ -15,12 +15,13 @@ record TenantHoldings(
         long blockedKeys,
         long producerBytes,
         long looseRuns,
-        long heapBytes) {
+        long heapBytes,
+        long quarantinedGroups) {
     private static final int DEDUPE_ID_BYTES = 40;
 
-    static final TenantHoldings NONE = new TenantHoldings(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+    static final TenantHoldings NONE = new TenantHoldings(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
-    static TenantHoldings of(TenantUsage usage) {
+    static TenantHoldings of(TenantUsage usage, long quarantinedGroups) {
         return new TenantHoldings(
                 usage.storageBytes(),
                 usage.unacked(),
@@ -31,7 +32,8 @@ record TenantHoldings(
                 0,
                 usage.producerBytes(),
                 usage.looseRuns(),
-                usage.dedupeIds() * DEDUPE_ID_BYTES);
+                usage.dedupeIds() * DEDUPE_ID_BYTES,
+                quarantinedGroups);
     }
 
     /** What the tenant's usage does not tell already. */
@@ -49,7 +51,8 @@ record TenantHoldings(
                 queue.blockedKeys(),
                 0,
                 0,
-                heapBytes);
+                heapBytes,
+                0);
     }
 
     TenantHoldings minus(TenantHoldings other) {
@@ -63,7 +66,8 @@ record TenantHoldings(
                 blockedKeys - other.blockedKeys,
                 producerBytes - other.producerBytes,
                 looseRuns - other.looseRuns,
-                heapBytes - other.heapBytes);
+                heapBytes - other.heapBytes,
+                quarantinedGroups - other.quarantinedGroups);
     }
 
     TenantHoldings plus(TenantHoldings other) {
@@ -77,6 +81,7 @@ record TenantHoldings(
                 blockedKeys + other.blockedKeys,
                 producerBytes + other.producerBytes,
                 looseRuns + other.looseRuns,
-                heapBytes + other.heapBytes);
+                heapBytes + other.heapBytes,
+                quarantinedGroups + other.quarantinedGroups);
     }
 }

@@ -136,5 +136,6 @@ public final class TenantShardFigures {
                 "Heap for references to waiting messages, and for ids that find repeats",
                 () -> holdings.heapBytes());
         meters.gauge("sluice_consumers", "Consumers subscribed", () -> holdings.consumers());
+        meters.gauge("sluice_quarantined_groups", "Queue groups stopped by a bug", () -> holdings.quarantinedGroups());
     }
 }

@@ -39,6 +39,7 @@ import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
 import io.sluice.queuegroups.machine.ChangeVisitor;
+import io.sluice.queuegroups.machine.PlantedBug;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.machine.context.MachineLimits;
 import io.sluice.queuegroups.machine.entry.ShardEntryWriter;
@@ -232,6 +233,20 @@ class ShardFiguresTest {
         look();
         assertThat(storageBytes()).containsExactly(Map.entry(7L, 10L));
         assertThat(figures.liveBytes()).isEqualTo(10);
+    }
+
+    @Test
+    void showsAQuarantinedGroupWhileItsShardLeadsHere() {
+        apply(new DefineGroupCommand(1, GroupForm.WORK, "acme", "orders").forGroup(7, 1));
+        figures.leading();
+        PlantedBug.quarantine(machine, 1);
+        look();
+        node.publish((shard, uses) -> {});
+        assertThat(meters.gauge("acme/sluice_quarantined_groups")).isEqualTo(1);
+
+        figures.following();
+        node.publish((shard, uses) -> {});
+        assertThat(meters.gauge("acme/sluice_quarantined_groups")).isZero();
     }
 
     @Test
