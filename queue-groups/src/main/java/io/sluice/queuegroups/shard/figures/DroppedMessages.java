@@ -129,8 +129,7 @@ public final class DroppedMessages {
         if (index > 0 && quarantined.add(groupId)) {
             String group = address(machine, groupId, 0);
             String text = "Queue group " + group
-                    + " is stopped after an error in Sluice: its commands are refused until it is deleted. The logs of"
-                    + " the nodes say more.";
+                    + " is stopped after an error in Sluice: its commands are refused. The logs of the nodes say more.";
             String tenant = figures.nameOf(machine.tenantOf(groupId));
             events.happened(Kind.GROUP_QUARANTINED, tenant, group, text, 1);
             LOG.error(
