@@ -38,10 +38,10 @@ const charts = new WeakMap();
 export function chart(element, names, data, marks = []) {
   let plot = charts.get(element);
   if (!plot) {
-    const colors = ["--line-1", "--line-2", "--line-3"].map((name) => color(element, name));
-    const warning = color(element, "--warn");
-    const grid = { stroke: color(element, "--border"), width: 1 };
-    const axis = { stroke: color(element, "--faint"), grid, ticks: { show: false } };
+    // Looked up for each drawing: the system may change between light and dark.
+    const colors = ["--line-1", "--line-2", "--line-3"].map((name) => () => color(element, name));
+    const grid = { stroke: () => color(element, "--border"), width: 1 };
+    const axis = { stroke: () => color(element, "--faint"), grid, ticks: { show: false } };
     plot = new uPlot(
       {
         width: element.clientWidth || 600,
@@ -58,7 +58,7 @@ export function chart(element, names, data, marks = []) {
             label, stroke: colors[i], width: 2, points: { show: false }, value: (u, value) => count(value),
           })),
         ],
-        hooks: { draw: [(u) => drawMarks(u, warning)] },
+        hooks: { draw: [(u) => drawMarks(u, color(element, "--warn"))] },
       },
       data,
       element,

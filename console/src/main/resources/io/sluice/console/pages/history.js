@@ -6,6 +6,7 @@ import { filter, loaded, table } from "../ui.js";
 import { tenantOf, what, when } from "./events.js";
 
 const EVERY_MS = 5_000;
+const SHOWN = 100;
 const KINDS = [["", "Everything"], ["events", "What happened"], ["changes", "What people changed"]];
 
 /** Of all tenants and the cluster. */
@@ -19,7 +20,7 @@ function list(page, path, query, whose) {
   const find = query.get("find") ?? "";
   const show = query.get("show") ?? "";
   const events = use(`${path}events?limit=500`, EVERY_MS);
-  const audit = use(`${path}audit?limit=500`, EVERY_MS);
+  const audit = use(`${path}audit?limit=1000`, EVERY_MS);
   const matches = (row) => Object.values(row).join(" ").toLowerCase().includes(find.toLowerCase());
   const columns = [
     ["Time", when],
@@ -35,7 +36,8 @@ function list(page, path, query, whose) {
       const changes = show === "events" ? [] : records.audit.map(change);
       const rows = [...(show === "changes" ? [] : happened.events), ...changes].filter(matches);
       rows.sort((a, b) => Date.parse(b.until ?? b.time) - Date.parse(a.until ?? a.time));
-      return table(columns, rows, find ? "Nothing matches." : "Nothing happened yet.");
+      return html`${table(columns, rows.slice(0, SHOWN), find ? "Nothing matches." : "Nothing happened yet.")}
+        ${rows.length > SHOWN ? html`<p class="faint">The newest ${SHOWN}. Filter to see others.</p>` : nothing}`;
     }))}`;
 }
 

@@ -11,7 +11,7 @@ import { finding } from "./finding.js";
 /** A row stays where it is for this long, so that it does not move away under the pointer. */
 const ORDER_MS = 5_000;
 
-let order = [];
+let shown = [];
 let orderedAt = 0;
 
 export function now() {
@@ -58,15 +58,14 @@ function activity(sample) {
       : nothing}`;
 }
 
-/** The sample's order, but changed at most every few seconds. */
+/** The sample's rows, but chosen and ordered only every few seconds. One that left it keeps its figures until then. */
 function steady(rows) {
   if (Date.now() - orderedAt > ORDER_MS) {
-    order = rows.map((row) => row.tenant);
+    shown = rows;
     orderedAt = Date.now();
   }
-  const place = new Map(order.map((tenant, i) => [tenant, i]));
-  const at = (row) => place.get(row.tenant) ?? order.length;
-  return [...rows].sort((a, b) => at(a) - at(b));
+  shown = [...new Map([...shown, ...rows].map((row) => [row.tenant, row])).values()].slice(0, LISTED);
+  return shown;
 }
 
 function heldBack({ limits = {}, refused = {} }) {

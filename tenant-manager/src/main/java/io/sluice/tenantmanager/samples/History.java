@@ -2,19 +2,23 @@ package io.sluice.tenantmanager.samples;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.PriorityQueue;
+import java.util.Queue;
 
 /**
  * Averages of tenants' figures over steps of equal length, in a fixed amount of memory.
  *
- * <p>Invariants: at most {@code maxTenants} tenants have a history. A new tenant replaces a quiet one, the quietest
- * first. If none is quiet, it gets no history. Safe for any thread.
+ * <p>Invariants: at most {@code maxTenants} tenants have a history. Another tenant replaces the quietest one if that
+ * is inactive, or was less than half as busy lately. Safe for any thread.
  */
 final class History {
     private static final int COLUMNS = Column.ALL.size();
+    /** Of a peak, so much counts a second later. */
+    private static final double FADING = 0.99;
 
     private final int stepSeconds;
     private final int steps;
@@ -26,6 +30,7 @@ final class History {
     private static final class Past {
         private final float[] values;
         private long activeAtTick;
+        private double peakLoad;
 
         Past(int steps) {
             values = new float[steps * COLUMNS];
@@ -46,10 +51,12 @@ final class History {
             tenants.values().forEach(past -> Arrays.fill(past.values, at, at + COLUMNS, 0));
         }
         tick++;
+        admit(samples);
         for (TenantSample sample : samples) {
-            Past past = past(sample.tenant());
+            Past past = tenants.get(sample.tenant());
             if (past != null) {
                 past.activeAtTick = tick;
+                past.peakLoad = Math.max(load(sample), past.peakLoad * FADING);
                 for (int i = 0; i < COLUMNS; i++) {
                     past.values[at + i] += (float) (Column.ALL.get(i).value().applyAsDouble(sample) / stepSeconds);
                 }
@@ -57,26 +64,36 @@ final class History {
         }
     }
 
-    private @Nullable Past past(String tenant) {
-        Past past = tenants.get(tenant);
-        if (past == null && (tenants.size() < maxTenants || forgetQuietest())) {
-            past = new Past(steps);
-            tenants.put(tenant, past);
+    /** Gives a history to those without one, the busiest first. */
+    private void admit(List<TenantSample> samples) {
+        List<TenantSample> without = samples.stream()
+                .filter(sample -> !tenants.containsKey(sample.tenant()))
+                .sorted(Comparator.comparingDouble(History::load).reversed())
+                .toList();
+        if (without.isEmpty()) {
+            return;
         }
-        return past;
+        Queue<Map.Entry<String, Double>> quietest = new PriorityQueue<>(Map.Entry.comparingByValue());
+        tenants.forEach((tenant, past) -> quietest.add(Map.entry(tenant, rank(past))));
+        for (TenantSample sample : without) {
+            if (tenants.size() == maxTenants) {
+                Map.Entry<String, Double> other = quietest.poll();
+                if (other == null || 2 * other.getValue() >= load(sample)) {
+                    return;
+                }
+                tenants.remove(other.getKey());
+            }
+            tenants.put(sample.tenant(), new Past(steps));
+        }
     }
 
-    /** Whether there was one that is not active now. */
-    private boolean forgetQuietest() {
-        String quietest = null;
-        long activeAt = tick - 1;
-        for (Map.Entry<String, Past> each : tenants.entrySet()) {
-            if (each.getValue().activeAtTick < activeAt) {
-                quietest = each.getKey();
-                activeAt = each.getValue().activeAtTick;
-            }
-        }
-        return quietest != null && tenants.remove(quietest) != null;
+    /** Below 0 for an inactive tenant: the longer, the lower. */
+    private double rank(Past past) {
+        return past.activeAtTick < tick - 1 ? (double) (past.activeAtTick - tick) : past.peakLoad;
+    }
+
+    private static double load(TenantSample sample) {
+        return 1 + sample.get(Figure.PUBLISHED) + sample.get(Figure.DELIVERED) + sample.refusedPerSecond();
     }
 
     synchronized void forget(String tenant) {

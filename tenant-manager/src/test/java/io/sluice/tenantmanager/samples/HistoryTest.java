@@ -40,6 +40,15 @@ class HistoryTest {
     }
 
     @Test
+    void aBusyTenantReplacesOneThatIsOnlyConnected() {
+        TenantSample connected = tenant("b", Map.of(Figure.CONNECTIONS, 1.0));
+        history.add(List.of(active("a"), connected));
+        history.add(List.of(active("a"), connected, tenant("noisy", Map.of(Figure.PUBLISHED, 100.0))));
+        assertThat(published("noisy")).containsExactly(50f);
+        assertThat(history.points("b")).isEmpty();
+    }
+
+    @Test
     void aDeletedTenantIsForgotten() {
         history.add(List.of(active("a")));
         history.add(List.of());
