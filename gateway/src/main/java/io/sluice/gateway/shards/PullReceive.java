@@ -109,7 +109,7 @@ public final class PullReceive implements RetransmissionTimer.Requester {
         }
         int maxMessages = client == null ? 0 : wish.maxMessages();
         return new ReceiveCommand.Request(
-        number, wish.queueId(), wish.subscription(), maxMessages, wish.maxBytes(), leftMs(), wish.leaseMs());
+                number, wish.queueId(), wish.subscription(), maxMessages, wish.maxBytes(), leftMs(), wish.leaseMs());
     }
 
     /** The client wants no answer any more. */
