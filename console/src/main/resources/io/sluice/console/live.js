@@ -3,7 +3,7 @@
 import { get, isOperator, me, Problem } from "./api.js";
 import { use } from "./store.js";
 
-/** Most tenants in the sample of an operator. */
+/** Most tenants in the sample of an operator: the API's default. */
 export const LISTED = 50;
 
 const EVERY_MS = 1_000;
@@ -63,7 +63,7 @@ async function ask() {
   try {
     const first = live.now === null || live.state === "lost";
     const now = isOperator()
-      ? await get(`now?limit=${LISTED}${first ? "&recent=true" : ""}`)
+      ? await get(first ? "now?recent=true" : "now")
       : own(await get(`tenants/${me.tenant}/now`));
     if (live.state === "paused") return;
     remember(now, first);

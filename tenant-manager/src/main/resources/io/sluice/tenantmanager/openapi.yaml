@@ -792,7 +792,13 @@ paths:
       x-permission: operator
       summary: What matters most now, and what tenants do; sampled once a second over all nodes
       parameters:
-        - $ref: "#/components/parameters/Limit"
+        - name: limit
+          in: query
+          description: Most tenants to list, 50 if not given.
+          schema:
+            type: integer
+            minimum: 1
+            maximum: 1000
         - name: recent
           in: query
           description: Add `recent` to each tenant, what it published a second over the last ten minutes in steps of 5

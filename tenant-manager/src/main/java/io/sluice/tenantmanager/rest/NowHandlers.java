@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /** What happens now and happened lately. */
 final class NowHandlers {
-    private static final int DEFAULT_LIMIT = 100;
+    /** What the console lists. It names no limit: validating a parameter is a third of the cost of this request. */
+    private static final int DEFAULT_LIMIT = 50;
+
     private static final Column PUBLISHED = Column.ALL.get(0);
 
     /** Tenants that are refused, throttled or waiting come first, then the most active ones. */

@@ -29,7 +29,7 @@ final class OpenConsoles implements AutoCloseable {
         try {
             for (int second = 0; ; second++) {
                 TimeUnit.NANOSECONDS.sleep(startNs + second * EVERY_NS - System.nanoTime());
-                node.admin("GET", "/v1/now?limit=50" + (second == 0 ? "&recent=true" : ""), "");
+                node.admin("GET", second == 0 ? "/v1/now?recent=true" : "/v1/now", "");
                 if (second % EVENTS_EVERY == 0) {
                     node.admin("GET", "/v1/events?limit=6", "");
                 }
