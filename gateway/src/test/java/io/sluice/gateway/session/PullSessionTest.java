@@ -151,6 +151,13 @@ class PullSessionTest {
     }
 
     @Test
+    void aRequestIsNotParkedBehindThoseOfAnotherSubscription() {
+        waitAtAnIdleQueue();
+        client.send(new Receive(51, 1, 0, 20_000, 0, "orders/created", "billing"));
+        assertThat(harness.shards.count(CommandType.RECEIVE)).isEqualTo(5);
+    }
+
+    @Test
     void parkedRequestsEndWithTheirConnection() {
         waitAtAnIdleQueue();
         client.send(new Close());
