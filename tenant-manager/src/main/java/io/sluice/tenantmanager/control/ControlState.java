@@ -9,6 +9,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ public final class ControlState {
     private final ConcurrentSkipListMap<String, Plan> plans = new ConcurrentSkipListMap<>();
     private final ConcurrentSkipListMap<Long, ShardTask> tasks = new ConcurrentSkipListMap<>();
     private final AuditLog audit = new AuditLog();
+    private final AtomicLong queueCount = new AtomicLong();
     private volatile Counters counters = new Counters(0, 0, 0, 0);
     private volatile ClusterMap cluster = ClusterMap.EMPTY;
 
@@ -91,6 +93,11 @@ public final class ControlState {
         return counters.lastIndex();
     }
 
+    /** Of all tenants. */
+    long queueCount() {
+        return queueCount.get();
+    }
+
     Counters counters() {
         return counters;
     }
@@ -112,7 +119,8 @@ public final class ControlState {
     }
 
     void put(TenantRecord tenant) {
-        tenants.put(tenant.name(), tenant);
+        TenantRecord before = tenants.put(tenant.name(), tenant);
+        queueCount.addAndGet(tenant.queueCount() - (before == null ? 0L : before.queueCount()));
         accounts.add(tenant.account());
     }
 
@@ -120,6 +128,7 @@ public final class ControlState {
         TenantRecord removed = tenants.remove(name);
         if (removed != null) {
             accounts.remove(removed.account());
+            queueCount.addAndGet(-removed.queueCount());
         }
     }
 
@@ -178,6 +187,7 @@ public final class ControlState {
     void load(Image image) {
         tenants.clear();
         accounts.clear();
+        queueCount.set(0);
         plans.clear();
         tasks.clear();
         image.tenants().forEach(this::put);
@@ -208,6 +218,12 @@ public final class ControlState {
             check(known.add(tenant.account()) && accounts.contains(tenant.account()), "account of " + tenant.name());
             tenant.groups().values().forEach(group -> verify(tenant, group, ids));
         }
+        check(
+                queueCount()
+                        == tenants.values().stream()
+                                .mapToLong(TenantRecord::queueCount)
+                                .sum(),
+                "number of queues");
         int records = audit.records().size();
         check(records <= Bounds.AUDIT_RECORDS + Bounds.AUDIT_RECORDS_OF_TENANTS, "audit records " + records);
     }

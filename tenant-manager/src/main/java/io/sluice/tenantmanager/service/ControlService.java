@@ -12,6 +12,7 @@ import io.sluice.tenantmanager.control.ControlMachine;
 import io.sluice.tenantmanager.control.ControlResult;
 import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.control.EntryCodec;
+import io.sluice.tenantmanager.control.QueueMemory;
 import io.sluice.tenantmanager.control.ShardTask;
 import io.sluice.tenantmanager.directory.SigningSecrets;
 import io.sluice.tenantmanager.directory.TenantDirectory;
@@ -42,6 +43,8 @@ public final class ControlService implements AutoCloseable {
     private final String node;
     private final ControlState state = new ControlState();
     private final ControlMachine machine = new ControlMachine(state);
+    private final QueueMemory queueMemory =
+            new QueueMemory(state, machine, Runtime.getRuntime().maxMemory());
     private final SigningSecrets secrets;
     private final TenantDirectory directory;
     private final EntryCodec codec = new EntryCodec();
@@ -146,7 +149,8 @@ public final class ControlService implements AutoCloseable {
 
     /** What the command would do now; changes nothing. */
     public ControlResult preview(ControlCommand command) {
-        return machine.preview(command);
+        ControlResult.Refused full = queueMemory.refuse(command);
+        return full != null ? full : machine.preview(command);
     }
 
     /**
@@ -158,9 +162,14 @@ public final class ControlService implements AutoCloseable {
      */
     public Future<ControlResult> propose(ControlCommand command, String who, String from) {
         ControlResult.Refused newer = machine.refuseNewer(command);
-        if (newer != null) {
-            return Future.succeededFuture(newer);
+        ControlResult.Refused refused = newer != null ? newer : queueMemory.reserve(command);
+        if (refused != null) {
+            return Future.succeededFuture(refused);
         }
+        return append(command, who, from).andThen(ended -> queueMemory.release(command));
+    }
+
+    private Future<ControlResult> append(ControlCommand command, String who, String from) {
         CompletableFuture<ControlResult> outcome = new CompletableFuture<>();
         String id = outcomes.open(outcome);
         ControlEntry entry = new ControlEntry(nowMs(), who, from, id, command);

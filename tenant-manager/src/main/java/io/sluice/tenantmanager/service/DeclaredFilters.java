@@ -3,7 +3,6 @@ package io.sluice.tenantmanager.service;
 import io.sluice.protocol.KeyFilter;
 import io.sluice.protocol.QueueOption;
 import io.sluice.tenantmanager.control.ControlCommand;
-import io.sluice.tenantmanager.control.ControlCommand.QueueSpec;
 import io.sluice.tenantmanager.control.ControlResult.Done;
 import io.sluice.tenantmanager.control.ControlResult.Reason;
 import io.sluice.tenantmanager.control.ControlResult.Refused;
@@ -18,7 +17,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Refuses to declare a subscription that exists with another filter. It would keep that filter, and miss the messages
@@ -38,7 +36,7 @@ final class DeclaredFilters {
     /** Completes with the first refusal, if there is one. */
     Future<Optional<Refused>> check(ControlCommand command, Requester requester) {
         boolean declares =
-                specs(command).anyMatch(spec -> spec.options().containsKey(QueueOption.SUBSCRIPTIONS.label()));
+                command.queueSpecs().anyMatch(spec -> spec.options().containsKey(QueueOption.SUBSCRIPTIONS.label()));
         TenantRecord after = declares && control.preview(command) instanceof Done done ? done.tenant() : null;
         TenantRecord before = after == null ? null : control.state().tenant(after.name());
         if (after == null || before == null) {
@@ -61,16 +59,6 @@ final class DeclaredFilters {
         Promise<Optional<Refused>> outcome = Promise.promise();
         checkNext(added.iterator(), requester, outcome);
         return outcome.future();
-    }
-
-    private static Stream<QueueSpec> specs(ControlCommand command) {
-        if (command instanceof ControlCommand.PutTenant put) {
-            return put.groups().stream().flatMap(group -> group.queues().stream());
-        }
-        if (command instanceof ControlCommand.PutGroup put) {
-            return put.group().queues().stream();
-        }
-        return command instanceof ControlCommand.PutQueue put ? Stream.of(put.queue()) : Stream.empty();
     }
 
     /** One question at a time: entries of the shard wait for each. */
