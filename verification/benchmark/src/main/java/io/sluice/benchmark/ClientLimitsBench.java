@@ -1,5 +1,6 @@
 package io.sluice.benchmark;
 
+import io.sluice.client.PublisherOptions;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.json.JsonObject;
@@ -19,6 +20,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true)
 final class ClientLimitsBench implements Callable<Integer> {
     private static final long SPEND_BURST_MS = 5_000;
+    private static final long WARMUP_NS = 20_000_000_000L;
     private static final double MOST = 1.05;
     private static final double LEAST = 0.95;
 
@@ -45,6 +47,17 @@ final class ClientLimitsBench implements Callable<Integer> {
         try {
             for (int size : sizes) {
                 try (Bed bed = Bed.start(options, size)) {
+                    // Nodes that have compiled nothing yet are slower than the highest rate.
+                    try (Pair warming = new Pair(
+                            bed,
+                            "warmup",
+                            bed.onboard("warmup", List.of("q"), new JsonObject()),
+                            "q",
+                            256,
+                            PublisherOptions.DEFAULT)) {
+                        warming.sender().steady(5_000, WARMUP_NS);
+                        warming.settle();
+                    }
                     for (PublishWay way : ways) {
                         measure(bed, vertx, size, way);
                     }
