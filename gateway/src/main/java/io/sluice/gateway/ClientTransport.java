@@ -4,7 +4,6 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoopGroup;
-import io.sluice.gateway.server.EpollSockets;
 import io.sluice.gateway.server.NewClients;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -21,11 +20,9 @@ import java.util.function.Consumer;
  *
  * <p>Vert.x reports a connection only after its TLS handshake, and an HTTP connection at its first request. That is too
  * late to count connections that never get there. A connection that is reset closes without an error, see
- * {@link BrokenConnections}.
+ * {@link BrokenConnections}. Its event loops are {@link FairEventLoop}s.
  */
 public final class ClientTransport implements Transport {
-    /** Of an event loop's time; the rest is for tasks. */
-    private static final int IO_PERCENT = 50;
 
     private final Transport actual;
     private final io.vertx.core.spi.transport.Transport observed;
@@ -44,15 +41,15 @@ public final class ClientTransport implements Transport {
     }
 
     private Object invoke(Method method, Object[] arguments) throws Throwable {
+        if (method.getName().equals("eventLoopGroup")) {
+            return loops((Integer) arguments[1], (ThreadFactory) arguments[2]);
+        }
         if (method.getName().equals("configure") && arguments[arguments.length - 1] instanceof ServerBootstrap server) {
             Context listener = Vertx.currentContext();
             NewClients clients = listener == null ? null : listener.get(NewClients.class);
             if (clients != null) {
-                boolean epoll = actual.name().equals("epoll");
-                clients.observe(server, this::newLoop, epoll ? EpollSockets::isGone : client -> false);
-                if (epoll) {
-                    EpollSockets.leaveOutSilentClients(server);
-                }
+                clients.observe(
+                        server, threads -> loops(1, threads), actual.name().equals("epoll"));
             }
         }
         try {
@@ -67,9 +64,8 @@ public final class ClientTransport implements Transport {
         }
     }
 
-    private EventLoopGroup newLoop(ThreadFactory threads) {
-        return actual.implementation()
-                .eventLoopGroup(io.vertx.core.spi.transport.Transport.IO_EVENT_LOOP_GROUP, 1, threads, IO_PERCENT);
+    private EventLoopGroup loops(int count, ThreadFactory threads) {
+        return FairEventLoop.group(count, threads, actual.implementation().ioHandlerFactory());
     }
 
     private static ChannelFactory<Channel> with(Consumer<Channel> first, ChannelFactory<?> factory) {

@@ -77,7 +77,7 @@ public final class Gateway {
                         "Sockets without a session that were closed to make room for new ones"));
         parts.meters.gauge(
                 "gateway.connections", "Client sockets: sessions, logins under way, and HTTP", sockets::openCount);
-        this.newClients = new NewClients(sockets, settings, parts.directory, parts.loopCount);
+        this.newClients = new NewClients(sockets, node, parts.loopCount);
         protocols.add(new BinaryProtocol(settings.tcpPort()));
         protocols.add(new JsonProtocol());
         protocols.addAll(parts.protocols);

@@ -32,25 +32,25 @@ final class AcceptHandler extends ChannelInboundHandlerAdapter {
     private final List<IpSubnetFilterRule> proxies;
     private final EventLoop newClients;
     private final Supplier<ChannelHandler> handler;
-    private final Predicate<Channel> gone;
+    private final Predicate<Channel> drops;
 
     /**
      * @param newClients serves a client at first
      * @param handler makes what it is served by
-     * @param gone whether a client has reset its connection already
+     * @param drops whether a socket is closed at once, since it was reset or by {@link StormFilter}
      */
     AcceptHandler(
             SocketLimits limits,
             GatewaySettings settings,
             EventLoop newClients,
             Supplier<ChannelHandler> handler,
-            Predicate<Channel> gone) {
+            Predicate<Channel> drops) {
         this.limits = limits;
         this.firstMs = settings.connectTimeoutMs();
         this.proxies = settings.proxies().stream().map(AcceptHandler::rule).toList();
         this.newClients = newClients;
         this.handler = handler;
-        this.gone = gone;
+        this.drops = drops;
     }
 
     private static IpSubnetFilterRule rule(String network) {
@@ -61,7 +61,7 @@ final class AcceptHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {
         Channel client = (Channel) accepted;
-        if (gone.test(client)) {
+        if (drops.test(client)) {
             // A storm of them would keep the others waiting, since what they sent would still be read.
             client.unsafe().closeForcibly();
             return;

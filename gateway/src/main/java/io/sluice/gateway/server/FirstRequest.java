@@ -6,6 +6,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.EventExecutor;
 import io.sluice.gateway.api.ClientNetwork;
 import io.sluice.gateway.link.AcceptedSocket;
@@ -21,7 +22,9 @@ import io.sluice.protocol.frame.FrameType;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.Directory;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds a new socket until its first request is complete: a frame, the head of an HTTP request, or the start of a TLS
@@ -35,6 +38,9 @@ import java.util.function.Consumer;
 final class FirstRequest extends ChannelInboundHandlerAdapter {
     /** Longest head of an HTTP request. */
     static final int MAX_HEAD_BYTES = 8192;
+
+    /** What was read from a socket before it had an event loop. */
+    static final AttributeKey<ByteBuf> READ_EARLY = AttributeKey.valueOf(FirstRequest.class, "readEarly");
 
     private static final ByteBuf END_OF_HEAD =
             Unpooled.unreleasableBuffer(Unpooled.copiedBuffer("\r\n\r\n", StandardCharsets.US_ASCII));
@@ -73,6 +79,15 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
     }
 
     @Override
+    public void channelActive(ChannelHandlerContext context) {
+        context.fireChannelActive();
+        ByteBuf early = context.channel().attr(READ_EARLY).getAndSet(null);
+        if (early != null) {
+            context.pipeline().fireChannelRead(early);
+        }
+    }
+
+    @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf bytes = (ByteBuf) message;
         int known = gathered.readableBytes();
@@ -92,7 +107,8 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
 
     private void awaitSetup(Channel channel) {
         AcceptedSocket socket = AcceptedSocket.of(channel);
-        long tenantId = tenantId();
+        Credential.Key key = keyIn(gathered);
+        long tenantId = key == null ? 0 : directory.tenantOf(key);
         socket.awaitsSetup(tenantId);
         SetupQueue queue = tenantId == 0 ? strangers : members;
         long owner = tenantId == 0 ? ClientNetwork.of(socket.host()) : tenantId;
@@ -101,20 +117,18 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
         queue.add(owner, setup);
     }
 
-    /** Of the key that the client shows, 0 without one. */
-    private long tenantId() {
-        if (gathered.getByte(0) != 0) {
-            return 0;
+    /** The key that a client shows, if its first bytes are a whole CONNECT. */
+    static Credential.@Nullable Key keyIn(ByteBuf bytes) {
+        if (bytes.getByte(0) != 0) {
+            return null;
         }
         Frame[] first = new Frame[1];
         FrameDecoder decoder = new FrameDecoder(FrameType.Sender.CLIENT, Wire.MAX_BYTES_BEFORE_LOGIN);
-        BadFrame unused = decoder.decode(gathered.duplicate(), frame -> {
+        BadFrame unused = decoder.decode(bytes.duplicate(), frame -> {
             first[0] = frame;
             decoder.pause();
         });
-        return first[0] instanceof Connect connect
-                ? directory.tenantOf(new Credential.Key(connect.tenant(), connect.key()))
-                : 0;
+        return first[0] instanceof Connect connect ? new Credential.Key(connect.tenant(), connect.key()) : null;
     }
 
     /** The client has its turn. */
@@ -124,8 +138,11 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
         EventExecutor newClients = channel.eventLoop();
         channel.deregister().addListener(done -> {
             eventLoops.accept(channel);
-            // Behind the setup, if there is one still.
-            channel.eventLoop().execute(() -> newClients.execute(queue::finished));
+            // Behind the setup, if there is one still, and after the loop has read from its clients again.
+            EventExecutor loop = channel.eventLoop();
+            loop.execute(() -> {
+                var unused = loop.schedule(() -> newClients.execute(queue::finished), 0, TimeUnit.NANOSECONDS);
+            });
         });
     }
 

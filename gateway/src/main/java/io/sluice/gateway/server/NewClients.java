@@ -4,9 +4,8 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.sluice.config.SluiceConfig.GatewaySettings;
 import io.sluice.gateway.link.SocketLimits;
-import io.sluice.tenantmanager.api.Directory;
+import io.sluice.gateway.session.NodeServices;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -26,16 +25,14 @@ public final class NewClients implements AutoCloseable {
     private static final int STRANGERS_PER_LOOP = 1;
 
     private final SocketLimits limits;
-    private final GatewaySettings settings;
-    private final Directory directory;
+    private final NodeServices node;
     private final int loopCount;
     private @Nullable Place place;
 
     /** @param loopCount event loops that serve sessions */
-    public NewClients(SocketLimits limits, GatewaySettings settings, Directory directory, int loopCount) {
+    public NewClients(SocketLimits limits, NodeServices node, int loopCount) {
         this.limits = limits;
-        this.settings = settings;
-        this.directory = directory;
+        this.node = node;
         this.loopCount = loopCount;
     }
 
@@ -55,19 +52,26 @@ public final class NewClients implements AutoCloseable {
      * Takes the sockets of a listener before Vert.x does.
      *
      * @param loops makes an event loop that can serve them
-     * @param gone whether a client has reset its connection already, where the transport can tell
+     * @param epoll whether they are sockets of Netty's transport for Linux
      */
     public synchronized void observe(
-            ServerBootstrap listener, Function<ThreadFactory, EventLoopGroup> loops, Predicate<Channel> gone) {
+            ServerBootstrap listener, Function<ThreadFactory, EventLoopGroup> loops, boolean epoll) {
+        Predicate<Channel> drops = client -> false;
+        if (epoll) {
+            EpollSockets.leaveOutSilentClients(listener);
+            StormFilter storm =
+                    new StormFilter(EpollSockets::read, node.directory(), System::nanoTime, node.meters()::loginFailed);
+            drops = client -> EpollSockets.isGone(client) || storm.drops(client);
+        }
         Place at = place == null ? open(loops.apply(NewClients::thread)) : place;
         place = at;
         Handover handover = new Handover(listener);
         listener.handler(new AcceptHandler(
                 limits,
-                settings,
+                node.settings(),
                 at.loop,
-                () -> new FirstRequest(directory, at.members, at.strangers, handover),
-                gone));
+                () -> new FirstRequest(node.directory(), at.members, at.strangers, handover),
+                drops));
     }
 
     private static Thread thread(Runnable task) {

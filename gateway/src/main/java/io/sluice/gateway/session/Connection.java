@@ -160,7 +160,7 @@ final class Connection implements ClientConnection {
     private void refuse(Refusal refusal) {
         long delayMs = 0;
         if (refusal.code() == ErrorCode.UNAUTHENTICATED) {
-            loop.meters().failedLogins.add(1);
+            loop.meters().loginFailed();
             delayMs = loop.failedLogins()
                     .delayMs(link.peer().remoteHost(), loop.timers().nowNs());
         }

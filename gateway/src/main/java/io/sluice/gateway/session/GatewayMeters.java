@@ -20,7 +20,7 @@ public final class GatewayMeters {
     private final Events events;
     private final ConcurrentHashMap<Long, TenantFigures> tenants = new ConcurrentHashMap<>();
 
-    final Counter failedLogins;
+    private final Counter failedLogins;
     final Counter badFrames;
     final Counter stalledConnections;
 
@@ -74,5 +74,10 @@ public final class GatewayMeters {
     /** The tenant is gone. */
     public void forget(long tenantId) {
         tenants.remove(tenantId);
+    }
+
+    /** A client showed no valid key. */
+    public void loginFailed() {
+        failedLogins.add(1);
     }
 }

@@ -19,6 +19,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -156,6 +158,33 @@ final class FirstRequestTest {
         crowd.forEach(FirstRequestTest::passTime);
         passTime(member);
         assertThat(setUp).containsExactly(member);
+    }
+
+    @Test
+    void inAStormWrongKeysAreDroppedAtAcceptAndOthersLoseNoByte() {
+        AtomicReference<ByteBuf> arrived = new AtomicReference<>(hello("wrong"));
+        AtomicLong nowNs = new AtomicLong();
+        StormFilter storm = new StormFilter((client, into) -> arrived.get().nioBuffer(), tenants, nowNs::get, () -> {});
+        EmbeddedChannel stranger = new EmbeddedChannel();
+        for (int i = 0; i < StormFilter.CALM_PER_SECOND; i++) {
+            assertThat(storm.drops(stranger)).isFalse();
+        }
+        assertThat(storm.drops(stranger)).isTrue();
+
+        ByteBuf right = hello("key-of-acme");
+        for (int cut : new int[] {0, 7, right.readableBytes()}) {
+            EmbeddedChannel member = accepted();
+            arrived.set(right.slice(0, cut));
+            assertThat(storm.drops(member)).isFalse();
+            member.pipeline().fireChannelActive();
+            member.writeInbound(right.copy(cut, right.readableBytes() - cut));
+            passTime(member);
+            assertThat(member.<Object>readInbound()).isEqualTo(right);
+        }
+
+        arrived.set(hello("wrong"));
+        nowNs.set(TimeUnit.SECONDS.toNanos(1));
+        assertThat(storm.drops(stranger)).as("after the storm").isFalse();
     }
 
     /** With a second frame behind it. */

@@ -31,6 +31,9 @@ public final class Proposer {
     /** Of an entry while a tenant below its share is served. */
     private static final int SMALL_BATCH_BYTES = 64 << 10;
 
+    /** Of an entry's room for each command: the time to apply and answer a small one does not depend on its size. */
+    private static final int LEAST_ROOM_BYTES = 256;
+
     private static final long PATIENCE_MS = 5;
 
     private final Context context;
@@ -111,7 +114,7 @@ public final class Proposer {
         int room = batchBytes() - ShardEntry.HEADER_BYTES;
         for (Pending next = first; next != null; next = queue.poll(room)) {
             commands.add(next);
-            room -= queue.entryBytes(next.command());
+            room -= Math.max(LEAST_ROOM_BYTES, queue.entryBytes(next.command()));
         }
         return commands;
     }

@@ -82,6 +82,15 @@ class ProposerTest {
         assertThat(entryBytes).hasSize(2);
     }
 
+    @Test
+    void anEntryHasRoomForABoundedNumberOfTinyCommands() {
+        for (int i = 0; i < 1_500; i++) {
+            add(FLOOD, 1);
+        }
+        proposer.pump();
+        assertThat(entryBytes).hasSize(2).allMatch(bytes -> bytes < 100 << 10);
+    }
+
     private void ack() {
         ShardCommand settle = new SettleCommand(1, 1, 1, List.of()).from(VICTIM, 5, 0, 1);
         queue.add(new Pending(settle.thatMayWait(), null));
