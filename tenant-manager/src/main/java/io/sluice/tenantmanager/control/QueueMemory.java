@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.control;
 
 import io.sluice.tenantmanager.control.ControlResult.Done;
 import io.sluice.tenantmanager.control.ControlResult.Refused;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -29,43 +30,56 @@ public final class QueueMemory {
         this.mostQueues = heapBytes / HEAP_SHARE / QUEUE_BYTES;
     }
 
-    /** Why the command must not be logged, or null. */
-    public @Nullable Refused refuse(ControlCommand command) {
-        long named = command.queueSpecs().count();
-        long free = mostQueues - reserved.get() - state.queueCount();
-        if (named == 0 || free - named >= Bounds.QUEUES_PER_TENANT) {
-            return null;
-        }
-        TenantRecord after = machine.preview(command) instanceof Done done ? done.tenant() : null;
-        if (after == null) {
-            return null;
-        }
-        TenantRecord before = state.tenant(after.name());
-        int had = before == null ? 0 : before.queueCount();
-        if (after.queueCount() <= Math.max(Math.max(had, FEW), (free + had) / 2)) {
-            return null;
-        }
-        return Refused.quota(
-                "queues",
-                "the nodes have no memory for " + after.queueCount() + " queues of tenant '" + after.name()
-                        + "': delete queues, or have the operator raise SLUICE_HEAP");
+    /**
+     * What a command would add.
+     *
+     * @param refused why it must not be logged, or null
+     */
+    public record Growth(long queueCount, @Nullable Refused refused) {
+        private static final Growth NONE = new Growth(0, null);
     }
 
-    /** As {@link #refuse}. If it answers null, the command's queues count as made until {@link #release}. */
-    public @Nullable Refused reserve(ControlCommand command) {
+    /** Changes nothing. */
+    public Growth growth(ControlCommand command) {
         long named = command.queueSpecs().count();
-        if (named == 0) {
-            return null;
+        long free = mostQueues - reserved.get() - state.queueCount();
+        boolean plenty = free - named >= Bounds.QUEUES_PER_TENANT;
+        if (named == 0 || (plenty && named <= FEW)) {
+            return new Growth(named, null);
+        }
+        ControlResult preview = machine.preview(command);
+        if (preview instanceof Refused refused) {
+            // In the log it might succeed, behind a command that is still on its way.
+            return plenty || named <= FEW ? Growth.NONE : new Growth(0, refused);
+        }
+        return growth(Objects.requireNonNull(((Done) preview).tenant()), free);
+    }
+
+    private Growth growth(TenantRecord after, long free) {
+        TenantRecord before = state.tenant(after.name());
+        long had = before == null ? 0 : before.queueCount();
+        if (after.queueCount() <= Math.max(Math.max(had, FEW), (free + had) / 2)) {
+            return new Growth(Math.max(0, after.queueCount() - had), null);
+        }
+        String message = "the nodes have no memory for " + after.queueCount() + " queues of tenant '" + after.name()
+                + "': delete queues, or have the operator raise SLUICE_HEAP";
+        return new Growth(0, Refused.quota("queues", message));
+    }
+
+    /** As {@link #growth}; the queues count as made until {@link #release}. */
+    public Growth reserve(ControlCommand command) {
+        if (command.queueSpecs().findAny().isEmpty()) {
+            return Growth.NONE;
         }
         synchronized (this) {
-            Refused refused = refuse(command);
-            reserved.addAndGet(refused == null ? named : 0);
-            return refused;
+            Growth growth = growth(command);
+            reserved.addAndGet(growth.queueCount);
+            return growth;
         }
     }
 
     /** The command has its outcome. */
-    public void release(ControlCommand command) {
-        reserved.addAndGet(-command.queueSpecs().count());
+    public void release(Growth growth) {
+        reserved.addAndGet(-growth.queueCount);
     }
 }

@@ -149,7 +149,7 @@ public final class ControlService implements AutoCloseable {
 
     /** What the command would do now; changes nothing. */
     public ControlResult preview(ControlCommand command) {
-        ControlResult.Refused full = queueMemory.refuse(command);
+        ControlResult.Refused full = queueMemory.growth(command).refused();
         return full != null ? full : machine.preview(command);
     }
 
@@ -162,11 +162,13 @@ public final class ControlService implements AutoCloseable {
      */
     public Future<ControlResult> propose(ControlCommand command, String who, String from) {
         ControlResult.Refused newer = machine.refuseNewer(command);
-        ControlResult.Refused refused = newer != null ? newer : queueMemory.reserve(command);
-        if (refused != null) {
-            return Future.succeededFuture(refused);
+        if (newer != null) {
+            return Future.succeededFuture(newer);
         }
-        return append(command, who, from).andThen(ended -> queueMemory.release(command));
+        QueueMemory.Growth growth = queueMemory.reserve(command);
+        return growth.refused() != null
+                ? Future.succeededFuture(growth.refused())
+                : append(command, who, from).andThen(ended -> queueMemory.release(growth));
     }
 
     private Future<ControlResult> append(ControlCommand command, String who, String from) {

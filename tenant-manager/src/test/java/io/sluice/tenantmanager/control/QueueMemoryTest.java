@@ -23,7 +23,7 @@ class QueueMemoryTest {
     }
 
     private void apply(ControlCommand command) {
-        assertThat(memory.refuse(command)).isNull();
+        assertThat(memory.growth(command).refused()).isNull();
         assertThat(machine.apply(++index, Commands.entry(index, command)).result())
                 .isInstanceOf(ControlResult.Done.class);
         state.verify();
@@ -32,8 +32,8 @@ class QueueMemoryTest {
     @Test
     void aTenantGetsAsManyQueuesAsStayFreeAndAFewInAnyCase() {
         apply(tenant("first", 512));
-        assertThat(memory.refuse(tenant("first", 513)).message()).contains("513 queues", "SLUICE_HEAP");
-        assertThat(memory.refuse(tenant("second", 257))).isNotNull();
+        assertThat(memory.growth(tenant("first", 513)).refused().message()).contains("513 queues", "SLUICE_HEAP");
+        assertThat(memory.growth(tenant("second", 257)).refused()).isNotNull();
         apply(tenant("second", 256));
         apply(tenant("third", 128));
         apply(tenant("small", 100));
@@ -51,10 +51,19 @@ class QueueMemoryTest {
 
     @Test
     void requestsOnTheirWayToTheLogCount() {
-        assertThat(memory.reserve(tenant("first", 512))).isNull();
-        assertThat(memory.reserve(tenant("second", 512))).isNotNull();
+        QueueMemory.Growth first = memory.reserve(tenant("first", 512));
+        assertThat(memory.reserve(tenant("second", 512)).refused()).isNotNull();
 
-        memory.release(tenant("first", 512));
-        assertThat(memory.reserve(tenant("second", 512))).isNull();
+        memory.release(first);
+        assertThat(memory.reserve(tenant("second", 512)).refused()).isNull();
+    }
+
+    @Test
+    void requestsThatAddNothingTakeNothingFromOthers() {
+        apply(tenant("first", 512));
+        assertThat(memory.reserve(tenant("first", 512)).refused()).isNull();
+        assertThat(memory.reserve(tenant("over-quota", 2_000)).refused()).isNotNull();
+
+        apply(tenant("second", 256));
     }
 }
