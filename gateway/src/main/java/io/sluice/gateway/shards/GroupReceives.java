@@ -16,7 +16,8 @@ import java.util.Set;
  * <p><em>Confined to:</em> the event loop.
  */
 final class GroupReceives {
-    private static final int MOST_IN_COMMAND = 2_000;
+    /** A request has up to 98 bytes, and {@code log.maxEntryBytes} may be as low as 128 KB. */
+    private static final int MOST_IN_COMMAND = 1_000;
 
     private final PullReceives all;
     private final ShardLink shards;

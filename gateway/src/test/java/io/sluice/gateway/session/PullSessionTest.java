@@ -8,6 +8,7 @@ import io.sluice.gateway.testkit.FakeLink;
 import io.sluice.gateway.testkit.TestClient;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.MessageReader;
+import io.sluice.protocol.Names;
 import io.sluice.protocol.frame.CancelReceive;
 import io.sluice.protocol.frame.Close;
 import io.sluice.protocol.frame.Failure;
@@ -24,6 +25,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class PullSessionTest {
@@ -181,6 +183,18 @@ class PullSessionTest {
         assertThat(ready()).isEqualTo(2);
         assertThat(harness.loop.pulls().count(Harness.ACME)).isZero();
         client.send(new CancelReceive(1));
+    }
+
+    @Test
+    void requestsOfOneTurnThatExceedTheSmallestEntryTakeSeveralCommands() {
+        Receive longest = new Receive(1, 1, 0, 0, 0, "orders/created", "s".repeat(Names.MAX_CHARS));
+        List<Client> clients =
+                Stream.generate(() -> harness.connected("acme")).limit(1_400).toList();
+
+        clients.forEach(each -> each.connection.accept(longest));
+        harness.time.run();
+
+        assertThat(harness.shards.count(CommandType.RECEIVE)).isEqualTo(2);
     }
 
     @Test

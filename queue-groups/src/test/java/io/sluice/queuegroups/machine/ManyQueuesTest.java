@@ -7,6 +7,7 @@ import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.DeleteGroupCommand;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
+import io.sluice.queuegroups.api.command.DetachConsumerCommand;
 import io.sluice.queuegroups.api.command.GatewayLostCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
@@ -101,6 +102,21 @@ class ManyQueuesTest {
             tickToTheEnd(shard);
             assertThat(Harness.found(h.machine.origins())).isEmpty();
         }
+    }
+
+    @Test
+    void aBusyGroupWithOverdueWorkLeavesTicksToOtherTenants() {
+        Harness h = new ManyQueues(2, QUEUES).h;
+        for (int queue = 1; queue <= QUEUES; queue++) {
+            h.applyUnverified(new DetachConsumerCommand(10, 0).from(1, 1, Harness.ORIGIN, queue));
+        }
+        h.applyUnverified(new DetachConsumerCommand(20, 0).from(2, 2, Harness.ORIGIN, QUEUES + 1));
+
+        h.tick(100);
+        h.applyUnverified(ManyQueues.publish(1, 1, QUEUES + 1));
+        h.tick(5);
+
+        assertThat(h.machine.usage(2).unacked()).isEqualTo(QUEUES - 1);
     }
 
     @Test

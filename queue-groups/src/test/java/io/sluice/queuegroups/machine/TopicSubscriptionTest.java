@@ -8,6 +8,7 @@ import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.DropReason;
+import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand;
@@ -19,6 +20,7 @@ import io.sluice.queuegroups.machine.Clients.Taker;
 import io.sluice.queuegroups.machine.Messages.Spec;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** What happens to one subscription of a topic, and not to the others. */
@@ -110,6 +112,25 @@ class TopicSubscriptionTest {
         assertThat(pull(2, "brief")).containsExactly(ErrorCode.NOT_FOUND);
         assertThat(pull(3, "a")).isEmpty();
         assertThat(refusals(change(Change.DELETE, "a"))).containsExactly(ErrorCode.NOT_FOUND);
+    }
+
+    @Test
+    void aPullReceiveWithoutAWaitGetsMessagesThoughOthersHaveTheirTurnFirst() {
+        Clients clients = topic(Map.of("subscriptions", Map.of("a", "#")));
+        h.apply(LongStream.range(2_000, 3_200)
+                .mapToObj(sender -> h.subscribe(sender, 10, 1))
+                .toArray(ShardCommand[]::new));
+        clients.send(10, Harness.plain(1, 1));
+        List<Harness.Sent> asked =
+                h.apply(new ReceiveCommand(List.of(new ReceiveCommand.Request(1, 10, "a", 1, 1, 0, 1_000)))
+                        .from(Harness.TENANT, Harness.GROUP, Harness.ORIGIN, 1));
+        assertThat(Harness.only(asked, ShardEvent.Received.class)).isEmpty();
+        h.restart();
+        h.nowMs++;
+
+        List<Harness.Sent> sent = h.apply(h.machine.fanOuts().get(0));
+
+        assertThat(Harness.only(sent, ShardEvent.Received.class).get(0).parts()).hasSize(1);
     }
 
     private List<ErrorCode> pull(long number, String name) {

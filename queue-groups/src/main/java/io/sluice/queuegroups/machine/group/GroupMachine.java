@@ -200,8 +200,9 @@ public final class GroupMachine {
 
     /** After every change. */
     public void settleDue() {
-        dueMs = Math.min(dueMs, queues.dispatch());
-        dueMs = Math.min(dueMs, Math.min(producers.nextDueMs(), consumers.nextDueMs()));
+        long nextMs = Math.min(queues.dispatch(), Math.min(producers.nextDueMs(), consumers.nextDueMs()));
+        // Overdue work must not put it before the groups that have waited since its last tick.
+        dueMs = Math.min(dueMs, Math.max(context.nowMs(), nextMs));
         dueMs = isReleasing() ? Math.min(dueMs, context.nowMs()) : dueMs;
     }
 

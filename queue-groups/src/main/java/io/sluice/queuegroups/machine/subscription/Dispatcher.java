@@ -114,6 +114,12 @@ public final class Dispatcher {
         return loose;
     }
 
+    /** Pull receives that are in time now are served in its turn, however late that comes. */
+    void waitForTurn() {
+        loose.settle();
+        pending |= pulls != null && pulls.allWaitUntil(context.nowMs());
+    }
+
     /** Whether it stopped before it was through. */
     public boolean isPending() {
         return pending;

@@ -165,6 +165,11 @@ public final class Pulls {
         return !waiting.isEmpty();
     }
 
+    /** Whether there are requests, and no wait ends before that time. */
+    boolean allWaitUntil(long atMs) {
+        return anyWaits() && byEnd.first().untilMs() >= atMs;
+    }
+
     /** The next request has its turn: the holder gets its credit. */
     void beginTurn() {
         holder.beginTurn(waiting.values().iterator().next(), context.nowMs());

@@ -122,7 +122,7 @@ public final class Subscription {
 
     /** Its turn comes in a later command: until then the tenant is charged for what it holds now. */
     public void waitForTurn() {
-        dispatcher.loose().settle();
+        dispatcher.waitForTurn();
     }
 
     /** Gives out what can be given out. @param most runs that it looks at @return how many these were */
