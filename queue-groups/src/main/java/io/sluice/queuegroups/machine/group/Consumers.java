@@ -5,17 +5,8 @@ import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ShardEvent;
-import io.sluice.queuegroups.api.command.AttachConsumerCommand;
-import io.sluice.queuegroups.api.command.DetachConsumerCommand;
-import io.sluice.queuegroups.api.command.SetPrefetchCommand;
-import io.sluice.queuegroups.api.command.SettleCommand;
-import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
-import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
-import io.sluice.queuegroups.api.command.SubscribeCommand;
-import io.sluice.queuegroups.api.command.UnsubscribeCommand;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
-import io.sluice.queuegroups.machine.entry.CommandReader;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.state.Check;
@@ -32,12 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
-import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consumers of one group, over all its queues: what clients ask for them.
+ * The consumers of one group, over all its queues, and the grace of those without a connection.
  *
  * <p><em>Invariants:</em> they are those of the queues' subscriptions, each under its connection's name.
  */
@@ -52,91 +42,46 @@ public final class Consumers {
         this.queues = queues;
     }
 
-    private void fail(CommandReader command, ErrorCode code, String message) {
-        context.emit(ClientKey.of(command), new ShardEvent.Failed(command.sender(), command.type(), code, message));
-    }
-
     private Queue queue(Subscriber subscriber) {
         return Objects.requireNonNull(queues.find(subscriber.queueId()));
     }
 
-    private Subscription subscription(Subscriber subscriber) {
+    Subscription subscription(Subscriber subscriber) {
         return Objects.requireNonNull(queue(subscriber).subscription(subscriber.subscriptionId()));
     }
 
     /** Its credit or what it has changed. */
-    private void touch(Subscriber subscriber) {
+    void touch(Subscriber subscriber) {
         queues.touch(queue(subscriber), subscription(subscriber));
     }
 
     /** Also looks its subscription up: a capture must see that before the consumer changes. */
-    private @Nullable Subscriber get(ClientKey client) {
+    @Nullable
+    Subscriber get(ClientKey client) {
         Subscriber subscriber = consumers.get(client);
         return subscriber == null ? null : subscription(subscriber).find(client);
     }
 
-    private @Nullable Subscriber find(CommandReader command) {
-        Subscriber subscriber = get(ClientKey.of(command));
-        if (subscriber == null) {
-            fail(command, ErrorCode.NOT_FOUND, "no such consumer");
-        }
-        return subscriber;
-    }
-
-    /** @param epochs gives one to a new consumer; one that exists keeps its own and is told again */
-    void subscribe(CommandReader command, IntSupplier epochs) {
-        SubscribeCommand subscribe = SubscribeCommand.read(command.payload());
-        ClientKey client = ClientKey.of(command);
-        Subscriber known = get(client);
-        Subscription subscription = subscription(command, subscribe, known);
-        if (subscription == null) {
-            return;
-        }
-        Subscriber subscriber = known == null ? subscription.subscriber(client, epochs.getAsInt()) : known;
-        subscriber.prefetch(subscribe.prefetchCount(), subscribe.prefetchBytes());
-        context.emit(client, subscription.subscribed(subscriber));
-        consumers.put(client, subscriber);
+    void add(Subscription subscription, Subscriber subscriber) {
+        consumers.put(subscriber.client(), subscriber);
         subscription.add(subscriber);
-        touch(subscriber);
     }
 
-    /** The one that a consumer gets; null where it was told why it gets none. */
-    private @Nullable Subscription subscription(
-            CommandReader command, SubscribeCommand subscribe, @Nullable Subscriber known) {
-        Queue queue = queues.find(subscribe.queueId());
-        if (queue == null) {
-            fail(command, ErrorCode.NOT_FOUND, "the queue does not exist");
-            return null;
-        }
-        if (known != null && known.queueId() != subscribe.queueId()) {
-            fail(command, ErrorCode.ALREADY_EXISTS, "this consumer number is subscribed to another queue");
-            return null;
-        }
-        return known != null
-                ? subscription(known)
-                : queue.join(subscribe.subscription(), subscribe.keyName(), (code, why) -> fail(command, code, why));
+    /** Gives the consumer to another connection. */
+    void takeOver(Subscriber subscriber, ClientKey client, int epoch, long lastTag) {
+        consumers.remove(subscriber.client());
+        subscription(subscriber).takeOver(subscriber, client, epoch, lastTag);
+        consumers.put(client, subscriber);
     }
 
-    void unsubscribe(CommandReader command) {
-        UnsubscribeCommand.read(command.payload());
-        Subscriber subscriber = get(ClientKey.of(command));
-        if (subscriber == null) {
-            fail(command, ErrorCode.NOT_FOUND, "no such consumer");
-        } else {
-            Subscription subscription = subscription(subscriber);
-            remove(subscriber);
-            subscription.announceClosed(subscriber, ErrorCode.NOT_FOUND, "unsubscribed");
-        }
-    }
-
-    private void remove(Subscriber subscriber) {
+    void remove(Subscriber subscriber) {
         consumers.remove(subscriber.client());
         subscription(subscriber).remove(subscriber);
         touch(subscriber);
     }
 
     /** The consumer was not taken over in time. */
-    private void giveUp(Subscriber subscriber) {
+    void giveUp(Subscriber subscriber) {
         consumers.remove(subscriber.client());
         Subscription subscription = subscription(subscriber);
         subscription.lose(subscriber);
@@ -144,99 +89,12 @@ public final class Consumers {
         touch(subscriber);
     }
 
-    void setPrefetch(CommandReader command) {
-        SetPrefetchCommand changed = SetPrefetchCommand.read(command.payload());
-        Subscriber subscriber = find(command);
-        if (subscriber != null) {
-            subscriber.prefetch(changed.prefetchCount(), changed.prefetchBytes());
-            subscription(subscriber).changed(subscriber);
-            touch(subscriber);
-            context.emit(subscriber.client(), subscriber.state());
-        }
-    }
-
-    void settle(CommandReader command) {
-        SettleCommand settle = SettleCommand.read(command.payload());
-        long firstFrame = settle.lastFrame() - settle.frames() + 1;
-        Subscriber subscriber = find(command);
-        if (subscriber == null) {
-            return;
-        }
-        if (subscriber.epoch() != settle.epoch()) {
-            fail(command, ErrorCode.FORBIDDEN, "settlement of an older consumer epoch");
-            return;
-        }
-        long acked = 0;
-        if (firstFrame > subscriber.settledFrames() + 1) {
-            String gap = "settlement " + firstFrame + " came where " + (subscriber.settledFrames() + 1) + " is due";
-            fail(command, ErrorCode.OUT_OF_SEQUENCE, gap);
-        } else if (settle.lastFrame() > subscriber.settledFrames()) {
-            subscriber.settled(settle.lastFrame());
-            acked = apply(subscriber, settle.settlements());
-        }
-        ClientKey client = ClientKey.of(command);
-        context.emit(client, new Effect.Settled(client.sender(), settle.epoch(), subscriber.settledFrames(), acked));
-    }
-
-    /** Answers how many messages were acked. */
-    private long apply(Subscriber subscriber, List<Settlement> settlements) {
-        Subscription subscription = subscription(subscriber);
-        long acked = 0;
-        for (Settlement s : settlements) {
-            long settled = subscription.settle(subscriber, s.outcome(), s.delayMs(), s.firstTag(), s.lastTag());
-            acked += s.outcome() == Outcome.ACK ? settled : 0;
-        }
-        touch(subscriber);
-        return acked;
-    }
-
-    void detach(CommandReader command) {
-        DetachConsumerCommand detach = DetachConsumerCommand.read(command.payload());
-        Subscriber subscriber = find(command);
-        if (subscriber == null) {
-            return;
-        }
-        detach(subscriber, Math.max(0, detach.graceMs()), Math.max(0, detach.suspectTag()));
-        if (detach.graceMs() <= 0) {
-            giveUp(subscriber);
-        } else {
-            context.emit(subscriber.client(), subscriber.state());
-        }
-    }
-
-    private void detach(Subscriber subscriber, long graceMs, long suspectTag) {
+    void detach(Subscriber subscriber, long graceMs, long suspectTag) {
         long untilMs = context.nowMs() + Math.min(graceMs, Run.NEVER / 4);
         subscriber.detach(untilMs, suspectTag);
         subscription(subscriber).changed(subscriber);
         nextGraceEndMs = Math.min(nextGraceEndMs, untilMs);
         touch(subscriber);
-    }
-
-    void attach(CommandReader command, IntSupplier epochs) {
-        AttachConsumerCommand attach = AttachConsumerCommand.read(command.payload());
-        ClientKey older = new ClientKey(attach.oldOrigin(), attach.oldSender());
-        long lastTag = attach.lastTag();
-        ClientKey client = ClientKey.of(command);
-        Subscriber subscriber = get(older);
-        Subscriber own = get(client);
-        if (subscriber == null && own != null) {
-            // Said again, because the answer was lost: the older one is this one now.
-            subscription(own).repeatTakeOver(own, lastTag);
-        } else if (subscriber == null) {
-            fail(command, ErrorCode.NOT_FOUND, "the consumer is gone: its grace is over; subscribe again");
-        } else if (!client.equals(older) && own != null) {
-            fail(command, ErrorCode.ALREADY_EXISTS, "this consumer number is in use");
-        } else {
-            Subscription subscription = subscription(subscriber);
-            if (subscriber.attached() && !client.equals(older)) {
-                subscription.announceClosed(
-                        subscriber, ErrorCode.FORBIDDEN, "another connection took this consumer over");
-            }
-            consumers.remove(older);
-            subscription.takeOver(subscriber, client, epochs.getAsInt(), lastTag);
-            consumers.put(client, subscriber);
-            touch(subscriber);
-        }
     }
 
     /**

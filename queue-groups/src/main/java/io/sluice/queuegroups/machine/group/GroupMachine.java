@@ -38,6 +38,7 @@ public final class GroupMachine {
     private final Queues queues;
     private final Producers producers;
     private final Consumers consumers;
+    private final SubscriberCommands subscribers;
     private final PullCommands pulls;
     private final PublishCommands publisher;
     private final PendingReleases releases;
@@ -62,6 +63,7 @@ public final class GroupMachine {
         this.queues = new Queues(context);
         this.producers = new Producers(context, this::isStill);
         this.consumers = new Consumers(context, queues);
+        this.subscribers = new SubscriberCommands(context, queues, consumers);
         this.pulls = new PullCommands(context, queues);
         this.publisher = new PublishCommands(context, queues, producers);
         this.releases = new PendingReleases(context.ledger());
@@ -166,14 +168,14 @@ public final class GroupMachine {
         switch (command.type()) {
             case PUBLISH -> publisher.publish(command, area, firstOrdinal, acks);
             case SKIP_SEQUENCES -> publisher.skip(command);
-            case SETTLE -> consumers.settle(command);
+            case SETTLE -> subscribers.settle(command);
             case RECEIVE -> pulls.receive(command);
             case SETTLE_RECEIPTS -> pulls.settle(command);
-            case SUBSCRIBE -> consumers.subscribe(command, this::nextEpoch);
-            case UNSUBSCRIBE -> consumers.unsubscribe(command);
-            case SET_PREFETCH -> consumers.setPrefetch(command);
-            case DETACH_CONSUMER -> consumers.detach(command);
-            case ATTACH_CONSUMER -> consumers.attach(command, this::nextEpoch);
+            case SUBSCRIBE -> subscribers.subscribe(command, this::nextEpoch);
+            case UNSUBSCRIBE -> subscribers.unsubscribe(command);
+            case SET_PREFETCH -> subscribers.setPrefetch(command);
+            case DETACH_CONSUMER -> subscribers.detach(command);
+            case ATTACH_CONSUMER -> subscribers.attach(command, this::nextEpoch);
             case OPEN_PRODUCER -> producers.open(command, this::nextEpoch);
             case CLOSE_PRODUCER ->
                 producers.close(

@@ -1,0 +1,177 @@
+package io.sluice.queuegroups.machine.group;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.AttachConsumerCommand;
+import io.sluice.queuegroups.api.command.DetachConsumerCommand;
+import io.sluice.queuegroups.api.command.SetPrefetchCommand;
+import io.sluice.queuegroups.api.command.SettleCommand;
+import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
+import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
+import io.sluice.queuegroups.api.command.SubscribeCommand;
+import io.sluice.queuegroups.api.command.UnsubscribeCommand;
+import io.sluice.queuegroups.machine.context.ClientKey;
+import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.entry.CommandReader;
+import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.queue.Queues;
+import io.sluice.queuegroups.machine.subscription.Subscriber;
+import io.sluice.queuegroups.machine.subscription.Subscription;
+import java.util.List;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the commands of a group's consumers, and answers each. */
+final class SubscriberCommands {
+    private final GroupContext context;
+    private final Queues queues;
+    private final Consumers consumers;
+
+    SubscriberCommands(GroupContext context, Queues queues, Consumers consumers) {
+        this.context = context;
+        this.queues = queues;
+        this.consumers = consumers;
+    }
+
+    /** @param epochs gives one to a new consumer; one that exists keeps its own and is told again */
+    void subscribe(CommandReader command, IntSupplier epochs) {
+        SubscribeCommand subscribe = SubscribeCommand.read(command.payload());
+        ClientKey client = ClientKey.of(command);
+        Subscriber known = consumers.get(client);
+        Subscription subscription = join(command, subscribe, known);
+        if (subscription == null) {
+            return;
+        }
+        Subscriber subscriber = known == null ? subscription.subscriber(client, epochs.getAsInt()) : known;
+        subscriber.prefetch(subscribe.prefetchCount(), subscribe.prefetchBytes());
+        context.emit(client, subscription.subscribed(subscriber));
+        consumers.add(subscription, subscriber);
+        consumers.touch(subscriber);
+    }
+
+    /** The one that a consumer gets; null where it was told why it gets none. */
+    private @Nullable Subscription join(CommandReader command, SubscribeCommand subscribe, @Nullable Subscriber known) {
+        Queue queue = queues.find(subscribe.queueId());
+        if (queue == null) {
+            fail(command, ErrorCode.NOT_FOUND, "the queue does not exist");
+            return null;
+        }
+        if (known != null && known.queueId() != subscribe.queueId()) {
+            fail(command, ErrorCode.ALREADY_EXISTS, "this consumer number is subscribed to another queue");
+            return null;
+        }
+        return known != null
+                ? consumers.subscription(known)
+                : queue.join(subscribe.subscription(), subscribe.keyName(), (code, why) -> fail(command, code, why));
+    }
+
+    void unsubscribe(CommandReader command) {
+        UnsubscribeCommand.read(command.payload());
+        Subscriber subscriber = consumers.get(ClientKey.of(command));
+        if (subscriber == null) {
+            fail(command, ErrorCode.NOT_FOUND, "no such consumer");
+        } else {
+            Subscription subscription = consumers.subscription(subscriber);
+            consumers.remove(subscriber);
+            subscription.announceClosed(subscriber, ErrorCode.NOT_FOUND, "unsubscribed");
+        }
+    }
+
+    void setPrefetch(CommandReader command) {
+        SetPrefetchCommand changed = SetPrefetchCommand.read(command.payload());
+        Subscriber subscriber = find(command);
+        if (subscriber != null) {
+            subscriber.prefetch(changed.prefetchCount(), changed.prefetchBytes());
+            consumers.subscription(subscriber).changed(subscriber);
+            consumers.touch(subscriber);
+            context.emit(subscriber.client(), subscriber.state());
+        }
+    }
+
+    void settle(CommandReader command) {
+        SettleCommand settle = SettleCommand.read(command.payload());
+        long firstFrame = settle.lastFrame() - settle.frames() + 1;
+        Subscriber subscriber = find(command);
+        if (subscriber == null) {
+            return;
+        }
+        if (subscriber.epoch() != settle.epoch()) {
+            fail(command, ErrorCode.FORBIDDEN, "settlement of an older consumer epoch");
+            return;
+        }
+        long acked = 0;
+        if (firstFrame > subscriber.settledFrames() + 1) {
+            String gap = "settlement " + firstFrame + " came where " + (subscriber.settledFrames() + 1) + " is due";
+            fail(command, ErrorCode.OUT_OF_SEQUENCE, gap);
+        } else if (settle.lastFrame() > subscriber.settledFrames()) {
+            subscriber.settled(settle.lastFrame());
+            acked = apply(subscriber, settle.settlements());
+        }
+        ClientKey client = ClientKey.of(command);
+        context.emit(client, new Effect.Settled(client.sender(), settle.epoch(), subscriber.settledFrames(), acked));
+    }
+
+    /** Answers how many messages were acked. */
+    private long apply(Subscriber subscriber, List<Settlement> settlements) {
+        Subscription subscription = consumers.subscription(subscriber);
+        long acked = 0;
+        for (Settlement s : settlements) {
+            long settled = subscription.settle(subscriber, s.outcome(), s.delayMs(), s.firstTag(), s.lastTag());
+            acked += s.outcome() == Outcome.ACK ? settled : 0;
+        }
+        consumers.touch(subscriber);
+        return acked;
+    }
+
+    void detach(CommandReader command) {
+        DetachConsumerCommand detach = DetachConsumerCommand.read(command.payload());
+        Subscriber subscriber = find(command);
+        if (subscriber == null) {
+            return;
+        }
+        consumers.detach(subscriber, Math.max(0, detach.graceMs()), Math.max(0, detach.suspectTag()));
+        if (detach.graceMs() <= 0) {
+            consumers.giveUp(subscriber);
+        } else {
+            context.emit(subscriber.client(), subscriber.state());
+        }
+    }
+
+    void attach(CommandReader command, IntSupplier epochs) {
+        AttachConsumerCommand attach = AttachConsumerCommand.read(command.payload());
+        ClientKey older = new ClientKey(attach.oldOrigin(), attach.oldSender());
+        long lastTag = attach.lastTag();
+        ClientKey client = ClientKey.of(command);
+        Subscriber subscriber = consumers.get(older);
+        Subscriber own = consumers.get(client);
+        if (subscriber == null && own != null) {
+            // Said again, because the answer was lost: the older one is this one now.
+            consumers.subscription(own).repeatTakeOver(own, lastTag);
+        } else if (subscriber == null) {
+            fail(command, ErrorCode.NOT_FOUND, "the consumer is gone: its grace is over; subscribe again");
+        } else if (!client.equals(older) && own != null) {
+            fail(command, ErrorCode.ALREADY_EXISTS, "this consumer number is in use");
+        } else {
+            Subscription subscription = consumers.subscription(subscriber);
+            if (subscriber.attached() && !client.equals(older)) {
+                subscription.announceClosed(
+                        subscriber, ErrorCode.FORBIDDEN, "another connection took this consumer over");
+            }
+            consumers.takeOver(subscriber, client, epochs.getAsInt(), lastTag);
+            consumers.touch(subscriber);
+        }
+    }
+
+    private @Nullable Subscriber find(CommandReader command) {
+        Subscriber subscriber = consumers.get(ClientKey.of(command));
+        if (subscriber == null) {
+            fail(command, ErrorCode.NOT_FOUND, "no such consumer");
+        }
+        return subscriber;
+    }
+
+    private void fail(CommandReader command, ErrorCode code, String message) {
+        context.emit(ClientKey.of(command), new ShardEvent.Failed(command.sender(), command.type(), code, message));
+    }
+}
