@@ -29,7 +29,7 @@ final class AuditLog {
     void add(AuditRecord record) {
         long sequence = record.sequence();
         records.put(sequence, record);
-        if (!record.byKey()) {
+        if (!record.countsForTenant()) {
             operators.add(sequence);
             if (operators.size() > Bounds.AUDIT_RECORDS) {
                 records.remove(operators.remove());

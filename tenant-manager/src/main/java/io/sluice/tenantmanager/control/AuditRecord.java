@@ -15,6 +15,9 @@ public record AuditRecord(
     /** How {@code who} begins for a tenant's key. */
     public static final String KEY = "key ";
 
+    /** {@code who} of what the nodes do by themselves. */
+    public static final String NODES = "sluice";
+
     /** Whether it is about that tenant or something of it. A plan or a node may have the same name. */
     public boolean isAbout(String tenant) {
         return target.startsWith(tenant)
@@ -23,6 +26,11 @@ public record AuditRecord(
 
     public boolean byKey() {
         return who.startsWith(KEY);
+    }
+
+    /** Whether a tenant can cause it: with its key, or by having the nodes do something later, such as end a key. */
+    boolean countsForTenant() {
+        return byKey() || (who.equals(NODES) && target.contains(":"));
     }
 
     /** Whose key it was. */

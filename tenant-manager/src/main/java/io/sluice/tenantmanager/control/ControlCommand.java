@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,17 +28,6 @@ public interface ControlCommand {
     /** The {@link io.sluice.protocol.FormatVersion} from which on all nodes can read it. */
     default int since() {
         return 1;
-    }
-
-    /** The queues that it makes or changes. */
-    default Stream<QueueSpec> queueSpecs() {
-        if (this instanceof PutTenant put) {
-            return put.groups().stream().flatMap(group -> group.queues().stream());
-        }
-        if (this instanceof PutGroup put) {
-            return put.group().queues().stream();
-        }
-        return this instanceof PutQueue put ? Stream.of(put.queue()) : Stream.empty();
     }
 
     /**

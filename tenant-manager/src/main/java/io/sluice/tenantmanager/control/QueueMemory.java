@@ -41,7 +41,7 @@ public final class QueueMemory {
 
     /** Changes nothing. */
     public Growth growth(ControlCommand command) {
-        long named = command.queueSpecs().count();
+        long named = NamedQueues.of(command).count();
         long free = mostQueues - reserved.get() - state.queueCount();
         boolean plenty = free - named >= Bounds.QUEUES_PER_TENANT;
         if (named == 0 || (plenty && named <= FEW)) {
@@ -68,7 +68,7 @@ public final class QueueMemory {
 
     /** As {@link #growth}; the queues count as made until {@link #release}. */
     public Growth reserve(ControlCommand command) {
-        if (command.queueSpecs().findAny().isEmpty()) {
+        if (NamedQueues.of(command).findAny().isEmpty()) {
             return Growth.NONE;
         }
         synchronized (this) {

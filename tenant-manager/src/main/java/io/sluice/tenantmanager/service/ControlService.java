@@ -6,6 +6,7 @@ import io.sluice.log.api.LogNode;
 import io.sluice.log.api.LogUnavailableException;
 import io.sluice.log.api.ReplicatedLog;
 import io.sluice.tenantmanager.api.ClusterMap;
+import io.sluice.tenantmanager.control.AuditRecord;
 import io.sluice.tenantmanager.control.ControlCommand;
 import io.sluice.tenantmanager.control.ControlEntry;
 import io.sluice.tenantmanager.control.ControlMachine;
@@ -70,7 +71,8 @@ public final class ControlService implements AutoCloseable {
         this.proposals = new Proposals(vertx, node, log);
         this.leaderWatch = new LeaderWatch(vertx, directory);
         this.reconciler = new Reconciler(vertx, state, parts.shards(), this::confirm, this::callOff);
-        this.upkeep = new SecretUpkeep(vertx, state, secrets, this::nowMs, command -> propose(command, "sluice", ""));
+        this.upkeep = new SecretUpkeep(
+                vertx, state, secrets, this::nowMs, command -> propose(command, AuditRecord.NODES, ""));
         shard.listen(listener());
     }
 
@@ -229,11 +231,15 @@ public final class ControlService implements AutoCloseable {
     }
 
     private Future<Void> confirm(List<Long> tasks) {
-        return propose(new ControlCommand.ConfirmTasks(tasks), "sluice", "").mapEmpty();
+        return propose(new ControlCommand.ConfirmTasks(tasks), AuditRecord.NODES, "")
+                .mapEmpty();
     }
 
     private Future<Void> callOff(ShardTask move, String why) {
-        return propose(new ControlCommand.CallOffMove(move.id(), move.tenant(), move.group(), why), "sluice", "")
+        return propose(
+                        new ControlCommand.CallOffMove(move.id(), move.tenant(), move.group(), why),
+                        AuditRecord.NODES,
+                        "")
                 .mapEmpty();
     }
 

@@ -7,6 +7,7 @@ import io.sluice.tenantmanager.control.ControlResult.Done;
 import io.sluice.tenantmanager.control.ControlResult.Reason;
 import io.sluice.tenantmanager.control.ControlResult.Refused;
 import io.sluice.tenantmanager.control.GroupRecord;
+import io.sluice.tenantmanager.control.NamedQueues;
 import io.sluice.tenantmanager.control.QueueRecord;
 import io.sluice.tenantmanager.control.TenantRecord;
 import io.sluice.tenantmanager.spi.DataShards;
@@ -36,7 +37,7 @@ final class DeclaredFilters {
     /** Completes with the first refusal, if there is one. */
     Future<Optional<Refused>> check(ControlCommand command, Requester requester) {
         boolean declares =
-                command.queueSpecs().anyMatch(spec -> spec.options().containsKey(QueueOption.SUBSCRIPTIONS.label()));
+                NamedQueues.of(command).anyMatch(spec -> spec.options().containsKey(QueueOption.SUBSCRIPTIONS.label()));
         TenantRecord after = declares && control.preview(command) instanceof Done done ? done.tenant() : null;
         TenantRecord before = after == null ? null : control.state().tenant(after.name());
         if (after == null || before == null) {

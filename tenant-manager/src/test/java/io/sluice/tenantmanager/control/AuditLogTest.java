@@ -24,7 +24,8 @@ class AuditLogTest {
         revoke("admin", "acme");
         revoke("key app", "acme");
         for (int i = 0; i < Bounds.AUDIT_RECORDS + Bounds.AUDIT_RECORDS_OF_TENANTS; i++) {
-            revoke("key app", "umbra");
+            // The nodes end keys when the tenant has asked for it.
+            revoke(i % 2 == 0 ? "key app" : AuditRecord.NODES, "umbra");
         }
         assertThat(sequences()).startsWith(1L, 2L).hasSize(2 + Bounds.AUDIT_RECORDS_PER_TENANT);
     }
