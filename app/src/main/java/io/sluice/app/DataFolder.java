@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class DataFolder implements AutoCloseable {
     private static final String FORMAT = "1";
     static final String IDENTITY = "node.properties";
+    private static final String DIVERGED = "diverged";
     private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
 
     private final Path path;
@@ -43,11 +44,12 @@ final class DataFolder implements AutoCloseable {
     /**
      * Opens or makes the folder and counts the boot number up.
      *
-     * @throws StartRefused when another process holds it, or it belongs to another node or cluster
+     * @throws StartRefused when another process holds it, it belongs to another node or cluster, or it is marked
      */
     static DataFolder open(Path path, String nodeId, String cluster) throws StartRefused {
         try {
             PrivateFolder.make(path);
+            refuseDiverged(path.resolve(DIVERGED));
             FileChannel lockFile =
                     FileChannel.open(path.resolve("node.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             FileLock lock = tryLock(lockFile);
@@ -65,6 +67,18 @@ final class DataFolder implements AutoCloseable {
         } catch (IOException e) {
             throw new StartRefused("the data folder " + path.toAbsolutePath() + " can't be used: " + reason(e));
         }
+    }
+
+    private static void refuseDiverged(Path mark) throws IOException, StartRefused {
+        if (Files.exists(mark)) {
+            throw new StartRefused("this node was stopped at " + Files.readString(mark)
+                    + ". Start it on an empty folder with --replace, or delete " + mark + " if its state is right");
+        }
+    }
+
+    /** No node starts on this folder until the operator has decided. */
+    void markDiverged(String why) throws IOException {
+        DurableFile.write(path.resolve(DIVERGED), why);
     }
 
     private static String reason(IOException failure) {

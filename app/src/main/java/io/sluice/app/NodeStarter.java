@@ -90,7 +90,7 @@ final class NodeStarter {
         MicrometerMeters registry = parts.add("meters", registry());
         ReadableMeters meters = new ReadableMeters(registry);
         Vertx vertx = entry.startBus();
-        LogNode logs = parts.add("logs", LogNodes.start(logOptions(data), meters, Shutdown::fatal));
+        LogNode logs = parts.add("logs", LogNodes.start(logOptions(data), meters, Shutdown.onFatal(data)));
         logs.onRemoved(NodeStarter::removed);
         Promise<RoutedShards.Open> shardsOpen = Promise.promise();
         RoutedShards shards = new RoutedShards(shardsOpen.future());

@@ -1,5 +1,8 @@
 package io.sluice.app;
 
+import io.sluice.log.api.FatalLogError;
+import io.sluice.queuegroups.api.StateDivergedException;
+import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +34,21 @@ final class Shutdown {
         } finally {
             Runtime.getRuntime().halt(1);
         }
+    }
+
+    /** As {@link #fatal}. A replica that differs also marks its folder, since a restart may not find that again. */
+    static FatalLogError onFatal(DataFolder data) {
+        return (log, cause) -> {
+            try {
+                if (cause instanceof StateDivergedException) {
+                    data.markDiverged(log + ", " + cause.getMessage());
+                }
+            } catch (IOException e) {
+                cause.addSuppressed(e);
+            } finally {
+                fatal(log, cause);
+            }
+        };
     }
 
     /** Ends the process without another confirm, read or write: what is on disk is what was promised. */

@@ -36,6 +36,17 @@ class DataFolderTest {
     }
 
     @Test
+    void refusesAReplicaThatDifferedUntilItsMarkIsDeleted() throws Exception {
+        try (DataFolder folder = DataFolder.open(dir, "n1", "sluice")) {
+            folder.markDiverged("shard-0, entry 7");
+        }
+        assertThatThrownBy(() -> DataFolder.open(dir, "n1", "sluice")).hasMessageContainingAll("entry 7", "--replace");
+
+        Files.delete(dir.resolve("diverged"));
+        DataFolder.open(dir, "n1", "sluice").close();
+    }
+
+    @Test
     void refusesASecondNodeOnTheSameFolder() throws Exception {
         try (DataFolder first = DataFolder.open(dir, "n1", "sluice")) {
             assertThatThrownBy(() -> DataFolder.open(dir, "n1", "sluice"))

@@ -4,6 +4,7 @@ import io.sluice.log.api.LogClock;
 import io.sluice.log.api.LogStateMachine;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.StateDivergedException;
 import io.sluice.queuegroups.machine.HashLog;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.machine.context.Effects;
