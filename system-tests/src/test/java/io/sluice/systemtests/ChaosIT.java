@@ -54,7 +54,7 @@ class ChaosIT {
     private ChaosReport suffer(List<ChaosFault> faults, boolean loopback) throws Exception {
         long seed = Long.getLong("sluice.test.seed", 3);
         ChaosOptions options =
-                new ChaosOptions(0, seed, 3, faults, 600, LOAD, "256m", folder.resolve("run"), false, loopback);
+                new ChaosOptions(0, seed, 3, faults, 200, LOAD, "256m", folder.resolve("run"), false, loopback);
         ChaosReport report = new ChaosRun(options, LOG::info).run();
         LOG.info("{}\n{}", report.table(), report.story());
         assertThat(report.passed()).as("%s%n%s", report.table(), report.story()).isTrue();
