@@ -73,7 +73,7 @@ final class SqsBench implements Callable<Integer> {
     private final Vertx vertx = Vertx.vertx();
 
     /** One of the servers that are measured in turn. */
-    private record Contender(String name, Access access, LongSupplier cpuNs) {}
+    private record Contender(String name, Access access, LongSupplier cpuNs, boolean hasHealth) {}
 
     @Override
     public Integer call() throws Exception {
@@ -99,9 +99,9 @@ final class SqsBench implements Callable<Integer> {
         try (Server server = Server.start(options);
                 ElasticMq peer = elasticMq == null ? null : ElasticMq.start(elasticMq, options)) {
             List<Contender> contenders = new ArrayList<>();
-            contenders.add(new Contender("Sluice", onboard(server), server::cpuNs));
+            contenders.add(new Contender("Sluice", onboard(server), server::cpuNs, true));
             if (peer != null) {
-                contenders.add(new Contender("ElasticMQ", new Access(peer.endpoint(), "x", "x"), peer::cpuNs));
+                contenders.add(new Contender("ElasticMQ", new Access(peer.endpoint(), "x", "x"), peer::cpuNs, false));
             }
             for (int run = 1 - warmupRuns; run <= options.runs(); run++) {
                 Medians into = run < 1 ? new Medians("warm-up") : medians;
@@ -164,6 +164,14 @@ final class SqsBench implements Callable<Integer> {
         medians.add(name + "received and deleted in tens", load.drain(), Medians::rate);
         medians.add(name + "sent in tens", load.sendBatches(forNs), Medians::rate);
         double unused = load.drain();
+        if (contender.hasHealth) {
+            cpuNs = contender.cpuNs.getAsLong();
+            double answered = (double) load.askHealth(forNs);
+            medians.add(
+                    name + "server CPU for a plain HTTP answer",
+                    (contender.cpuNs.getAsLong() - cpuNs) / answered,
+                    Medians::micros);
+        }
     }
 
     /** Long polls of empty queues, each begun again as soon as it ends. */

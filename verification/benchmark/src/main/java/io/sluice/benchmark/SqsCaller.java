@@ -61,6 +61,19 @@ final class SqsCaller {
                 .putHeader("X-Amz-Date", time)
                 .putHeader("X-Amz-Target", target)
                 .putHeader("Authorization", authorization(time, target, body));
+        return send(action, options, body);
+    }
+
+    /** A request that a node answers without any work. */
+    Future<JsonObject> askHealth() {
+        RequestOptions options = new RequestOptions()
+                .setHost(access.endpoint.getHost())
+                .setPort(access.endpoint.getPort())
+                .setURI("/healthz");
+        return send("health", options, Buffer.buffer());
+    }
+
+    private Future<JsonObject> send(String action, RequestOptions options, Buffer body) {
         return client.request(options)
                 .compose(request -> request.send(body))
                 .compose(response -> response.body()

@@ -48,6 +48,16 @@ final class SqsLoad {
                                 sent.addAndGet(answer.getJsonArray("Successful").size())));
     }
 
+    /** @return how many plain HTTP requests were answered */
+    long askHealth(long forNs) throws Exception {
+        AtomicLong answered = new AtomicLong();
+        long startNs = System.nanoTime();
+        atOnce(
+                () -> caller.askHealth().onSuccess(answer -> answered.incrementAndGet()),
+                () -> System.nanoTime() - startNs >= forNs);
+        return answered.get();
+    }
+
     private double measure(long forNs, Supplier<Future<JsonObject>> request) throws Exception {
         long before = sent.get();
         long startNs = System.nanoTime();
