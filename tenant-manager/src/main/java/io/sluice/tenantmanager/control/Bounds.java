@@ -5,8 +5,10 @@ public final class Bounds {
     public static final int TENANTS = 100_000;
     public static final int PLANS = 1_000;
     public static final int KEYS_PER_TENANT = 64;
+    /** Beside those, so that an operator who looks inside takes no room from the tenant. */
+    public static final int EXPIRING_KEYS_PER_TENANT = 16;
     /** A key has two while it is rotated. */
-    public static final int SECRETS_PER_TENANT = 2 * KEYS_PER_TENANT;
+    public static final int SECRETS_PER_TENANT = 2 * (KEYS_PER_TENANT + EXPIRING_KEYS_PER_TENANT);
 
     public static final int PERMISSIONS_PER_KEY = 64;
     public static final int GROUPS_PER_TENANT = 1_000;

@@ -41,16 +41,25 @@ final class KeyRules {
                         spec.permissions().toString()));
             }
         }
-        if (keys.size() > Bounds.KEYS_PER_TENANT) {
-            return Refused.quota(
-                    "keys",
-                    "tenant '" + tenant.name() + "' would have " + keys.size() + " keys; at most "
-                            + Bounds.KEYS_PER_TENANT + " are allowed: revoke one first");
+        long expiring =
+                keys.values().stream().filter(key -> key.expiry() != null).count();
+        if (expiring > Bounds.EXPIRING_KEYS_PER_TENANT) {
+            return tooMany(tenant, expiring + " keys that expire", Bounds.EXPIRING_KEYS_PER_TENANT);
+        }
+        if (keys.size() - expiring > Bounds.KEYS_PER_TENANT) {
+            return tooMany(tenant, (keys.size() - expiring) + " keys", Bounds.KEYS_PER_TENANT);
         }
         if (!keys.equals(tenant.keys())) {
             pending.tenant = tenant.withKeys(keys, pending.timeMs());
         }
         return null;
+    }
+
+    private static Refused tooMany(TenantRecord tenant, String keys, int most) {
+        return Refused.quota(
+                "keys",
+                "tenant '" + tenant.name() + "' would have " + keys + "; at most " + most
+                        + " are allowed: revoke one first");
     }
 
     /** The seed has to be secret, and the hash of the first secret is: nodes alone know it. */

@@ -193,4 +193,22 @@ class ControlMachineTest {
                         .reason())
                 .isEqualTo(Reason.QUOTA_EXCEEDED);
     }
+
+    @Test
+    void keysThatExpireAreBoundedApart() {
+        done(Commands.tenant("acme"));
+        for (int i = 0; i < Bounds.EXPIRING_KEYS_PER_TENANT; i++) {
+            done(expiringKey("look" + i));
+        }
+        assertThat(refused(expiringKey("more")).reason()).isEqualTo(Reason.QUOTA_EXCEEDED);
+        for (int i = 0; i < Bounds.KEYS_PER_TENANT; i++) {
+            done(new ControlCommand.AddKey("acme", Commands.key("k" + i), null));
+        }
+    }
+
+    private static ControlCommand expiringKey(String name) {
+        Key.Expiry hour = new Key.Expiry(3_600_000, "");
+        return new ControlCommand.AddKey(
+                "acme", new ControlCommand.KeySpec(name, "ab".repeat(32), List.of("consume:*/*"), hour), null);
+    }
 }
