@@ -61,6 +61,12 @@ final class ClusterOverview implements ClusterView {
         return shards;
     }
 
+    @Override
+    public @Nullable Load load(String node) {
+        NodeReport report = reports.last().of(node);
+        return report != null && reports.last().isAlive(node) ? report.load() : null;
+    }
+
     /** A node that never reported is taken to be like this one. */
     @Override
     public int mostShards(String node) {

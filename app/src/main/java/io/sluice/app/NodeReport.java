@@ -1,8 +1,11 @@
 package io.sluice.app;
 
+import io.sluice.tenantmanager.spi.ClusterView.Load;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.HashMap;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param diskShort whether that is below its reserve
  * @param gridAnswers whether it can settle rate limits with the grid
  * @param mostShards data shards that fit its heap
+ * @param load null while it starts
  * @param tcp where clients reach it, as the other addresses empty while it takes none
  */
 record NodeReport(
@@ -25,6 +29,7 @@ record NodeReport(
         boolean diskShort,
         boolean gridAnswers,
         int mostShards,
+        @Nullable Load load,
         List<Replica> replicas) {
     NodeReport {
         replicas = List.copyOf(replicas);
@@ -116,6 +121,7 @@ record NodeReport(
                 .put("diskShort", diskShort)
                 .put("gridAnswers", gridAnswers)
                 .put("mostShards", mostShards)
+                .put("load", load == null ? null : loadToJson(load))
                 .put("replicas", array);
     }
 
@@ -131,6 +137,27 @@ record NodeReport(
                 json.getBoolean("diskShort", false),
                 json.getBoolean("gridAnswers", true),
                 json.getInteger("mostShards", 0),
+                loadOf(json.getJsonObject("load")),
                 array.stream().map(JsonObject.class::cast).map(Replica::of).toList());
+    }
+
+    private static JsonObject loadToJson(Load load) {
+        return new JsonObject()
+                .put("heap", load.heapBytes())
+                .put("maxHeap", load.maxHeapBytes())
+                .put("appendP99Ms", load.appendP99Ms())
+                .put("busy", new JsonObject(new HashMap<String, Object>(load.busy())));
+    }
+
+    private static @Nullable Load loadOf(@Nullable JsonObject json) {
+        if (json == null) {
+            return null;
+        }
+        JsonObject busy = json.getJsonObject("busy", new JsonObject());
+        return new Load(
+                json.getLong("heap", 0L),
+                json.getLong("maxHeap", 0L),
+                json.getDouble("appendP99Ms", -1.0),
+                busy.fieldNames().stream().collect(Collectors.toUnmodifiableMap(name -> name, busy::getDouble)));
     }
 }

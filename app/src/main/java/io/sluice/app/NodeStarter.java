@@ -110,6 +110,7 @@ final class NodeStarter {
         QueueGroups groups = startGroups(vertx, logs, meters, link, identity, placed.placement());
         readiness.require("a shard has no leader", () -> haveLeaders(groups, tenants.clusterMap()));
         reports.own().holds(groups::shards);
+        reports.own().measures(new LoadMeter(registry, System::nanoTime));
         reports.inform(groups);
         shardsOpen.complete(new RoutedShards.Open(
                 groups.router(), () -> tenants.clusterMap().usableShards()));
@@ -235,6 +236,11 @@ final class NodeStarter {
             OperatorRoutes routes)
             throws IOException {
         HttpRoutes http = config.admin().host().isEmpty() ? routes::all : routes::clients;
+        SqsProtocol sqs = new SqsProtocol(
+                tenants.directory(),
+                tenants.queueAdmin(),
+                clock::nowMs,
+                config.sqs().publicUrl());
         Gateway gateway = StartStep.await(
                 "binding gateway.tcpPort %d and gateway.httpPort %d on %s"
                         .formatted(
@@ -252,7 +258,7 @@ final class NodeStarter {
                         groups.router(),
                         meters,
                         http,
-                        List.of(new SqsProtocol(tenants.directory(), tenants.queueAdmin(), clock::nowMs)),
+                        List.of(sqs),
                         cluster::clientAddresses)));
         parts.add("gateway", () -> StartStep.await("closing the gateway", gateway.close()));
         tenants.chargeBodies(gateway.bodyMemory());

@@ -21,6 +21,7 @@ final class OwnReport {
     private final long reserveBytes;
     private final List<Supplier<List<ShardStatus>>> replicas = new CopyOnWriteArrayList<>();
     private volatile @Nullable Endpoints endpoints;
+    private volatile @Nullable LoadMeter load;
     private volatile boolean draining;
     private volatile boolean gridAnswers = true;
     private volatile int mostShards;
@@ -37,6 +38,10 @@ final class OwnReport {
     /** @param held replicas of logs that are open now, as they are when asked */
     void holds(Supplier<List<ShardStatus>> held) {
         replicas.add(held);
+    }
+
+    void measures(LoadMeter meter) {
+        load = meter;
     }
 
     void fits(int shardCount) {
@@ -83,6 +88,7 @@ final class OwnReport {
                 diskShort,
                 gridAnswers,
                 mostShards,
+                load == null ? null : load.read(),
                 all);
     }
 

@@ -12,6 +12,7 @@ public record SluiceConfig(
         ClusterSettings cluster,
         LogSettings log,
         GroupSettings groups,
+        SqsSettings sqs,
         MetricsSettings metrics,
         LoggingSettings logging) {
 
@@ -348,6 +349,14 @@ public record SluiceConfig(
                     64 << 20);
         }
     }
+
+    /** For clients of Amazon SQS. */
+    public record SqsSettings(
+            @Setting(
+                    value = "",
+                    pattern = "(https?://[^/?#@\\s]+/?)?",
+                    doc = "scheme, host and port of queue URLs; empty for those that the client used")
+            String publicUrl) {}
 
     /** What /metrics shows. */
     public record MetricsSettings(

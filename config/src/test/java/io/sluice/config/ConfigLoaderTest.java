@@ -28,6 +28,13 @@ class ConfigLoaderTest {
     }
 
     @Test
+    void refusesAPublicUrlWithoutASchemeOrWithAPath() {
+        for (String url : List.of("sqs.example.com", "https://example.com/sqs")) {
+            assertThat(refused("", Map.of("SLUICE_SQS_PUBLIC_URL", url))).hasMessageContaining("must match");
+        }
+    }
+
+    @Test
     void laterSourcesWinAndAreNamed() throws Exception {
         String yaml = "gateway:\n  tcpPort: 1001\n  httpPort: 1002\nlogging:\n  level: warn\n";
         LoadedConfig loaded = load(

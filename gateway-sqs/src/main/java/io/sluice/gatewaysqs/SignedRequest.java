@@ -106,6 +106,9 @@ final class SignedRequest implements RequestReceiver {
     }
 
     private String base() {
+        if (!loop.publicUrl().isEmpty()) {
+            return loop.publicUrl();
+        }
         boolean secure = request.isSSL() || "https".equals(request.getHeader("X-Forwarded-Proto"));
         return (secure ? "https://" : "http://") + request.getHeader("Host");
     }

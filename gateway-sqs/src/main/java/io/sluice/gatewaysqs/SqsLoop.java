@@ -34,6 +34,7 @@ final class SqsLoop implements LoopProtocol {
     private final QueueActions queues;
     private final QueueSetup setup;
     private final MoveTasks moves;
+    private final String publicUrl;
     /** By the id of the secret: when one of the two of a rotated key ends, only its own requests do. */
     private final Map<Long, KeySession> sessions = new HashMap<>();
 
@@ -44,7 +45,8 @@ final class SqsLoop implements LoopProtocol {
             Directory directory,
             QueueAdmin admin,
             LongSupplier nowMs,
-            SequenceNumbers sequences) {
+            SequenceNumbers sequences,
+            String publicUrl) {
         this.services = services;
         this.directory = directory;
         this.nowMs = nowMs;
@@ -53,6 +55,7 @@ final class SqsLoop implements LoopProtocol {
         this.queues = new QueueActions(directory, admin, nowMs);
         this.setup = new QueueSetup(admin, queues);
         this.moves = new MoveTasks(admin);
+        this.publicUrl = publicUrl;
     }
 
     @Override
@@ -85,6 +88,10 @@ final class SqsLoop implements LoopProtocol {
         return result instanceof AuthResult.Refused refused && refused.code().retryable()
                 ? Fault.of(refused.code(), refused.message())
                 : new Fault(Code.INVALID_CLIENT_TOKEN_ID, "The security token included in the request is invalid.");
+    }
+
+    String publicUrl() {
+        return publicUrl;
     }
 
     Directory directory() {

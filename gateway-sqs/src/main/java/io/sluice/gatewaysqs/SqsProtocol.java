@@ -24,13 +24,18 @@ public final class SqsProtocol implements GatewayProtocol {
     private final QueueAdmin admin;
     private final LongSupplier nowMs;
     private final SequenceNumbers sequences;
+    private final String publicUrl;
 
-    /** @param nowMs the time that all nodes agree on */
-    public SqsProtocol(Directory directory, QueueAdmin admin, LongSupplier nowMs) {
+    /**
+     * @param nowMs the time that all nodes agree on
+     * @param publicUrl what queue URLs begin with; empty for the address that each client used
+     */
+    public SqsProtocol(Directory directory, QueueAdmin admin, LongSupplier nowMs, String publicUrl) {
         this.directory = directory;
         this.admin = admin;
         this.nowMs = nowMs;
         this.sequences = new SequenceNumbers(nowMs);
+        this.publicUrl = publicUrl.replaceFirst("/$", "");
     }
 
     @Override
@@ -58,6 +63,6 @@ public final class SqsProtocol implements GatewayProtocol {
 
     @Override
     public LoopProtocol open(LoopServices services) {
-        return new SqsLoop(services, directory, admin, nowMs, sequences);
+        return new SqsLoop(services, directory, admin, nowMs, sequences, publicUrl);
     }
 }

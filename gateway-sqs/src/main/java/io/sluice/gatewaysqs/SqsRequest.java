@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param accessKeyId public part of the key that signed it
  * @param tenant as it is now
  * @param region that the client believes to be in
- * @param base scheme and host that the client reached
+ * @param base scheme and host of queue URLs
  * @param traceHeader of the whole request, for messages that have none of their own; or empty
  */
 record SqsRequest(

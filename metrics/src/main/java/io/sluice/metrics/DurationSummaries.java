@@ -6,6 +6,7 @@ import io.prometheus.metrics.model.snapshots.MetricMetadata;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.prometheus.metrics.model.snapshots.SummarySnapshot;
+import io.prometheus.metrics.model.snapshots.SummarySnapshot.SummaryDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Unit;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,13 @@ final class DurationSummaries implements MultiCollector {
         return family.points().computeIfAbsent(labels, key -> new DurationSummary(key, clockNs.getAsLong()));
     }
 
+    List<SummaryDataPointSnapshot> read(String name) {
+        Family family = families.get(name);
+        return family == null
+                ? List.of()
+                : family.snapshot(name, clockNs.getAsLong()).getDataPoints();
+    }
+
     void remove(String name, Labels labels) {
         Family family = families.get(name);
         if (family != null) {
@@ -50,7 +58,7 @@ final class DurationSummaries implements MultiCollector {
     }
 
     private record Family(String description, Map<Labels, DurationSummary> points) {
-        MetricSnapshot snapshot(String name, long nowNs) {
+        SummarySnapshot snapshot(String name, long nowNs) {
             return new SummarySnapshot(
                     new MetricMetadata(name + "_seconds", description, Unit.SECONDS),
                     points.values().stream().map(point -> point.collect(nowNs)).toList());

@@ -116,6 +116,24 @@ public final class MicrometerMeters implements Meters, AutoCloseable {
         }
     }
 
+    /**
+     * One series of a timer.
+     *
+     * @param tag the value of its tag
+     * @param p99Seconds of the last half minute to minute; NaN where nothing was recorded then
+     */
+    public record Durations(String tag, double sumSeconds, double p99Seconds) {}
+
+    /** Reads all series of a timer that has one tag. */
+    public List<Durations> durations(String name) {
+        return summaries.read(Series.fullName(name, "_seconds")).stream()
+                .map(point -> new Durations(
+                        point.getLabels().getValue(0),
+                        point.getSum(),
+                        point.getQuantiles().get(1).getValue()))
+                .toList();
+    }
+
     /** Everything in Prometheus' text format. Reads all gauges; not for an event loop that serves messages. */
     public String scrape() {
         return registry.scrape();

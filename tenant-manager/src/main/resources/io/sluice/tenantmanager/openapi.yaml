@@ -3053,6 +3053,14 @@ components:
         freeDiskBytes:
           description: Where the data of the node is; null while it is not known.
           type: ["integer", "null"]
+        heapBytes:
+          description: In use, garbage included. Like the next two only in `/v1/cluster`, while the node answers.
+          type: integer
+        maxHeapBytes:
+          type: integer
+        appendP99Ms:
+          description: Of a write and force in its slowest log, over the last 30 to 60 s; null without a write.
+          type: ["number", "null"]
     Shard:
       description: One replicated log; `control` is that of tenants and definitions.
       type: object
@@ -3063,6 +3071,11 @@ components:
         leader:
           type: string
           description: Id of a node, or empty while there is none.
+        busy:
+          description: >-
+            Share of the last seconds, 0 to 1, in which its leader could hand no further entry to the log. Only in
+            `/v1/cluster`; null for `control`, and without a leader.
+          type: ["number", "null"]
         diskBytes:
           type: integer
         replicas:

@@ -67,7 +67,7 @@ public record QueueNames(String account, String home, Set<String> groups) {
         return plain ? queue.queue() : prefixed;
     }
 
-    /** @param base scheme and host that the client reached */
+    /** @param base scheme and host of queue URLs */
     public String url(String base, QueueAddress queue) {
         return base + "/" + account + "/" + name(queue);
     }

@@ -64,10 +64,26 @@ final class OperatorHandlers {
         request.answer(
                 200,
                 new JsonObject()
-                        .put("nodes", Views.array(cluster.nodes(), OperatorHandlers::node))
-                        .put("shards", Views.array(cluster.shards(), OperatorHandlers::shard))
+                        .put("nodes", Views.array(cluster.nodes(), this::nodeWithLoad))
+                        .put("shards", Views.array(cluster.shards(), this::shardWithLoad))
                         .put("changing", new JsonArray(state.cluster().unsettled()))
                         .put("leaving", state.cluster().leaving()));
+    }
+
+    private JsonObject nodeWithLoad(ClusterView.Node node) {
+        ClusterView.Load load = cluster.load(node.id());
+        if (load == null) {
+            return node(node);
+        }
+        return node(node)
+                .put("heapBytes", load.heapBytes())
+                .put("maxHeapBytes", load.maxHeapBytes())
+                .put("appendP99Ms", load.appendP99Ms() < 0 ? null : load.appendP99Ms());
+    }
+
+    private JsonObject shardWithLoad(ClusterView.Shard shard) {
+        ClusterView.Load load = cluster.load(shard.leader());
+        return shard(shard).put("busy", load == null ? null : load.busy().get(shard.name()));
     }
 
     static JsonObject node(ClusterView.Node node) {

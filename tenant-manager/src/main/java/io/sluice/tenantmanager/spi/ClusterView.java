@@ -2,6 +2,8 @@ package io.sluice.tenantmanager.spi;
 
 import io.sluice.config.LogSettings;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** What `GET /v1/cluster` and the endpoints of CONNECTED and onboarding answers show; `app` implements it. */
 public interface ClusterView {
@@ -13,6 +15,11 @@ public interface ClusterView {
     }
 
     List<Shard> shards();
+
+    /** Null where the node does not answer, or is still starting. */
+    default @Nullable Load load(String node) {
+        return null;
+    }
 
     /** How many data shards fit the heap of a node. */
     default int mostShards(String node) {
@@ -35,6 +42,15 @@ public interface ClusterView {
      * @param diskShort whether that is less than its reserve
      */
     record Node(String id, String tcp, String http, String ws, boolean alive, long freeDiskBytes, boolean diskShort) {}
+
+    /**
+     * How hard a node works.
+     *
+     * @param heapBytes in use, garbage included
+     * @param appendP99Ms of a write and force in its slowest log; -1 where it wrote nothing lately
+     * @param busy by the name of a data shard, the share of the time without room for another entry in flight
+     */
+    record Load(long heapBytes, long maxHeapBytes, double appendP99Ms, Map<String, Double> busy) {}
 
     record Shard(String name, String leader, List<Replica> replicas, long diskBytes) {}
 

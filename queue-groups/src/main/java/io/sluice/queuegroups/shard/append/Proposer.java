@@ -43,6 +43,10 @@ public final class Proposer {
     private final Listener listener;
     private final LongSupplier clockMs;
     private int inFlightCount;
+    /** Whether no further entry may be in flight, since {@link #changedNs}. */
+    private boolean busy;
+
+    private long changedNs;
     /** Whether the time of acks that wait runs. */
     private boolean patient;
 
@@ -58,8 +62,12 @@ public final class Proposer {
         void completed(List<Pending> commands, Entry entry, @Nullable Throwable failure);
     }
 
-    /** @param sizeBytes bytes of the entry @param sinceNs when it was appended @param latencyNs from then to applied */
-    public record Entry(int sizeBytes, long sinceNs, long latencyNs) {}
+    /**
+     * @param sinceNs when it was appended
+     * @param latencyNs from then to applied
+     * @param busyNs for how long no further entry could be appended until this one completed
+     */
+    public record Entry(int sizeBytes, long sinceNs, long latencyNs, long busyNs) {}
 
     public Proposer(
             Context context,
@@ -123,13 +131,21 @@ public final class Proposer {
         ByteBuffer entry = pack(commands);
         int sizeBytes = entry.remaining();
         long startNs = System.nanoTime();
-        inFlightCount++;
+        countInFlight(1, startNs);
         appended(entry)
                 .whenComplete((index, failure) -> context.runOnContext(now -> {
-                    inFlightCount--;
-                    listener.completed(commands, new Entry(sizeBytes, startNs, System.nanoTime() - startNs), failure);
+                    long endNs = System.nanoTime();
+                    long busyNs = busy ? endNs - changedNs : 0;
+                    countInFlight(-1, endNs);
+                    listener.completed(commands, new Entry(sizeBytes, startNs, endNs - startNs, busyNs), failure);
                     pump();
                 }));
+    }
+
+    private void countInFlight(int change, long nowNs) {
+        inFlightCount += change;
+        busy = inFlightCount >= inFlightEntries();
+        changedNs = nowNs;
     }
 
     /** What the log refuses at once has failed too: its place in flight must come free. */

@@ -17,6 +17,7 @@ public final class ShardMeters {
     private final Counter bytes;
     private final Counter failedCommands;
     private final Timer append;
+    private final Timer busy;
 
     public ShardMeters(Meters meters, int shard, NodeFigures tenants) {
         this.tenants = tenants;
@@ -27,6 +28,7 @@ public final class ShardMeters {
         failedCommands = meters.counter(
                 "sluice_shard_failed_commands_total", "Commands that could not be logged", "shard", number);
         append = meters.timer("sluice_shard_append_seconds", "Time from append to applied", "shard", number);
+        busy = meters.timer("sluice_shard_busy_seconds", "Time without room for an entry in flight", "shard", number);
     }
 
     /** What every replica shows, leader or not. */
@@ -57,6 +59,9 @@ public final class ShardMeters {
         commands.add(logged.size());
         bytes.add(entry.sizeBytes());
         append.record(entry.latencyNs());
+        if (entry.busyNs() > 0) {
+            busy.record(entry.busyNs());
+        }
         int first = 0;
         for (int next = 1; next <= logged.size(); next++) {
             if (next == logged.size() || tenantId(logged, next) != tenantId(logged, first)) {

@@ -22,6 +22,7 @@ class ProposerTest {
     private static final long VICTIM = 2;
 
     private long nowMs;
+    private final List<Boolean> wasBusy = new ArrayList<>();
     private final List<Integer> entryBytes = new ArrayList<>();
     private final List<CompletableFuture<Long>> appended = new ArrayList<>();
     private final FairQueue queue = new FairQueue(16 << 10, tenant -> 1, () -> nowMs);
@@ -33,7 +34,7 @@ class ProposerTest {
             queue,
             new Proposer.Limits(256 << 10, 2),
             () -> nowMs,
-            (commands, entry, failure) -> {});
+            (commands, entry, failure) -> wasBusy.add(entry.busyNs() != 0));
 
     @Test
     void floodsAloneGetLargeEntriesTwoAtATime() {
@@ -61,6 +62,17 @@ class ProposerTest {
         finishOne();
         assertThat(appended).hasSize(2);
         assertThat(entryBytes.get(entryBytes.size() - 1)).isGreaterThan(250 << 10);
+    }
+
+    @Test
+    void isBusyOnlyWhileNoFurtherEntryMayBeInFlight() {
+        flood();
+        proposer.pump();
+        while (!appended.isEmpty()) {
+            finishOne();
+        }
+
+        assertThat(wasBusy).contains(true).endsWith(false);
     }
 
     @Test
