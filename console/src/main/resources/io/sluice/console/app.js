@@ -23,6 +23,7 @@ const MENU = [
 const KEYS = { n: "now", t: "tenants", o: "connections", c: "cluster", p: "plans", h: "history" };
 /** Parts of the address go into requests. With `..`, a link could send the credential to any path of this host. */
 const NAME = /^[\w-][\w.-]*$/;
+const THEME = "sluice.theme";
 const ROOT = document.getElementById("app");
 
 /** `#tenant/acme/limits?range=24h` means page, path and filters. */
@@ -62,6 +63,8 @@ function frame(at) {
       <a class="brand" href="#now">Sluice</a>
       ${api.isOperator() ? html`${menu(at.page)} ${find()}` : html`<span class="faint end">key ${api.me.key}</span>`}
       ${state()}
+      <button class="quiet" title="Light or dark" aria-label="Switch between light and dark" @click=${switchTheme}>
+        ◐</button>
       <button class="quiet" @click=${leave}>Sign out</button>
     </header>
     ${live.state === "lost" ? outdated() : nothing}
@@ -92,6 +95,18 @@ function state() {
   const text = { live: `${node}live`, paused: "paused", lost }[live.state];
   return html`<button class="state ${live.state}" title="Pause or go on (p)" aria-live="polite" @click=${pause}>
     ${text}</button>`;
+}
+
+/** A choice is kept only where it differs from the system's, so switching back follows the system again. */
+function switchTheme() {
+  const other = matchMedia("(prefers-color-scheme: dark)").matches ? "light" : "dark";
+  localStorage.setItem(THEME, localStorage.getItem(THEME) === other ? "" : other);
+  showTheme();
+  update();
+}
+
+function showTheme() {
+  document.documentElement.style.colorScheme = localStorage.getItem(THEME) ?? "";
 }
 
 /** Finds tenants by the beginning of their name. */
@@ -182,6 +197,8 @@ function focusRow(step) {
   rows[rows.indexOf(document.activeElement.closest("tr")) + step]?.querySelector("a, button")?.focus();
 }
 
+showTheme();
+addEventListener("storage", showTheme);
 ROOT.replaceChildren();
 ui.onChange(update);
 store.onChange(update);

@@ -2,7 +2,7 @@
 
 import { html, nothing } from "../lit-html.js";
 import { call } from "../api.js";
-import { bytes, count } from "../format.js";
+import { bytes, count, duration, percent } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
 
@@ -23,6 +23,9 @@ function nodes({ nodes: all, leaving }) {
     ["Node", (node) => node.id],
     ["State", (node) => state(node, leaving)],
     ["Free disk", (node) => bytes(node.freeDiskBytes), "number"],
+    ["Heap", (node) => (node.heapBytes ? `${bytes(node.heapBytes)} of ${bytes(node.maxHeapBytes)}` : "–"),
+      "number wide"],
+    ["Append p99", (node) => duration(node.appendP99Ms), "number wide"],
     ["Clients (TCP)", (node) => node.tcp || "takes none", "wide"],
     ["HTTP", (node) => node.http, "wide"],
     ["", ({ id }) => (all.length > 3 ? html`<button class="quiet" @click=${remove(id)}>Remove…</button>` : nothing)],
@@ -51,10 +54,12 @@ function shards({ nodes: all, shards: logs }) {
   const columns = [
     ["Shard", (shard) => shard.name],
     ...all.map((node) => [node.id, (shard) => replica(shard, node)]),
+    ["Busy", ({ busy }) => (busy === null ? "–" : percent(busy)), "number"],
     ["On disk", (shard) => bytes(shard.diskBytes), "number"],
   ];
   return html`${ui.table(columns, logs)}
-    <p class="faint">● leads, ○ votes, ◌ follows without a vote</p>`;
+    <p class="faint">● leads, ○ votes, ◌ follows without a vote.
+      A shard is busy while new messages have to wait for earlier writes.</p>`;
 }
 
 function replica(shard, { id: node, alive }) {

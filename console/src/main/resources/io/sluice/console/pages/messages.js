@@ -19,6 +19,7 @@ export function messages(data, group, queue, query) {
   const after = query.get("after") ?? "0";
   const path = `tenants/${tenant}/groups/${group}/queues/${queue}/messages?state=${state}&limit=${PAGE}&after=${after}`;
   const here = `#tenant/${tenant}/queues/${group}/${queue}`;
+  const first = `${here}?${new URLSearchParams({ state, find: query.get("find") ?? "" })}`;
   const definition = data.groups.find(({ name }) => name === group)?.queues.find(({ name }) => name === queue);
   const dead = deadLetters(data, group, queue);
   return html`
@@ -31,13 +32,35 @@ export function messages(data, group, queue, query) {
     ${state === "ready" ? dead.sendBack() : nothing}
     ${isOperator() ? lookInside(tenant, `${group}/${queue}`) : nothing}
     ${ui.loaded(use(`${path} ${dead.progress}`, 0, () => get(path)), (page) => html`
-      ${ui.table(columns(dead.columns(state)), page.messages, "There is no message here.")}
+      ${isOperator() || page.messages.length === 0
+        ? ui.table(columns(dead.columns(state)), page.messages, "There is no message here.")
+        : filtered(page.messages, columns(dead.columns(state)), here, query, `${group}-${queue}.json`)}
       <p class="buttons">
-        ${after === "0" ? nothing : html`<a class="button" href="${here}?state=${state}">From the beginning</a>`}
+        ${after === "0" ? nothing : html`<a class="button" href=${first}>From the beginning</a>`}
         ${page.next === null
           ? nothing
-          : html`<a class="button" href="${here}?state=${state}&after=${page.next}">Next</a>`}
+          : html`<a class="button" href="${first}&after=${page.next}">Next</a>`}
       </p>`)}`;
+}
+
+/** The loaded messages whose key, headers or body contain what was typed. */
+function filtered(loaded, shownColumns, here, query, fileName) {
+  const find = (query.get("find") ?? "").toLowerCase();
+  const shown = loaded.filter(({ key = "", body = "", headers = {} }) =>
+    [key, body, ...Object.entries(headers).flat()].join("\n").toLowerCase().includes(find));
+  return html`<p class="buttons">
+      ${ui.filter(here.slice(1), query, "Filter by key, header or body")}
+      <button ?disabled=${shown.length === 0} @click=${() => download(fileName, shown)}>Download</button>
+      <span class="faint">${shown.length} of ${loaded.length} on this page. Other pages are not searched.
+        ${shown.some(({ cut }) => cut) ? "Long bodies are cut, also in the download." : nothing}</span>
+    </p>
+    ${ui.table(shownColumns, shown, "No message on this page matches.")}`;
+}
+
+function download(name, shown) {
+  const href = URL.createObjectURL(new Blob([JSON.stringify(shown, null, 2)], { type: "application/json" }));
+  Object.assign(document.createElement("a"), { href, download: name }).click();
+  URL.revokeObjectURL(href);
 }
 
 function lookInside(tenant, address) {

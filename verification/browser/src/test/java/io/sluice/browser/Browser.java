@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -106,6 +108,16 @@ final class Browser implements AutoCloseable {
                     found.get(0).click();
                     return true;
                 });
+    }
+
+    /** Clicks the button that saves this file, and returns the file's text. */
+    String download(String button, Path file) throws IOException {
+        driver.executeCdpCommand(
+                "Browser.setDownloadBehavior",
+                Map.of("behavior", "allow", "downloadPath", String.valueOf(file.getParent())));
+        click(button);
+        waiting(file + " is saved").until(any -> file.toFile().length() > 0);
+        return Files.readString(file);
     }
 
     /** Answers a question with its red button. */

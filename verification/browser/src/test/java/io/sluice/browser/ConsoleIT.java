@@ -9,6 +9,7 @@ import io.sluice.protocol.Message;
 import io.sluice.testkit.SluiceExtension;
 import io.sluice.testkit.Tenant;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** What people do in the console, each from the sign-in on. */
@@ -115,11 +117,13 @@ class ConsoleIT {
     }
 
     @Test
-    void anOperatorLooksInsideAndTheTenantSeesWhy(LocalCluster cluster, Tenant shop) throws Exception {
+    void anOperatorLooksInsideAndTheTenantSeesWhy(LocalCluster cluster, Tenant shop, @TempDir Path folder)
+            throws Exception {
         shop.createQueue("orders/created");
         try (var client = shop.connect();
                 var orders = client.publisher("orders")) {
             orders.publish("created", Message.of("order 4711")).get(30, TimeUnit.SECONDS);
+            orders.publish("created", Message.of("order 12").withKey("Ada")).get(30, TimeUnit.SECONDS);
         }
         signInAsOperator(cluster.node(0));
         // What is no name must not get into a request.
@@ -129,6 +133,13 @@ class ConsoleIT {
         browser.enter();
         browser.otherTab();
         browser.sees("order 4711");
+        browser.type("find", "ada");
+        browser.sees("1 of 2 on this page");
+        assertThat(browser.text()).contains("order 12").doesNotContain("order 4711");
+        assertThat(browser.download("Download", folder.resolve("orders-created.json")))
+                .contains("order 12")
+                .doesNotContain("order 4711");
+        assertThat(browser.barriers()).isEmpty();
         browser.click("Keys");
         browser.sees("ticket 17");
         browser.click("History");
@@ -278,6 +289,22 @@ class ConsoleIT {
                         .isEmpty();
             }
         }
+    }
+
+    @Test
+    void theClusterPageShowsTheLoadInTheChosenTheme(LocalCluster cluster) throws Exception {
+        browser.colours("light");
+        signInAsOperator(cluster.node(0));
+        browser.click("◐");
+        signInAsOperator(cluster.node(0));
+        browser.go("cluster");
+        browser.sees("MB of ");
+        browser.sees(" %");
+        assertThat(browser.first("html").getCssValue("color-scheme")).isEqualTo("dark");
+        assertThat(browser.barriers()).isEmpty();
+        browser.click("◐");
+        assertThat(browser.first("html").getCssValue("color-scheme")).isEqualTo("light dark");
+        assertThat(browser.complaints()).isEmpty();
     }
 
     @Test
