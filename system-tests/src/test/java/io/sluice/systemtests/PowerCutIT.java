@@ -3,13 +3,10 @@ package io.sluice.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.log.spi.CrashFiles;
-import io.vertx.core.Vertx;
-import io.vertx.junit5.VertxTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dsluice.test.seed=…} repeats a run.
  */
 @Timeout(300)
-@VertxTest
 class PowerCutIT {
     private static final int CUTS = Integer.getInteger("sluice.test.cuts", 12);
     private static final int SEEDS_WITHOUT_FORCE = 150;
@@ -32,13 +28,6 @@ class PowerCutIT {
     private final History history = new History();
     private final ShardClient.Progress progress = new ShardClient.Progress();
     private int boot;
-
-    private Vertx vertx;
-
-    @BeforeEach
-    void use(Vertx vertx) {
-        this.vertx = vertx;
-    }
 
     @Test
     void keepsEveryConfirmedMessageOverPowerCuts() throws Exception {
@@ -61,7 +50,7 @@ class PowerCutIT {
         if (random.nextInt(4) == 0) {
             failWhileRecovering(files, random);
         }
-        try (ShardsNode node = ShardsNode.start(vertx, dir, files, ++boot, MANY_SEGMENTS)) {
+        try (ShardsNode node = ShardsNode.start(dir, files, ++boot, MANY_SEGMENTS)) {
             ShardClient.open(node, history, progress);
             files.crashAfter(1 + random.nextInt(300));
             node.fatal().get(90, TimeUnit.SECONDS);
@@ -71,7 +60,7 @@ class PowerCutIT {
 
     private void failWhileRecovering(CrashFiles files, Random random) {
         files.crashAfter(1 + random.nextInt(12));
-        try (ShardsNode node = ShardsNode.start(vertx, dir, files, ++boot, MANY_SEGMENTS)) {
+        try (ShardsNode node = ShardsNode.start(dir, files, ++boot, MANY_SEGMENTS)) {
             assertThat(node.fatal()).succeedsWithin(90, TimeUnit.SECONDS);
         } catch (IOException e) {
             assertThat(files.isCrashed()).as("the node did not start: %s", e).isTrue();
@@ -80,7 +69,7 @@ class PowerCutIT {
     }
 
     private void liveToTheEnd(CrashFiles files, int segmentBytes) throws IOException {
-        try (ShardsNode node = ShardsNode.start(vertx, dir, files, ++boot, segmentBytes)) {
+        try (ShardsNode node = ShardsNode.start(dir, files, ++boot, segmentBytes)) {
             ShardClient client = ShardClient.open(node, history, progress);
             int confirmed = history.confirmedCount();
             Eventually.holds(() -> history.confirmedCount() > confirmed + 100, () -> "nothing confirmed: " + history);
@@ -93,7 +82,7 @@ class PowerCutIT {
     @Test
     void endsWhenAForceFailsAndHasConfirmedNothingOfIt() throws Exception {
         CrashFiles files = new CrashFiles(1);
-        try (ShardsNode node = ShardsNode.start(vertx, dir, files, ++boot, MANY_SEGMENTS)) {
+        try (ShardsNode node = ShardsNode.start(dir, files, ++boot, MANY_SEGMENTS)) {
             ShardClient.open(node, history, progress);
             Eventually.holds(() -> history.confirmedCount() > 500, () -> "not confirmed: " + history);
             files.failForce();
@@ -107,9 +96,7 @@ class PowerCutIT {
     @Test
     void findsWhatIsLostWhenForcingDoesNothing() throws Exception {
         for (long seed = 1; seed <= SEEDS_WITHOUT_FORCE; seed++) {
-            PowerCutIT run = new PowerCutIT();
-            run.use(vertx);
-            if (run.lostWithoutForce(dir.resolve("seed" + seed), seed) > 0) {
+            if (new PowerCutIT().lostWithoutForce(dir.resolve("seed" + seed), seed) > 0) {
                 return;
             }
         }
@@ -121,7 +108,7 @@ class PowerCutIT {
     private long lostWithoutForce(Path folder, long seed) throws Exception {
         dir = folder;
         CrashFiles files = new CrashFiles(seed);
-        try (ShardsNode node = ShardsNode.start(vertx, dir, files, ++boot, ONE_SEGMENT)) {
+        try (ShardsNode node = ShardsNode.start(dir, files, ++boot, ONE_SEGMENT)) {
             files.ignoreForce();
             ShardClient.open(node, history, progress);
             Eventually.holds(() -> history.confirmedCount() > 500, () -> "not confirmed: " + history);

@@ -21,6 +21,7 @@ import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,14 +38,15 @@ final class ShardsNode implements AutoCloseable {
     private static final int RESUME_GRACE_MS = 100;
     private static final GroupSettings GROUPS = new GroupSettings(4 << 20, 1, 1_000, 3_600_000, 10_000);
 
-    final Vertx vertx;
+    /** Its own: a start that the power cut interrupts leaves its verticles and codecs behind. */
+    final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setWorkerPoolSize(4));
+
     private final CompletableFuture<Throwable> fatal = new CompletableFuture<>();
     private final MicrometerMeters meters = new MicrometerMeters(10, 10);
     private final LogNode logs;
     private final QueueGroups groups;
 
-    private ShardsNode(Vertx vertx, LogNodeOptions options, int boot) throws IOException {
-        this.vertx = vertx;
+    private ShardsNode(LogNodeOptions options, int boot) throws IOException {
         LogNode started = null;
         try {
             started = LogNodes.start(options, meters, this::onFatal);
@@ -76,11 +78,10 @@ final class ShardsNode implements AutoCloseable {
      * @param segmentBytes size of a segment, and half of what is logged between snapshots
      * @throws IOException when the logs can't be opened, or fail before the queue is there
      */
-    static ShardsNode start(Vertx vertx, Path folder, FileLayer files, int boot, int segmentBytes) throws IOException {
+    static ShardsNode start(Path folder, FileLayer files, int boot, int segmentBytes) throws IOException {
         LogSettings settings = new LogSettings(
                 1, segmentBytes, 2, 256 << 10, 32 << 10, 2, 1 << 20, 2L * segmentBytes, 30, 32 << 20, 1 << 20);
         return new ShardsNode(
-                vertx,
                 LogNodeOptions.of("n1", "test", "127.0.0.1", 0, folder, settings)
                         .withFiles(files),
                 boot);
@@ -144,7 +145,7 @@ final class ShardsNode implements AutoCloseable {
         if (opened != null) {
             opened.close();
         }
-
+        vertx.close().toCompletionStage().toCompletableFuture().join();
         meters.close();
     }
 
