@@ -16,6 +16,7 @@ import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import io.sluice.tenantmanager.api.TenantChange;
+import io.sluice.tenantmanager.control.AuditRecord;
 import io.sluice.tenantmanager.control.ControlCommand;
 import io.sluice.tenantmanager.control.ControlResult;
 import io.sluice.tenantmanager.control.NodeCommand;
@@ -135,7 +136,7 @@ public final class TenantManager implements AutoCloseable {
                 replicaCount,
                 parts.keys().ids(),
                 newSecret);
-        return control.propose(enter, "sluice", "")
+        return control.propose(enter, AuditRecord.NODES, "")
                 .map(result -> result instanceof ControlResult.Refused refused ? refused.message() : "");
     }
 
@@ -144,7 +145,7 @@ public final class TenantManager implements AutoCloseable {
      * could not be put on record: say it again.
      */
     public Future<Void> settle(String log, ClusterMap map) {
-        return control.propose(new NodeCommand.SettleLog(log, map.change()), "sluice", "")
+        return control.propose(new NodeCommand.SettleLog(log, map.change()), AuditRecord.NODES, "")
                 .mapEmpty();
     }
 

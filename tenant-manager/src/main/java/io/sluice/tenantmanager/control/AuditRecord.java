@@ -15,7 +15,7 @@ public record AuditRecord(
     /** How {@code who} begins for a tenant's key. */
     public static final String KEY = "key ";
 
-    /** {@code who} of what the nodes do by themselves. */
+    /** The value of {@code who} for changes that the nodes make by themselves. */
     public static final String NODES = "sluice";
 
     /** Whether it is about that tenant or something of it. A plan or a node may have the same name. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * is never refused. Safe for any thread.
  */
 public final class QueueMemory {
-    /** Of an empty queue in the control state, the directory and its shard. */
+    /** The heap that an empty queue takes in the control state, the directory and its shard. */
     private static final int QUEUE_BYTES = 4 << 10;
 
     private static final int HEAP_SHARE = 4;

@@ -17,7 +17,7 @@ import java.util.Queue;
  */
 final class History {
     private static final int COLUMNS = Column.ALL.size();
-    /** Of a peak, so much counts a second later. */
+    /** A tenant's peak load shrinks by this factor each second. */
     private static final double FADING = 0.99;
 
     private final int stepSeconds;

@@ -47,17 +47,7 @@ final class ClientLimitsBench implements Callable<Integer> {
         try {
             for (int size : sizes) {
                 try (Bed bed = Bed.start(options, size)) {
-                    // Nodes that have compiled nothing yet are slower than the highest rate.
-                    try (Pair warming = new Pair(
-                            bed,
-                            "warmup",
-                            bed.onboard("warmup", List.of("q"), new JsonObject()),
-                            "q",
-                            256,
-                            PublisherOptions.DEFAULT)) {
-                        warming.sender().steady(5_000, WARMUP_NS);
-                        warming.settle();
-                    }
+                    warmUp(bed);
                     for (PublishWay way : ways) {
                         measure(bed, vertx, size, way);
                     }
@@ -68,6 +58,15 @@ final class ClientLimitsBench implements Callable<Integer> {
         }
         Report.print(table, broken ? "a limit does not hold" : "all limits hold");
         return broken ? 1 : 0;
+    }
+
+    /** Nodes that have compiled nothing yet are slower than the highest rate. */
+    private static void warmUp(Bed bed) throws Exception {
+        String key = bed.onboard("warmup", List.of("q"), new JsonObject());
+        try (Pair warming = new Pair(bed, "warmup", key, "q", 256, PublisherOptions.DEFAULT)) {
+            warming.sender().steady(5_000, WARMUP_NS);
+            warming.settle();
+        }
     }
 
     /** A tenant for each rate, all at the same time. */

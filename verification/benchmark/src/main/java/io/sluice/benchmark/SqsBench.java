@@ -199,7 +199,7 @@ final class SqsBench implements Callable<Integer> {
         }
         medians.add("heap of an idle long poll, kB", (server.liveKb() - heapKb) / (double) polls, Medians::plain);
         medians.add("its resident memory, kB", (residentKb(server) - residentKb) / (double) polls, Medians::plain);
-        // Until each has ended and begun again.
+        // Warm-up: in each round, every poll ends and begins again.
         Thread.sleep(LONGEST_WAIT_SECONDS * 1_000L * warmupRuns);
         for (int run = 0; run < options.runs(); run++) {
             ThreadFigures before = ThreadFigures.of(server.node().pid(), server.cpuNs());

@@ -31,7 +31,7 @@ public final class Proposer {
     /** Of an entry while a tenant below its share is served. */
     private static final int SMALL_BATCH_BYTES = 64 << 10;
 
-    /** Of an entry's room for each command: the time to apply and answer a small one does not depend on its size. */
+    /** Each command takes at least this much of an entry's room, since even a tiny one takes time to apply. */
     private static final int LEAST_ROOM_BYTES = 256;
 
     private static final long PATIENCE_MS = 5;
