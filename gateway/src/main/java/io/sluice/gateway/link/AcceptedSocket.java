@@ -2,7 +2,6 @@ package io.sluice.gateway.link;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOption;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.EventExecutor;
 import io.sluice.gateway.api.ClientNetwork;
@@ -62,9 +61,7 @@ public final class AcceptedSocket {
      * @param firstMs time for a whole HTTP request head, or until a protocol of ours looks after the time itself
      */
     public static void open(Channel channel, SocketLimits limits, EventExecutor timer, long firstMs) {
-        // One read a turn of the loop: a client that floods must not keep the others on the loop waiting for sixteen of
-        // its reads.
-        channel.config().setOption(ChannelOption.MAX_MESSAGES_PER_READ, 1);
+        ReadSizes.install(channel);
         AcceptedSocket socket = new AcceptedSocket(channel, timer, firstMs);
         SocketLimits.Entry entry = limits.enter(network(channel.remoteAddress()), socket::displace);
         socket.entry = entry;

@@ -46,6 +46,7 @@ public final class TcpWire implements Wire {
     @Override
     public void open(ClientConnection connection, WireReceiver receiver) {
         outflow.whenWritable(connection::writable);
+        ReadSizes.bound(channel(), inflow::mostReadBytes);
         socket.handler(bytes -> Guard.serve(this, () -> receiver.read(((BufferInternal) bytes).getByteBuf())));
         socket.closeHandler(end -> {
             inflow.close();

@@ -3,7 +3,6 @@ package io.sluice.gateway.link;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
@@ -92,11 +91,11 @@ public final class WebSocketWire implements Wire {
         WebSocketInflow.start(pipeline, messages, connection);
         PingAnswers.start(context(), outflow, () -> connection.received(0));
         if (endpoint.text()) {
-            readAtMost(TEXT_READ_BYTES);
+            ReadSizes.bound(channel(), () -> TEXT_READ_BYTES);
             gatherWrites(pipeline);
             readText(connection, receiver);
         } else {
-            readAtMost(BINARY_READ_BYTES);
+            ReadSizes.bound(channel(), () -> BINARY_READ_BYTES);
             socket.frameHandler(frame -> readBinary(frame, connection, receiver));
         }
         socket.pongHandler(pong -> connection.received(0));
@@ -211,16 +210,6 @@ public final class WebSocketWire implements Wire {
         pipeline.addFirst(
                 "flushConsolidation",
                 new FlushConsolidationHandler(FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true));
-    }
-
-    /**
-     * Bounds one read, for messages that cost much more than their bytes: a turn of the loop takes one read of each
-     * client.
-     */
-    private void readAtMost(int bytes) {
-        channel()
-                .config()
-                .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(64, bytes / 4, bytes).maxMessagesPerRead(1));
     }
 
     @Override

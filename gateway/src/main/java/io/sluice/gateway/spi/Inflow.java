@@ -24,6 +24,12 @@ public final class Inflow {
      */
     private static final int MOST_UNCHARGED_BYTES = 64 * 1024;
 
+    /** A tenant gets full reads while it has room for so many of them. */
+    private static final int READS_AHEAD = 16;
+
+    private static final int READ_BYTES = 64 * 1024;
+    private static final int SMALL_READ_BYTES = 4 * 1024;
+
     private final ConnectionMemory memory;
     private final Reading reading;
     private final LongSupplier nowNs;
@@ -110,6 +116,14 @@ public final class Inflow {
     /** Whether there is memory for all of the frame that was read in part. */
     public boolean isWhole() {
         return whole;
+    }
+
+    /**
+     * How much the next read may bring. It is charged afterwards, so hundreds of full reads would take a tenant far
+     * beyond its share, and end its connections.
+     */
+    public int mostReadBytes() {
+        return whole || !memory.received().isShortOf(READS_AHEAD * READ_BYTES) ? READ_BYTES : SMALL_READ_BYTES;
     }
 
     /** Stops reading for this time: the client sends more than can be taken. */

@@ -3,6 +3,7 @@ package io.sluice.gateway.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -42,6 +43,14 @@ final class AcceptedSocketTest {
     void loopTakesOneReadOfEachClientATurn() {
         assertThat(channel.config().getOption(ChannelOption.MAX_MESSAGES_PER_READ))
                 .isEqualTo(1);
+    }
+
+    @Test
+    void readsCanBeBoundedAfterTheFirstOne() {
+        var reads = channel.unsafe().recvBufAllocHandle();
+        assertThat(reads.guess()).isGreaterThan(100);
+        ReadSizes.bound(channel, () -> 100);
+        assertThat(reads.allocate(UnpooledByteBufAllocator.DEFAULT).capacity()).isEqualTo(100);
     }
 
     /** Vert.x closes a channel when the client has read what was written, which may be never. */

@@ -57,6 +57,18 @@ final class InflowTest {
         assertThat(neighbour.wire.reads).isTrue();
     }
 
+    @Test
+    void hundredsOfClientsThatBeginLargeFramesKeepTheirConnections() {
+        for (int i = 0; i < 480; i++) {
+            Client client = new Client(1 + i % 4);
+            assertThat(client.inflow.readFrames(client.inflow.mostReadBytes(), MB))
+                    .isTrue();
+            assertThat(client.inflow.mostReadBytes() == 64 * 1024)
+                    .as("reads in full")
+                    .isEqualTo(client.wire.reads);
+        }
+    }
+
     /** Its acks come over the same socket. */
     @Test
     void clientIsReadHoweverMuchItHasNotTaken() {
