@@ -152,6 +152,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
 
     private void delivered(ShardEvent.Delivered delivered) {
         if (state == State.ACTIVE && delivered.epoch() == settles.epoch()) {
+            settles.delivered(delivered.count());
             if (missing.take(delivered)) {
                 timer.answered();
             } else {

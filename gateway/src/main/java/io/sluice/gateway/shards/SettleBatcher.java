@@ -14,10 +14,18 @@ import java.util.List;
  *
  * <p>Terms: a <em>frame</em> is one ACK or NACK of the client, numbered 1, 2, 3 … per handle; a SETTLE covers a number
  * of them. With {@link #MAX_IN_FLIGHT} commands under way settlements gather on, so that what is kept stays bounded by
- * what is checked out. <em>Confined to:</em> one event loop.
+ * what is checked out.
+ *
+ * <p>Other tenants wait while the shard applies a SETTLE, for a few microseconds a run. So a SETTLE ends at the first
+ * frame with which it names about {@link #MOST_RUNS}. <em>Confined to:</em> one event loop.
  */
 public final class SettleBatcher {
+    static final int MOST_RUNS = 128;
+
     private static final int MAX_IN_FLIGHT = 8;
+
+    /** The last delivery makes one in so many parts of the average. */
+    private static final int AVERAGED_RUNS = 16;
 
     /** Where commands go, and what names the consumer in them. */
     public interface Target {
@@ -29,12 +37,19 @@ public final class SettleBatcher {
         boolean mayWait(long unappliedAcks);
     }
 
+    /** The settlements of one SETTLE. */
+    private record Batch(long lastFrame, long tags, List<Settlement> settlements) {}
+
     private record Pending(long lastFrame, long acks, ShardCommand command) {}
 
     private final Target target;
     private final int epoch;
     private final ArrayDeque<Pending> pending = new ArrayDeque<>();
     private List<Settlement> gathered = new ArrayList<>();
+    private final ArrayDeque<Batch> unsent = new ArrayDeque<>();
+    private int gatheredCount;
+    private long gatheredTags;
+    private double tagsPerRun = 1;
     private long frames;
     private long sentFrames;
     private long appliedFrames;
@@ -51,7 +66,7 @@ public final class SettleBatcher {
 
     /** Settlements that wait for a command. */
     public int gatheredCount() {
-        return gathered.size();
+        return gatheredCount;
     }
 
     /** Number of the last frame of the client that is applied. */
@@ -60,7 +75,7 @@ public final class SettleBatcher {
     }
 
     boolean isIdle() {
-        return gathered.isEmpty() && pending.isEmpty();
+        return gatheredCount == 0 && pending.isEmpty();
     }
 
     /** Whether a command has no answer yet. */
@@ -68,12 +83,29 @@ public final class SettleBatcher {
         return !pending.isEmpty();
     }
 
+    /** The consumer was delivered a run of so many messages. */
+    public void delivered(int count) {
+        tagsPerRun += (count - tagsPerRun) / AVERAGED_RUNS;
+    }
+
     /** Counts one ACK or NACK frame; call it after its ranges were added. */
     public void frameDone() {
         frames++;
+        if (gatheredTags >= MOST_RUNS * tagsPerRun) {
+            endBatch();
+        }
+    }
+
+    private void endBatch() {
+        if (!gathered.isEmpty()) {
+            unsent.addLast(new Batch(frames, gatheredTags, gathered));
+            gathered = new ArrayList<>();
+            gatheredTags = 0;
+        }
     }
 
     public void add(Outcome outcome, long delayMs, long firstTag, long lastTag) {
+        gatheredTags += lastTag - firstTag + 1;
         int lastIndex = gathered.size() - 1;
         if (lastIndex >= 0) {
             Settlement before = gathered.get(lastIndex);
@@ -83,38 +115,45 @@ public final class SettleBatcher {
             }
         }
         gathered.add(new Settlement(outcome, delayMs, firstTag, lastTag));
+        gatheredCount++;
     }
 
     /** Sends what gathered, unless enough is under way. */
     public void flush() {
-        if (pending.size() < MAX_IN_FLIGHT) {
-            long acks = acks(gathered);
-            boolean onlyAcks = gathered.stream().allMatch(each -> each.outcome() == Outcome.ACK);
-            send(acks, onlyAcks && target.mayWait(unappliedAcks + acks));
+        while (gatheredCount > 0 && pending.size() < MAX_IN_FLIGHT) {
+            sendNext(true);
         }
     }
 
     /** Sends what gathered in any case: the consumer leaves. */
     public void flushAll() {
-        send(acks(gathered), false);
-    }
-
-    private static long acks(List<Settlement> settlements) {
-        return settlements.stream()
-                .mapToLong(each -> each.lastTag() - each.firstTag() + 1)
-                .sum();
-    }
-
-    private void send(long acks, boolean mayWait) {
-        if (!gathered.isEmpty()) {
-            List<Settlement> batch = gathered;
-            gathered = new ArrayList<>();
-            ShardCommand command = target.command(new SettleCommand(epoch, frames, (int) (frames - sentFrames), batch));
-            sentFrames = frames;
-            pending.addLast(new Pending(frames, acks, command));
-            unappliedAcks += acks;
-            target.send(mayWait ? command.thatMayWait() : command);
+        while (gatheredCount > 0) {
+            sendNext(false);
         }
+    }
+
+    private void sendNext(boolean stays) {
+        if (unsent.isEmpty()) {
+            endBatch();
+        }
+        Batch batch = unsent.removeFirst();
+        gatheredCount -= batch.settlements.size();
+        ShardCommand command = target.command(
+                new SettleCommand(epoch, batch.lastFrame, (int) (batch.lastFrame - sentFrames), batch.settlements));
+        sentFrames = batch.lastFrame;
+        pending.addLast(new Pending(batch.lastFrame, batch.tags, command));
+        unappliedAcks += batch.tags;
+        boolean mayWait = stays && unsent.isEmpty() && areAcks(batch.settlements) && target.mayWait(unappliedAcks);
+        target.send(mayWait ? command.thatMayWait() : command);
+    }
+
+    private static boolean areAcks(List<Settlement> settlements) {
+        for (Settlement each : settlements) {
+            if (each.outcome() != Outcome.ACK) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** The shard has applied the client's frames up to this one; answers whether that was news. */

@@ -51,7 +51,7 @@ final class OperationsTest {
 
     @Test
     void acksOverTheRateAreMergedAndAppliedLater() {
-        int messages = 200;
+        int messages = 100;
         int consumer = deliver(messages);
         gate.operationWaitNs = PAUSE_MS * 1_000_000;
         client.send(new SetPrefetch(consumer, messages + 1, 0));

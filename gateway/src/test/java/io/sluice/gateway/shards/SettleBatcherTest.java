@@ -57,6 +57,40 @@ final class SettleBatcherTest {
     }
 
     @Test
+    void acksOfManyRunsAreSentInPartsWithAFewUnderWay() {
+        List<ShardCommand> sent = new ArrayList<>();
+        SettleBatcher batcher = ackOneByOne(20 * SettleBatcher.MOST_RUNS, 1, sent);
+        assertThat(sent).hasSize(8).noneMatch(ShardCommand::mayWait);
+        assertThat(batcher.gatheredCount()).isEqualTo(12);
+
+        batcher.settled(SettleBatcher.MOST_RUNS);
+        batcher.flush();
+        assertThat(sent).hasSize(9);
+        batcher.flushAll();
+        assertThat(sent).hasSize(20).allMatch(settle -> SettleCommand.tagsOf(settle, 1_000) == SettleBatcher.MOST_RUNS);
+    }
+
+    @Test
+    void acksOfFewLongRunsAreOneCommand() {
+        List<ShardCommand> sent = new ArrayList<>();
+        ackOneByOne(10_000, 200, sent);
+        assertThat(sent).hasSize(1);
+    }
+
+    private static SettleBatcher ackOneByOne(int messages, int runLength, List<ShardCommand> sent) {
+        SettleBatcher batcher = new SettleBatcher(new Patient(sent), 1);
+        for (int run = 0; run < messages / runLength; run++) {
+            batcher.delivered(runLength);
+        }
+        for (int tag = 1; tag <= messages; tag++) {
+            batcher.add(Outcome.ACK, 0, tag, tag);
+            batcher.frameDone();
+        }
+        batcher.flush();
+        return batcher;
+    }
+
+    @Test
     void acksMayWaitUntilSoManyAreNotAppliedAndNothingElseMay() {
         List<ShardCommand> sent = new ArrayList<>();
         SettleBatcher batcher = new SettleBatcher(new Patient(sent), 1);
