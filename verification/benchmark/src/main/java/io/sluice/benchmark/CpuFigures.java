@@ -8,6 +8,7 @@ final class CpuFigures {
     private final LocalNode node;
     private final ThreadFigures nodeBefore;
     private final ThreadFigures clientsBefore;
+    private final StolenTime stolen = StolenTime.now();
     private final long startNs = System.nanoTime();
 
     private CpuFigures(LocalNode node) throws IOException {
@@ -41,5 +42,6 @@ final class CpuFigures {
         medians.add(prefix + "server CPU, of one core", serverNs / elapsedNs, Medians::percent);
         medians.add(prefix + "the server's compilers beside that", server.compilerNs() / elapsedNs, Medians::percent);
         medians.add(prefix + "clients' CPU a message", clientNs / messages, Medians::micros);
+        medians.add(prefix + "stolen by the host", stolen.partSince(), StolenTime::percent);
     }
 }

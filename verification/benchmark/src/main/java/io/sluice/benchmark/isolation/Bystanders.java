@@ -1,5 +1,6 @@
 package io.sluice.benchmark.isolation;
 
+import io.sluice.benchmark.StolenTime;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -23,9 +24,16 @@ final class Bystanders implements AutoCloseable {
      * @param confirmed the same from publish to confirm
      * @param connected the victim's logins
      * @param echoed the same load without Sluice
+     * @param stolen see {@link StolenTime}
      * @param served whether there was a node to the end; if not, the figures mean nothing
      */
-    record Figures(Histogram delivered, Histogram confirmed, Histogram connected, Histogram echoed, boolean served) {}
+    record Figures(
+            Histogram delivered,
+            Histogram confirmed,
+            Histogram connected,
+            Histogram echoed,
+            double stolen,
+            boolean served) {}
 
     Bystanders(List<String> nodes, String tenant, String key, Victim.Load load, Refusals refusals) throws IOException {
         echo = new Echo(load.perSecond(), load.bytes());
@@ -40,6 +48,7 @@ final class Bystanders implements AutoCloseable {
      * @param patienceMs longest wait for late messages
      */
     Figures measure(long ms, BooleanSupplier served, long patienceMs) throws InterruptedException {
+        StolenTime stolen = StolenTime.now();
         long fromNs = System.nanoTime();
         long toNs = fromNs + ms * 1_000_000;
         victim.measure(fromNs, toNs);
@@ -52,7 +61,7 @@ final class Bystanders implements AutoCloseable {
         Histogram delivered = victim.delivered(fromNs, toNs, deadlineNs);
         Histogram confirmed = victim.confirmed(fromNs, toNs, deadlineNs);
         Histogram echoed = echo.result(fromNs, toNs, deadlineNs);
-        return new Figures(delivered, confirmed, logins.result(), echoed, served.getAsBoolean());
+        return new Figures(delivered, confirmed, logins.result(), echoed, stolen.partSince(), served.getAsBoolean());
     }
 
     Victim victim() {

@@ -1,5 +1,6 @@
 package io.sluice.benchmark.isolation;
 
+import io.sluice.benchmark.StolenTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -17,9 +18,9 @@ import org.HdrHistogram.Histogram;
  */
 record Row(String name, Bystanders.Figures figures, String got, Refusals.Counts refused, List<String> ended) {
     static final List<String> HEAD = List.of(
-            "| beside | p50 | p99 | p99.9 | × alone | × echo | confirm p99 | connect p50, most | echo p99 | refused "
-                    + "| nodes | what the attackers got |",
-            "|---|---|---|---|---|---|---|---|---|---|---|---|");
+            "| beside | p50 | p99 | p99.9 | × alone | × echo | confirm p99 | connect p50, most | echo p99 | stolen "
+                    + "| refused | nodes | what the attackers got |",
+            "|---|---|---|---|---|---|---|---|---|---|---|---|---|");
     private static final int LATENCIES = 8;
 
     boolean harmless() {
@@ -30,6 +31,7 @@ record Row(String name, Bystanders.Figures figures, String got, Refusals.Counts 
     String line(Row alone) {
         List<String> cells = new ArrayList<>(List.of(name));
         cells.addAll(figures.served() ? latencies(alone) : Collections.nCopies(LATENCIES, "–"));
+        cells.add(StolenTime.percent(figures.stolen()));
         cells.add(refusals());
         cells.add(ended.isEmpty() ? "lived" : "**" + ended.size() + " ended**");
         cells.add(got.isEmpty() ? "–" : got);

@@ -11,7 +11,8 @@ class RowTest {
 
     private Row row(String name, long deliveredMs, long echoedMs, String... ended) {
         Histogram none = new Histogram(3);
-        Bystanders.Figures figures = new Bystanders.Figures(of(deliveredMs), of(deliveredMs), none, of(echoedMs), true);
+        Bystanders.Figures figures =
+                new Bystanders.Figures(of(deliveredMs), of(deliveredMs), none, of(echoedMs), 0.07, true);
         return new Row(name, figures, "", refusals.take(), List.of(ended));
     }
 
@@ -23,7 +24,8 @@ class RowTest {
 
     @Test
     void comparesTheVictimWithItselfAloneAndWithTheEcho() {
-        assertThat(row("flood", 60, 20).line(row("nobody", 4, 1))).contains("| 60 ms | 15 | 3.0 |", "| lived |");
+        assertThat(row("flood", 60, 20).line(row("nobody", 4, 1)))
+                .contains("| 60 ms | 15 | 3.0 |", "| 7 % | 0 | lived |");
     }
 
     @Test

@@ -95,7 +95,8 @@ final class Flood implements Attack {
             if (ended) {
                 throw new EOFException("the node closed the producer");
             }
-            boolean alone = load.count() == 1 && open == 0;
+            boolean alone = open == 0;
+            // Only an atomic publish may be larger than the credit, which shrinks beside a victim.
             long cost = PublishCredit.cost(load.bytes(), load.count());
             boolean mayPublish = sentCost + cost <= creditLimit || alone && sentCost < creditLimit;
             if (!link.flush() || !mayPublish) {
@@ -103,7 +104,7 @@ final class Flood implements Attack {
             }
             List<Publish.Section> sections = List.of(new Publish.Section(target.queue(), load.count(), load.bytes()));
             ByteBuf head = Unpooled.buffer(64);
-            FrameEncoder.encodeHead(new Publish(handle, 0, sequence, sections, load.messages()), head);
+            FrameEncoder.encodeHead(new Publish(handle, Publish.ATOMIC, sequence, sections, load.messages()), head);
             link.send(head.nioBuffer());
             link.send(load.next());
             sequence += load.count();
