@@ -33,7 +33,7 @@ final class FrameReader implements WireReceiver {
     private final FrameDecoder decoder = new FrameDecoder(FrameType.Sender.CLIENT, Wire.MAX_BYTES_BEFORE_LOGIN);
     private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>();
     private final Runnable goOn = this::goOn;
-    private boolean whole;
+    private int frameCount;
     private boolean closed;
     private boolean dropped;
 
@@ -57,7 +57,7 @@ final class FrameReader implements WireReceiver {
         if (dropped) {
             return;
         }
-        if (waiting.isEmpty() && share.admits()) {
+        if (waiting.isEmpty() && admits(bytes)) {
             serve(bytes);
         }
         if (bytes.isReadable()) {
@@ -65,10 +65,20 @@ final class FrameReader implements WireReceiver {
         }
     }
 
+    /** The middle of a large frame is only copied into it. If it waited, it would take its memory twice. */
+    private boolean admits(ByteBuf bytes) {
+        if (decoder.pendingBytes() + bytes.readableBytes() < decoder.frameBytes()) {
+            share.admit();
+            return true;
+        }
+        return share.admits();
+    }
+
     private void serve(ByteBuf bytes) {
-        whole = false;
+        frameCount = 0;
         int from = bytes.readerIndex();
         BadFrame bad = decoder.decode(bytes, this::accept);
+        share.served(frameCount, bytes.readerIndex() - from);
         if (bad != null) {
             if (bad.offset() == 0 && HttpByMistake.isRequest(bytes, from)) {
                 answer(HttpByMistake.ANSWER);
@@ -91,16 +101,16 @@ final class FrameReader implements WireReceiver {
     }
 
     private void accept(Frame frame) {
-        whole = true;
+        frameCount++;
         meters.framesIn().add(1);
         connection.accept(frame);
-        if (!share.admits()) {
+        if (!share.hasTime()) {
             decoder.pause();
         }
     }
 
     private boolean charge(int partBytes, int frameBytes) {
-        return whole ? inflow.readFrames(partBytes, frameBytes) : inflow.readMore(partBytes, frameBytes);
+        return frameCount > 0 ? inflow.readFrames(partBytes, frameBytes) : inflow.readMore(partBytes, frameBytes);
     }
 
     private void postpone(ByteBuf bytes) {

@@ -34,7 +34,7 @@ final class MessagePace {
 
     void read(String message) {
         if (waiting.isEmpty() && share.admits()) {
-            served.accept(message);
+            serve(message);
             return;
         }
         if (waiting.isEmpty()) {
@@ -45,12 +45,17 @@ final class MessagePace {
         wire.inflow().hold(message.length());
     }
 
+    private void serve(String message) {
+        served.accept(message);
+        share.served(1, message.length());
+    }
+
     private void goOn() {
         try {
             while (!waiting.isEmpty() && share.admits()) {
                 String message = waiting.removeFirst();
                 wire.inflow().hold(-message.length());
-                served.accept(message);
+                serve(message);
             }
         } finally {
             goOnLater();

@@ -18,6 +18,7 @@ import io.sluice.gateway.spi.Timers;
 import io.sluice.gateway.spi.Turn;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.frame.GoAway;
+import io.sluice.queuegroups.api.HeavyTenants;
 import io.sluice.tenantmanager.api.Admission;
 import io.sluice.tenantmanager.api.ClusterKeys;
 import io.sluice.tenantmanager.api.Directory;
@@ -69,7 +70,7 @@ public final class Loop implements LoopServices {
         this.timers = timers;
         this.executor = executor;
         this.turn = new Turn(executor);
-        this.backlog = new Backlog(turn, timers);
+        this.backlog = new Backlog(turn, timers, new HeavyTenants(node.router().contention()));
         this.shards = new ShardLink(node.router(), index, node.directory(), timers, node.tokens()::randomNumber);
         this.pulls = new PullReceives(shards, turn);
         this.receipts = new ReceiptSettles(shards, turn);

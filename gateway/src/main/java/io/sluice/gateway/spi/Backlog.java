@@ -1,13 +1,17 @@
 package io.sluice.gateway.spi;
 
 import io.sluice.gateway.memory.ConnectionMemory;
+import io.sluice.queuegroups.api.HeavyTenants;
+import java.util.function.LongSupplier;
 
 /**
  * Clients that sent more at once than one turn of their event loop should take. They go on in later turns, so that the
  * loop reads from others in between. Tenants take turns, and so do the clients of each.
  *
  * <p>A turn is bounded by time, since the same work takes a hundred times as long where the machine is busy and the
- * code was not compiled yet. <em>Confined to:</em> the event loop.
+ * code was not compiled yet. Clients of {@link HeavyTenants} also wait here during a pause.
+ *
+ * <p><em>Confined to:</em> the event loop.
  */
 public final class Backlog {
     /** Of one turn, for what all clients sent. After that each is served once more at most. */
@@ -18,16 +22,19 @@ public final class Backlog {
 
     private final Turn turn;
     private final Timers timers;
-    private final Lines waiting = new Lines();
+    private final HeavyTenants heavy;
+    private final Waiting forNextTurn = new Waiting(() -> 0);
+    private final Waiting forEndOfPause;
     private final Runnable endTurn = this::endTurn;
-    private boolean armed;
     private boolean begun;
     private long beganNs;
     private long turnNumber = 1;
 
-    public Backlog(Turn turn, Timers timers) {
+    public Backlog(Turn turn, Timers timers, HeavyTenants heavy) {
         this.turn = turn;
         this.timers = timers;
+        this.heavy = heavy;
+        this.forEndOfPause = new Waiting(heavy::pauseMs);
     }
 
     /** The part of each turn that is for one client. @param memory tells its tenant */
@@ -40,30 +47,61 @@ public final class Backlog {
         private final ConnectionMemory memory;
         private long servedInTurn;
         private long sinceNs;
+        private long admittedNs;
 
         private Share(ConnectionMemory memory) {
             this.memory = memory;
         }
 
         /**
-         * Whether something that the client sent may be served now. The first time in a turn it always may: most
-         * clients send no more, and stopping to read from them would cost more than to serve them.
+         * Whether something that the client sent may be served now; {@link #served} must follow. The first time in a
+         * turn it may, unless its tenant is paused: most clients send no more, and stopping to read from them would
+         * cost more than to serve them.
          */
         public boolean admits() {
-            long nowNs = timers.nowNs();
-            beginTurn(nowNs);
+            if (isPaused()) {
+                return false;
+            }
+            admit();
             if (servedInTurn != turnNumber) {
                 servedInTurn = turnNumber;
-                sinceNs = nowNs;
+                sinceNs = admittedNs;
                 return true;
             }
+            return hasTime(admittedNs);
+        }
+
+        /** For what is served in any case; {@link #served} must follow. */
+        public void admit() {
+            admittedNs = timers.nowNs();
+            beginTurn(admittedNs);
+        }
+
+        /** Whether the client's part of this turn is not over yet. */
+        public boolean hasTime() {
+            return hasTime(timers.nowNs());
+        }
+
+        private boolean hasTime(long nowNs) {
             return nowNs - sinceNs < CLIENT_NS && nowNs - beganNs < TURN_NS;
+        }
+
+        /** Also just after a pause, so that it does not overtake the clients that have waited. */
+        private boolean isPaused() {
+            return (forEndOfPause.armed || heavy.pauseMs() > 0) && heavy.isHeavy(memory.tenantId());
+        }
+
+        /** What was admitted last is done. */
+        public void served(int frameCount, int bytes) {
+            heavy.served(memory.tenantId(), frameCount, bytes);
+            if (heavy.isHeavy(memory.tenantId())) {
+                heavy.worked(timers.nowNs() - admittedNs);
+            }
         }
 
         /** @param part of the work; it adds itself again if more is left */
         public void goOnLater(Runnable part) {
-            waiting.add(memory.tenantId(), part);
-            arm();
+            (isPaused() ? forEndOfPause : forNextTurn).add(memory.tenantId(), part);
         }
     }
 
@@ -76,27 +114,48 @@ public final class Backlog {
     }
 
     private void endTurn() {
+        if (begun) {
+            heavy.contention().stepTook(timers.nowNs() - beganNs);
+        }
         begun = false;
         turnNumber++;
     }
 
-    private void arm() {
-        if (!armed && !waiting.isEmpty()) {
-            armed = true;
-            timers.after(0, this::fire);
-        }
-    }
+    /** Clients that go on in a turn of their own, after a delay. */
+    private final class Waiting {
+        private final Lines lines = new Lines();
+        private final LongSupplier delayMs;
+        private boolean armed;
 
-    private void fire() {
-        armed = false;
-        endTurn();
-        beginTurn(timers.nowNs());
-        // Those that add themselves again have had their part of this turn.
-        int left = waiting.size();
-        do {
-            Turn.runOne(waiting.next());
-            left--;
-        } while (left > 0 && timers.nowNs() - beganNs < TURN_NS);
-        arm();
+        Waiting(LongSupplier delayMs) {
+            this.delayMs = delayMs;
+        }
+
+        void add(long tenantId, Runnable part) {
+            lines.add(tenantId, part);
+            arm();
+        }
+
+        private void arm() {
+            if (!armed && !lines.isEmpty()) {
+                armed = true;
+                timers.after(delayMs.getAsLong(), this::fire);
+            }
+        }
+
+        private void fire() {
+            armed = false;
+            endTurn();
+            beginTurn(timers.nowNs());
+            // Those that add themselves again have had their part of this turn.
+            for (int left = lines.size(); left > 0 && mayGoOn(); left--) {
+                Turn.runOne(lines.next());
+            }
+            arm();
+        }
+
+        private boolean mayGoOn() {
+            return timers.nowNs() - beganNs < TURN_NS && delayMs.getAsLong() == 0;
+        }
     }
 }

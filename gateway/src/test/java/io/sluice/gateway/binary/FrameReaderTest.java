@@ -18,6 +18,8 @@ import io.sluice.gateway.testkit.ManualLoop;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.FrameEncoder;
 import io.sluice.protocol.frame.SetPrefetch;
+import io.sluice.queuegroups.api.Contention;
+import io.sluice.queuegroups.api.HeavyTenants;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -32,7 +34,8 @@ final class FrameReaderTest {
     private final ManualLoop time = new ManualLoop();
     private final ClientMemory node = ClientMemory.of(64 << 20);
     private final MemoryWaiters waiters = new MemoryWaiters(time::after);
-    private final Backlog backlog = new Backlog(new Turn(time), time);
+    private final Contention contention = new Contention(time::nowNs);
+    private final Backlog backlog = new Backlog(new Turn(time), time, new HeavyTenants(contention));
     private final List<Client> served = new ArrayList<>();
     private int frameNs = FRAME_NS;
 
@@ -46,6 +49,11 @@ final class FrameReaderTest {
         boolean broken;
         boolean overloaded;
         boolean closed;
+
+        Client of(long tenantId) {
+            memory.join(tenantId, 1);
+            return this;
+        }
 
         Client send(int first, int count) {
             ByteBuf bytes = Unpooled.buffer();
@@ -187,6 +195,54 @@ final class FrameReaderTest {
         time.pass(0);
         assertThat(other.numbers).hasSize(10);
         assertThat(served.indexOf(other)).isEqualTo(FRAMES_OF_A_CLIENT);
+    }
+
+    @Test
+    void aSlowTurnBesideALightTenantPausesFloodsOnly() {
+        Client light = new Client().of(2).send(0, 1);
+        Client flood = heavyClient();
+        time.take(20 * Contention.SLOW_STEP_NS);
+        time.run();
+
+        flood.send(0, FLOOD);
+        time.pass(1);
+        int before = flood.numbers.size();
+        Client late = new Client().of(1).send(0, 1);
+        light.send(1, 10);
+        assertThat(flood.wire.reads).isFalse();
+        assertThat(before).isLessThanOrEqualTo(FRAMES_OF_A_CLIENT);
+        assertThat(late.numbers)
+                .as("the first frame of another client of the flood")
+                .isEmpty();
+        assertThat(light.numbers).hasSize(11);
+
+        time.pass(20);
+        assertThat(late.numbers).hasSize(1);
+        assertThat(flood.numbers).hasSizeBetween(before + 1, FLOOD / 2);
+        time.pass(1_000);
+        assertThat(flood.numbers).isSorted().hasSize(FLOOD);
+        assertThat(flood.wire.reads).isTrue();
+    }
+
+    @Test
+    void theMiddleOfALargeFrameIsReadDuringAPause() {
+        Client large = heavyClient();
+        large.reader.maxFrameBytes(2 << 20);
+        large.reader.read(Unpooled.buffer().writeInt(1 << 20).writeByte(3));
+        new Client().of(2).send(0, 1);
+        contention.stepTook(20 * Contention.SLOW_STEP_NS);
+        new Client().of(1).send(0, FLOOD);
+        assertThat(new Client().of(1).send(0, 1).numbers).isEmpty();
+
+        large.reader.read(Unpooled.buffer().writeZero(60_000));
+        assertThat(large.wire.reads).isTrue();
+    }
+
+    /** Of tenant 1, in a turn that has just begun. */
+    private Client heavyClient() {
+        new Client().of(1).send(0, FLOOD);
+        time.pass(10);
+        return new Client().of(1).send(0, 0);
     }
 
     @Test

@@ -9,6 +9,8 @@ import io.sluice.gateway.spi.Backlog;
 import io.sluice.gateway.spi.Turn;
 import io.sluice.gateway.testkit.FakeWire;
 import io.sluice.gateway.testkit.ManualLoop;
+import io.sluice.queuegroups.api.Contention;
+import io.sluice.queuegroups.api.HeavyTenants;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -20,7 +22,7 @@ final class MessagePaceTest {
     private static final int MESSAGES = 30;
 
     private final ManualLoop time = new ManualLoop();
-    private final Backlog backlog = new Backlog(new Turn(time), time);
+    private final Backlog backlog = new Backlog(new Turn(time), time, new HeavyTenants(new Contention(time::nowNs)));
     private final ClientMemory node = ClientMemory.of(1 << 20);
 
     private final class Client {

@@ -3,6 +3,7 @@ package io.sluice.gateway.testkit;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ConsumerAsk;
+import io.sluice.queuegroups.api.Contention;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.MoveStatus;
@@ -43,11 +44,17 @@ public final class FakeShards implements ShardRouter {
     private int asksToDrop;
     private int asks;
     private final Map<CommandType, Integer> seen = new EnumMap<>(CommandType.class);
+    private final Contention contention = new Contention(System::nanoTime);
     private boolean holding;
 
     /** @param contexts answers the executor of the loop that calls */
     public FakeShards(Supplier<Executor> contexts) {
         this.contexts = contexts;
+    }
+
+    @Override
+    public Contention contention() {
+        return contention;
     }
 
     /** The next {@code count} commands of a type are lost: answered UNAVAILABLE and not applied. */

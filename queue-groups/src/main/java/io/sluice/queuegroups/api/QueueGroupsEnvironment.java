@@ -33,10 +33,14 @@ public record QueueGroupsEnvironment(
 
     /**
      * @param clusterMs the cluster's time in ms, see {@link ClusterClock}
-     * @param steadyMs a clock in ms that never jumps; both safe for any thread
+     * @param steadyNs a clock in ns that never jumps; both safe for any thread
      */
-    public record Clocks(LongSupplier clusterMs, LongSupplier steadyMs) {
-        public static final Clocks SYSTEM = new Clocks(System::currentTimeMillis, () -> System.nanoTime() / 1_000_000);
+    public record Clocks(LongSupplier clusterMs, LongSupplier steadyNs) {
+        public static final Clocks SYSTEM = new Clocks(System::currentTimeMillis, System::nanoTime);
+
+        public LongSupplier steadyMs() {
+            return () -> Math.floorDiv(steadyNs.getAsLong(), 1_000_000);
+        }
     }
 
     /** With the system's clocks. */
@@ -60,7 +64,7 @@ public record QueueGroupsEnvironment(
 
     /** Goes by the cluster's time. */
     public QueueGroupsEnvironment withClock(ClusterClock clock) {
-        Clocks shared = new Clocks(clock::nowMs, clocks.steadyMs());
+        Clocks shared = new Clocks(clock::nowMs, clocks.steadyNs());
         return new QueueGroupsEnvironment(
                 vertx, logs, log, groups, meters, tenants, node, fatal, placement, shared, resumeGraceMs);
     }

@@ -13,6 +13,9 @@ public interface ShardRouter {
      */
     ShardPort open(int loop, Consumer<List<ShardEvent>> events);
 
+    /** What the gateway loops and the shards of this node share. */
+    Contention contention();
+
     /**
      * Sends a definition command and completes when the shard has applied it; any thread. Retries while the shard has
      * no leader, up to 10 s.

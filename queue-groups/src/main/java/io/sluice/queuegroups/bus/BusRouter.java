@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.bus;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.queuegroups.api.Contention;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.MoveStatus;
@@ -49,7 +50,7 @@ public final class BusRouter implements ShardRouter {
      * @param keepAliveMs pause between two reports of each gateway loop
      * @param steadyMs a clock that never jumps
      */
-    public record Surroundings(IntSupplier shards, long keepAliveMs, LongSupplier steadyMs) {}
+    public record Surroundings(IntSupplier shards, long keepAliveMs, LongSupplier steadyMs, Contention contention) {}
 
     /** @param addressOfShard the event-bus address of the shard's leader as known now */
     public BusRouter(Vertx vertx, NodeIdentity node, Surroundings around, IntFunction<String> addressOfShard) {
@@ -69,6 +70,11 @@ public final class BusRouter implements ShardRouter {
         BusPort port = new BusPort(vertx, new Origin(node.number(), node.boot(), loop), around, addressOfShard, events);
         ports.add(port);
         return port;
+    }
+
+    @Override
+    public Contention contention() {
+        return around.contention();
     }
 
     @Override

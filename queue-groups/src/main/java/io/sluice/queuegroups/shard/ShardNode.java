@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.shard;
 
 import io.sluice.log.api.ReplicatedLog;
+import io.sluice.queuegroups.api.Contention;
 import io.sluice.queuegroups.api.QueueGroups;
 import io.sluice.queuegroups.api.QueueGroupsEnvironment;
 import io.sluice.queuegroups.api.ShardRouter;
@@ -44,7 +45,13 @@ public final class ShardNode implements QueueGroups {
 
     private ShardNode(QueueGroupsEnvironment env) {
         this.env = env;
-        this.threads = ShardThreads.start(env.vertx(), env.groups().bodyReaderThreads());
+        Contention contention = new Contention(env.clocks().steadyNs());
+        env.meters()
+                .gauge(
+                        "sluice_contention_level",
+                        "Pause of heavy tenants, as a multiple of the time worked for them",
+                        contention::level);
+        this.threads = ShardThreads.start(env.vertx(), env.groups().bodyReaderThreads(), contention);
         this.figures = new NodeFigures(
                 env.meters(), env.tenants(), Runtime.getRuntime().maxMemory());
         this.disks = new ReplicaDisks(env.clocks().steadyMs());
@@ -54,7 +61,8 @@ public final class ShardNode implements QueueGroups {
                 new BusRouter.Surroundings(
                         env.placement()::shardCount,
                         env.groups().gatewayLostMs() / KEEP_ALIVES_PER_LOSS,
-                        env.clocks().steadyMs()),
+                        env.clocks().steadyMs(),
+                        contention),
                 this::addressOfLeader);
     }
 

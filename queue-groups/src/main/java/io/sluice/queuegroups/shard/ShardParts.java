@@ -4,6 +4,7 @@ import io.sluice.config.LogSettings;
 import io.sluice.log.api.LogClock;
 import io.sluice.log.api.ReplicatedLog;
 import io.sluice.protocol.FormatVersion;
+import io.sluice.queuegroups.api.HeavyTenants;
 import io.sluice.queuegroups.api.QueueGroupsEnvironment;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.bus.BusCodecs;
@@ -37,7 +38,6 @@ import io.sluice.queuegroups.shard.replica.ShardStateMachine;
 import io.vertx.core.Context;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Puts a shard together around its open replica: the group verticles behind the machine, the leader before the log.
@@ -81,10 +81,10 @@ final class ShardParts {
                 () -> new DispatchLane(
                         outbox(),
                         new Bodies(log.reader(), node.threads().bodies(), LANE_CACHE_BYTES),
-                        () -> TimeUnit.MILLISECONDS.toNanos(
-                                env.clocks().steadyMs().getAsLong())),
+                        env.clocks().steadyNs()),
                 failures);
-        this.queue = new FairQueue(QUANTUM_BYTES, this::weight, env.clocks().steadyMs());
+        this.queue = new FairQueue(
+                QUANTUM_BYTES, this::weight, new HeavyTenants(node.router().contention()));
         this.verticles = new GroupVerticles(
                 deployer,
                 (groupId, tenantId) -> new QueueGroupVerticle(

@@ -19,7 +19,8 @@ record ShardReplica(int shard, ReplicatedLog log, ShardStateMachine machine, Log
     /** Opens and recovers the log; blocks. */
     static ShardReplica open(int shard, QueueGroupsEnvironment env) throws IOException {
         LogClock clock = new LogClock(name(shard), env.clocks().clusterMs());
-        ShardStateMachine machine = new ShardStateMachine(limits(env), clock);
+        ShardStateMachine machine =
+                new ShardStateMachine(limits(env), clock, env.clocks().steadyNs());
         LogMembers founders =
                 new LogMembers(env.placement().founders(shard, env.node().id()), List.of());
         return new ShardReplica(shard, env.logs().open(name(shard), founders, machine), machine, clock);

@@ -1,5 +1,7 @@
 package io.sluice.queuegroups.shard;
 
+import io.sluice.queuegroups.api.Contention;
+import io.sluice.queuegroups.api.HeavyTenants;
 import io.sluice.queuegroups.shard.dispatch.BodyReaders;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
@@ -16,9 +18,9 @@ record ShardThreads(BodyReaders bodies, WorkerExecutor leaders, WorkerExecutor q
     private static final int LEADER_THREADS = 4;
     private static final int QUESTION_THREADS = 2;
 
-    static ShardThreads start(Vertx vertx, int bodyReaders) {
+    static ShardThreads start(Vertx vertx, int bodyReaders, Contention contention) {
         return new ShardThreads(
-                new BodyReaders(bodyReaders),
+                new BodyReaders(bodyReaders, new HeavyTenants(contention)),
                 vertx.createSharedWorkerExecutor("sluice-shard-leaders", LEADER_THREADS),
                 vertx.createSharedWorkerExecutor("sluice-shard-questions", QUESTION_THREADS));
     }

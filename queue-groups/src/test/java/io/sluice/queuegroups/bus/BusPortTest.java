@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.Contention;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -31,7 +32,7 @@ class BusPortTest {
     void open(Vertx ofThisTest) {
         vertx = ofThisTest;
         BusCodecs.register(vertx.eventBus());
-        BusRouter.Surroundings around = new BusRouter.Surroundings(() -> 2, 60_000, () -> 0);
+        BusRouter.Surroundings around = new BusRouter.Surroundings(() -> 2, 60_000, () -> 0, new Contention(() -> 0));
         port = new BusPort(vertx, ORIGIN, around, shard -> "shard." + shard, events::addAll);
     }
 

@@ -38,7 +38,7 @@ class PlantedFaultsTest {
     @Test
     void withoutComparisonOfDeliveriesThoseLostWithALeaderNeverCome() {
         sees(
-                EnumSet.of(SimulatedFault.MOVE_LEADER),
+                EnumSet.of(SimulatedFault.MOVE_LEADER, SimulatedFault.ISOLATE),
                 cluster -> cluster.bus.dropped = PlantedFaultsTest::compares,
                 LOST);
     }

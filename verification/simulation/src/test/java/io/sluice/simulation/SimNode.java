@@ -93,7 +93,7 @@ final class SimNode {
                 (log, cause) -> cluster.world.violation(id + " ends: " + cause),
                 new Placement(Collections.nCopies(SHARDS, IDS)),
                 new QueueGroupsEnvironment.Clocks(
-                        cluster.goesByWallClocks ? this::wallMs : clock::nowMs, this::steadyMs),
+                        cluster.goesByWallClocks ? this::wallMs : clock::nowMs, cluster.world::nowNs),
                 cluster.lostGatewayGraceMs);
         tellTime(started);
         afterTime(

@@ -15,7 +15,7 @@ import it.unimi.dsi.fastutil.longs.Long2IntOpenHashMap;
  */
 final class ExpectedWork {
     /** A run takes about as long as a small command. */
-    static final int RUN_BYTES = 64;
+    static final int RUN_BYTES = 128;
 
     /**
      * A client that subscribes to many queues is not held up for the sake of one large queue among them: the memory of

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.shard.append;
 
+import io.sluice.queuegroups.api.HeavyTenants;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.Sharing;
 import it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Cost is bytes, and for commands of consumers {@link ExpectedWork}, which fills an entry too.
  *
+ * <p>Lanes of {@link HeavyTenants} are passed over while these are paused.
+ *
  * <p>Within a lane, commands of consumers and definitions go before those of producers ({@link Priority}).
  *
  * <p><em>Invariants:</em> commands of one tenant and priority leave in the order in which they came; when nothing
@@ -33,6 +36,8 @@ public final class FairQueue {
     private final Long2ObjectOpenHashMap<Lane> lanes = new Long2ObjectOpenHashMap<>();
     private final ArrayDeque<Lane> newcomers = new ArrayDeque<>();
     private final ArrayDeque<Lane> ring = new ArrayDeque<>();
+    private final ArrayDeque<Lane> paused = new ArrayDeque<>();
+    private final HeavyTenants heavy;
     private final int quantumBytes;
     private final Weights weights;
     private final LongSupplier steadyMs;
@@ -85,11 +90,11 @@ public final class FairQueue {
         }
     }
 
-    /** @param steadyMs a clock that never jumps */
-    public FairQueue(int quantumBytes, Weights weights, LongSupplier steadyMs) {
+    public FairQueue(int quantumBytes, Weights weights, HeavyTenants heavy) {
         this.quantumBytes = quantumBytes;
         this.weights = weights;
-        this.steadyMs = steadyMs;
+        this.heavy = heavy;
+        this.steadyMs = () -> Math.floorDiv(heavy.contention().nowNs(), 1_000_000);
         this.shares = new Shares(steadyMs);
     }
 
@@ -108,19 +113,27 @@ public final class FairQueue {
 
     /**
      * Takes the command whose turn it is, or answers null when there is none or it is larger than {@code maxBytes};
-     * then it stays first in turn.
+     * then it stays first in turn. Commands of paused tenants have no turn.
      *
      * @param maxBytes room for {@link #entryBytes}
      */
     @Nullable
     Pending poll(int maxBytes) {
         int barren = 0;
-        while (count > 0) {
+        boolean pause = heavy.pauseMs() > 0;
+        while (!pause && !paused.isEmpty()) {
+            ring.addFirst(paused.removeLast());
+        }
+        while (!newcomers.isEmpty() || !ring.isEmpty()) {
             ArrayDeque<Lane> line = newcomers.isEmpty() ? ring : newcomers;
             Lane lane = line.getFirst();
             if (lane.isEmpty()) {
                 line.removeFirst();
                 lanes.remove(lane.tenantId);
+                continue;
+            }
+            if (pause && heavy.isHeavy(lane.tenantId)) {
+                paused.addLast(line.removeFirst());
                 continue;
             }
             grant(lane);
@@ -154,6 +167,10 @@ public final class FairQueue {
     /** See {@link ExpectedWork#applied}. */
     public void applied(long tenantId, int mostRuns) {
         work.applied(tenantId, mostRuns);
+    }
+
+    HeavyTenants heavy() {
+        return heavy;
     }
 
     boolean isEmpty() {
@@ -206,10 +223,11 @@ public final class FairQueue {
         lane.deficit -= cost;
         lane.bytes -= first.command().costBytes();
         lane.taken += cost;
+        heavy.served(lane.tenantId, 1, entryBytes(first.command()));
         counted(first.command(), -1);
         if (lane.isEmpty()) {
             account(lane);
-            if (pendingBytes >= quantumBytes && lane.tenantId != 0 && shares.isBelow(lane.tenantId, lane.weight)) {
+            if (pendingBytes >= quantumBytes && isBelowShare(lane)) {
                 belowShareMs = steadyMs.getAsLong();
             }
             lane.rest();
@@ -217,6 +235,11 @@ public final class FairQueue {
             forgetIfIdle();
         }
         return first;
+    }
+
+    /** One of many floods may get little for a moment; that is no reason to slow all of them down. */
+    private boolean isBelowShare(Lane lane) {
+        return lane.tenantId != 0 && !heavy.isHeavy(lane.tenantId) && shares.isBelow(lane.tenantId, lane.weight);
     }
 
     private void counted(ShardCommand command, int more) {

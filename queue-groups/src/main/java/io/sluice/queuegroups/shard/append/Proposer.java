@@ -1,6 +1,8 @@
 package io.sluice.queuegroups.shard.append;
 
 import io.sluice.log.api.ReplicatedLog;
+import io.sluice.queuegroups.api.Contention;
+import io.sluice.queuegroups.api.HeavyTenants;
 import io.sluice.queuegroups.machine.entry.ShardEntry;
 import io.sluice.queuegroups.machine.entry.ShardEntryWriter;
 import io.vertx.core.Context;
@@ -20,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * then, and they share its entry.
  *
  * <p>While a tenant is served that uses less than its share, entries are small and one at a time, since the tenant
- * waits for all entries in flight.
+ * waits for all entries in flight. The work for an entry counts towards the next pause of {@link HeavyTenants}, by
+ * their part of its room.
  *
  * <p><em>Invariants:</em> at most {@code inFlightEntries} entries are in flight; every command offered is told once how
  * it went.
@@ -39,6 +42,8 @@ public final class Proposer {
     private final Context context;
     private final ReplicatedLog log;
     private final FairQueue queue;
+    private final HeavyTenants heavy;
+    private final Contention contention;
     private final Limits limits;
     private final Listener listener;
     private final LongSupplier clockMs;
@@ -50,15 +55,20 @@ public final class Proposer {
     /** Whether the time of acks that wait runs. */
     private boolean patient;
 
+    private boolean awaitsEndOfPause;
+
     /**
      * @param batchBytes an entry is closed when the next command would make it larger; a single larger command gets an
      *     entry of its own
      */
     public record Limits(int batchBytes, int inFlightEntries) {}
 
-    /** Told on the shard's context. */
+    /** The shard's leader. */
     public interface Listener {
-        /** The commands were applied, or failed together. */
+        /** How long it took to apply the last entry. Any thread. */
+        long lastApplyNs();
+
+        /** The commands were applied, or failed together. Called on the shard's context. */
         void completed(List<Pending> commands, Entry entry, @Nullable Throwable failure);
     }
 
@@ -79,6 +89,8 @@ public final class Proposer {
         this.context = context;
         this.log = log;
         this.queue = queue;
+        this.heavy = queue.heavy();
+        this.contention = heavy.contention();
         this.limits = limits;
         this.clockMs = clockMs;
         this.listener = listener;
@@ -99,16 +111,35 @@ public final class Proposer {
 
     private void appendAll() {
         while (inFlightCount < inFlightEntries() && !queue.isEmpty()) {
-            append(gather());
+            List<Pending> commands = gather();
+            if (commands.isEmpty()) {
+                awaitEndOfPause();
+                return;
+            }
+            append(commands);
         }
     }
 
+    private void awaitEndOfPause() {
+        if (!awaitsEndOfPause) {
+            awaitsEndOfPause = true;
+            context.owner().setTimer(Math.max(1, heavy.pauseMs()), over -> {
+                awaitsEndOfPause = false;
+                pump();
+            });
+        }
+    }
+
+    private boolean keepsEntriesSmall() {
+        return queue.servesBelowShare() || contention.level() >= 1;
+    }
+
     private int inFlightEntries() {
-        return queue.servesBelowShare() ? 1 : limits.inFlightEntries();
+        return keepsEntriesSmall() ? 1 : limits.inFlightEntries();
     }
 
     private int batchBytes() {
-        return queue.servesBelowShare() ? Math.min(SMALL_BATCH_BYTES, limits.batchBytes()) : limits.batchBytes();
+        return keepsEntriesSmall() ? Math.min(SMALL_BATCH_BYTES, limits.batchBytes()) : limits.batchBytes();
     }
 
     /** Nothing waits and nothing is in flight. */
@@ -122,24 +153,48 @@ public final class Proposer {
         int room = batchBytes() - ShardEntry.HEADER_BYTES;
         for (Pending next = first; next != null; next = queue.poll(room)) {
             commands.add(next);
-            room -= Math.max(LEAST_ROOM_BYTES, queue.entryBytes(next.command()));
+            room -= roomBytes(next);
         }
         return commands;
     }
 
+    private int roomBytes(Pending pending) {
+        return Math.max(LEAST_ROOM_BYTES, queue.entryBytes(pending.command()));
+    }
+
     private void append(List<Pending> commands) {
+        long beganNs = contention.nowNs();
         ByteBuffer entry = pack(commands);
         int sizeBytes = entry.remaining();
-        long startNs = System.nanoTime();
+        double heavyPart = heavyPart(commands);
+        long startNs = contention.nowNs();
         countInFlight(1, startNs);
-        appended(entry)
-                .whenComplete((index, failure) -> context.runOnContext(now -> {
-                    long endNs = System.nanoTime();
-                    long busyNs = busy ? endNs - changedNs : 0;
-                    countInFlight(-1, endNs);
-                    listener.completed(commands, new Entry(sizeBytes, startNs, endNs - startNs, busyNs), failure);
-                    pump();
-                }));
+        appended(entry).whenComplete((index, failure) -> {
+            long applyBeganNs = contention.nowNs() - listener.lastApplyNs();
+            context.runOnContext(now -> {
+                long endNs = contention.nowNs();
+                long busyNs = busy ? endNs - changedNs : 0;
+                countInFlight(-1, endNs);
+                worked(startNs - beganNs + endNs - applyBeganNs, heavyPart);
+                listener.completed(commands, new Entry(sizeBytes, startNs, endNs - startNs, busyNs), failure);
+                pump();
+            });
+        });
+    }
+
+    /** How much of a small entry the commands of heavy tenants fill, from 0 to 1. */
+    private double heavyPart(List<Pending> commands) {
+        long bytes = 0;
+        for (Pending pending : commands) {
+            bytes += heavy.isHeavy(pending.command().tenantId()) ? roomBytes(pending) : 0;
+        }
+        return Math.min(1, bytes / (double) SMALL_BATCH_BYTES);
+    }
+
+    /** @param durationNs to pack an entry, to apply it, and for this event loop to learn of that */
+    private void worked(long durationNs, double heavyPart) {
+        contention.stepTook(durationNs);
+        heavy.worked((long) (durationNs * heavyPart));
     }
 
     private void countInFlight(int change, long nowNs) {

@@ -66,14 +66,16 @@ public final class Bodies {
         readers.submit(new BodyReaders.Job(verticle.tenantId(), () -> readNow(index, verticle)));
     }
 
-    private void readNow(long index, QueueGroupVerticle verticle) {
+    private int readNow(long index, QueueGroupVerticle verticle) {
         boolean counted = readers.awaitRoom();
         Runnable taken = counted ? readers::taken : () -> {};
         try {
             EntryContent content = EntryContent.of(reader.read(index));
             verticle.onContext(() -> arrived(index, content, null), taken);
+            return content.sizeBytes();
         } catch (IOException | RuntimeException e) {
             verticle.onContext(() -> arrived(index, null, e), taken);
+            return 0;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.shard.dispatch;
 
+import io.sluice.queuegroups.api.HeavyTenants;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,13 +11,14 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The node's threads that read log entries from disk, one tenant after the other: a tenant that drains a deep backlog
- * takes turns with all others.
+ * takes turns with all others. Reads for {@link HeavyTenants} wait while these are paused.
  *
  * <p>Safe for any thread.
  */
@@ -34,12 +36,14 @@ public final class BodyReaders implements AutoCloseable {
     private final ArrayDeque<Long> turns = new ArrayDeque<>();
     private final List<Thread> threads = new ArrayList<>();
     private final Semaphore room;
+    private final HeavyTenants heavy;
     private boolean closed;
 
-    /** One read; {@code read} runs on a reader thread and must pass its outcome on. */
-    record Job(long tenantId, Runnable read) {}
+    /** One read; {@code read} runs on a reader thread and must pass its outcome on. It answers the bytes read. */
+    record Job(long tenantId, IntSupplier read) {}
 
-    public BodyReaders(int threadCount) {
+    public BodyReaders(int threadCount, HeavyTenants heavy) {
+        this.heavy = heavy;
         this.room = new Semaphore(Math.max(1, threadCount * MOST_UNTAKEN));
         for (int i = 0; i < threadCount; i++) {
             Thread thread = new Thread(this::run, "sluice-body-reader-" + i);
@@ -107,10 +111,24 @@ public final class BodyReaders implements AutoCloseable {
     private void run() {
         for (Job job = next(); job != null; job = next()) {
             try {
-                job.read().run();
+                long startNs = heavy.contention().nowNs();
+                int bytes = job.read().getAsInt();
+                served(job.tenantId(), bytes, heavy.contention().nowNs() - startNs);
             } catch (RuntimeException e) {
                 LOG.error("body reader: unexpected failure", e);
             }
+        }
+    }
+
+    private void served(long tenantId, int bytes, long durationNs) {
+        lock.lock();
+        try {
+            heavy.served(tenantId, 1, bytes);
+            if (heavy.isHeavy(tenantId)) {
+                heavy.worked(durationNs);
+            }
+        } finally {
+            lock.unlock();
         }
     }
 
@@ -118,17 +136,29 @@ public final class BodyReaders implements AutoCloseable {
     private @Nullable Job next() {
         lock.lock();
         try {
-            while (turns.isEmpty() && !closed) {
-                work.awaitUninterruptibly();
+            while (!closed) {
+                long pauseMs = heavy.pauseMs();
+                for (Long tenant : turns) {
+                    if (pauseMs == 0 || !heavy.isHeavy(tenant)) {
+                        return take(tenant);
+                    }
+                }
+                if (turns.isEmpty()) {
+                    work.await();
+                } else {
+                    boolean unused = work.await(pauseMs, TimeUnit.MILLISECONDS);
+                }
             }
-            return closed ? null : take();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         } finally {
             lock.unlock();
         }
+        return null;
     }
 
-    private Job take() {
-        Long tenant = turns.removeFirst();
+    private Job take(Long tenant) {
+        turns.remove(tenant);
         ArrayDeque<Job> jobs = Objects.requireNonNull(jobsByTenant.get(tenant), "a turn without jobs");
         Job job = jobs.removeFirst();
         if (jobs.isEmpty()) {

@@ -78,8 +78,10 @@ public final class PeekReader {
                     List.copyOf(found), more ? stored.get(next - 1).place() : 0));
         }
 
-        private void readEntry() {
+        /** Answers the bytes of the messages that it found. */
+        private int readEntry() {
             long index = stored.get(next).index();
+            int before = bytes;
             try {
                 EntryMessages entry = entry(index);
                 while (next < stored.size() && stored.get(next).index() == index && bytes < MOST_BYTES) {
@@ -95,9 +97,11 @@ public final class PeekReader {
                 }
             } catch (IOException | RuntimeException e) {
                 done.fail(e);
-                return;
+                return 0;
             }
+            int read = bytes - before;
             goOn();
+            return read;
         }
 
         private void add(StoredMessage message, ByteBuffer content) {

@@ -183,6 +183,11 @@ public final class ShardLeader implements Proposer.Listener, Recovery.Leader {
     }
 
     @Override
+    public long lastApplyNs() {
+        return machine.lastApplyNs();
+    }
+
+    @Override
     public void completed(List<Pending> commands, Proposer.Entry entry, @Nullable Throwable failure) {
         if (failure == null) {
             meters.applied(entry, commands);

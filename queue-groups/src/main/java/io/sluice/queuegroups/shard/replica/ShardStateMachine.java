@@ -24,6 +24,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,7 @@ public final class ShardStateMachine implements LogStateMachine {
     private final MachineLimits limits;
 
     private final LogClock clock;
+    private final LongSupplier steadyNs;
     /** Held by users of the machine. Fair, since readers could otherwise wait while entries follow each other. */
     private final ReentrantLock lock = new ReentrantLock(true);
 
@@ -52,6 +54,7 @@ public final class ShardStateMachine implements LogStateMachine {
     private Effects effects = Effects.DROP;
     private volatile long nextDueMs = Long.MAX_VALUE;
     private volatile long changeCount;
+    private volatile long lastApplyNs;
     private volatile boolean wantsLimits;
     private volatile long term;
     private volatile LoggedHash loggedHash = LoggedHash.NONE;
@@ -85,7 +88,8 @@ public final class ShardStateMachine implements LogStateMachine {
     }
 
     /** @param clock follows the entries that are applied */
-    public ShardStateMachine(MachineLimits limits, LogClock clock) {
+    public ShardStateMachine(MachineLimits limits, LogClock clock, LongSupplier steadyNs) {
+        this.steadyNs = steadyNs;
         this.limits = limits;
 
         this.clock = clock;
@@ -108,7 +112,9 @@ public final class ShardStateMachine implements LogStateMachine {
 
     @Override
     public void apply(long index, ByteBuffer entry) {
+        long startNs = steadyNs.getAsLong();
         alone(() -> applyNow(index, entry));
+        lastApplyNs = steadyNs.getAsLong() - startNs;
     }
 
     private void applyNow(long index, ByteBuffer entry) {
@@ -330,6 +336,11 @@ public final class ShardStateMachine implements LogStateMachine {
     /** Behaviour in force. Any thread. */
     public int machineVersion() {
         return machineVersion;
+    }
+
+    /** How long it took to apply the last entry. Any thread. */
+    public long lastApplyNs() {
+        return lastApplyNs;
     }
 
     /** Entries applied and snapshots installed since the start. Any thread. */

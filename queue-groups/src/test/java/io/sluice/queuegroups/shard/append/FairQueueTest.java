@@ -3,6 +3,8 @@ package io.sluice.queuegroups.shard.append;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.Contention;
+import io.sluice.queuegroups.api.HeavyTenants;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
@@ -20,7 +22,8 @@ class FairQueueTest {
 
     private final Map<Long, Integer> weights = new HashMap<>();
     private long nowMs;
-    private final FairQueue queue = new FairQueue(16 * 1024, tenant -> weights.getOrDefault(tenant, 1), () -> nowMs);
+    private final HeavyTenants heavy = new HeavyTenants(new Contention(() -> nowMs * 1_000_000));
+    private final FairQueue queue = new FairQueue(16 * 1024, tenant -> weights.getOrDefault(tenant, 1), heavy);
 
     @Test
     void keepsTheOrderOfOneTenant() {
@@ -219,6 +222,41 @@ class FairQueueTest {
     }
 
     @Test
+    void aFloodThatGetsLessThanOtherFloodsIsNotBelowItsShare() {
+        heavy.served(2, 1, 1_000_000);
+        flood(1);
+        entry();
+        nowMs += 250;
+        add(2, 1, 300);
+        entry();
+        assertThat(queue.servesBelowShare()).isFalse();
+    }
+
+    @Test
+    void heavyTenantsArePassedOverDuringAPauseAndKeepTheirOrder() {
+        flood(1, 2);
+        bytesByTenant(8);
+        long next = entry().stream()
+                        .filter(c -> c.tenantId() == 1)
+                        .mapToLong(ShardCommand::sender)
+                        .max()
+                        .orElseThrow()
+                + 1;
+        heavy.contention().stepTook(100_000_000);
+        heavy.worked(100_000_000);
+        add(3, 42, 300);
+        add(0, 43, 10);
+
+        assertThat(entry()).extracting(ShardCommand::sender).containsExactly(42L, 43L);
+        assertThat(entry()).isEmpty();
+        nowMs += heavy.pauseMs();
+        assertThat(entry())
+                .filteredOn(c -> c.tenantId() == 1)
+                .extracting(ShardCommand::sender)
+                .startsWith(next);
+    }
+
+    @Test
     void tenantAloneIsNotBelowItsShare() {
         add(1, 1, 300);
         add(0, 1, 300);
@@ -244,7 +282,8 @@ class FairQueueTest {
         }
         long subscribes = taken.stream().filter(c -> c.tenantId() == 1).count();
         long publishes = taken.size() - subscribes;
-        assertThat(subscribes * 64_000.0 / (publishes * 1_064)).isBetween(0.7, 1.4);
+        assertThat(subscribes * 1_000.0 * ExpectedWork.RUN_BYTES / (publishes * 1_064))
+                .isBetween(0.7, 1.4);
     }
 
     /** A few bytes may ack or return everything that a consumer has. */
@@ -279,6 +318,12 @@ class FairQueueTest {
         int added = 0;
         List<ShardCommand> taken = new ArrayList<>();
         for (int step = 0; step < 3_000; step++) {
+            nowMs++;
+            if (random.nextInt(100) == 0) {
+                heavy.served(9, 1, 1);
+                heavy.contention().stepTook(100_000_000);
+                heavy.worked(100_000_000);
+            }
             if (random.nextInt(3) > 0) {
                 add(random.nextInt(5), added++, random.nextInt(60_000));
             } else {
@@ -286,6 +331,7 @@ class FairQueueTest {
             }
         }
         while (!queue.isEmpty()) {
+            nowMs++;
             taken.addAll(entry());
         }
 

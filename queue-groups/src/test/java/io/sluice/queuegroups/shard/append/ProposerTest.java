@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.log.api.ReplicatedLog;
 import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.Contention;
+import io.sluice.queuegroups.api.HeavyTenants;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.vertx.core.Context;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ProposerTest {
@@ -25,7 +28,9 @@ class ProposerTest {
     private final List<Boolean> wasBusy = new ArrayList<>();
     private final List<Integer> entryBytes = new ArrayList<>();
     private final List<CompletableFuture<Long>> appended = new ArrayList<>();
-    private final FairQueue queue = new FairQueue(16 << 10, tenant -> 1, () -> nowMs);
+    private long applyMs;
+    private final HeavyTenants heavy = new HeavyTenants(new Contention(() -> nowMs * 1_000_000));
+    private final FairQueue queue = new FairQueue(16 << 10, tenant -> 1, heavy);
     private final List<Runnable> timers = new ArrayList<>();
     private final Vertx vertx = fake(Vertx.class, this::setTimer);
     private final Proposer proposer = new Proposer(
@@ -34,7 +39,19 @@ class ProposerTest {
             queue,
             new Proposer.Limits(256 << 10, 2),
             () -> nowMs,
-            (commands, entry, failure) -> wasBusy.add(entry.busyNs() != 0));
+            new Leader());
+
+    private final class Leader implements Proposer.Listener {
+        @Override
+        public long lastApplyNs() {
+            return applyMs * 1_000_000;
+        }
+
+        @Override
+        public void completed(List<Pending> commands, Proposer.Entry entry, @Nullable Throwable failure) {
+            wasBusy.add(entry.busyNs() != 0);
+        }
+    }
 
     @Test
     void floodsAloneGetLargeEntriesTwoAtATime() {
@@ -65,10 +82,50 @@ class ProposerTest {
     }
 
     @Test
+    void aFloodPausesAfterAnEntryThatWasSlowToApplyAndALightTenantDoesNot() {
+        floodBesideVictim(0, 10);
+        assertThat(appended).isEmpty();
+
+        add(VICTIM, 300);
+        proposer.pump();
+        assertThat(entryBytes.get(entryBytes.size() - 1)).isLessThan(1_000);
+        finishOne();
+        assertThat(appended).isEmpty();
+
+        nowMs += heavy.pauseMs();
+        timers.remove(0).run();
+        assertThat(appended).hasSize(1);
+        assertThat(timers).isEmpty();
+    }
+
+    @Test
+    void aSlowDiskCausesNoPause() {
+        floodBesideVictim(50, 0);
+        assertThat(appended).isNotEmpty();
+        assertThat(heavy.pauseMs()).isZero();
+    }
+
+    /** Until the flood is heavy, and two more entries that take so long. */
+    private void floodBesideVictim(long diskMs, long slowApplyMs) {
+        flood();
+        proposer.pump();
+        finishOne();
+        add(VICTIM, 300);
+        finishOne();
+        applyMs = slowApplyMs;
+        for (int i = 0; i < 2; i++) {
+            nowMs += diskMs + applyMs;
+            finishOne();
+        }
+        applyMs = 0;
+    }
+
+    @Test
     void isBusyOnlyWhileNoFurtherEntryMayBeInFlight() {
         flood();
         proposer.pump();
         while (!appended.isEmpty()) {
+            nowMs++;
             finishOne();
         }
 

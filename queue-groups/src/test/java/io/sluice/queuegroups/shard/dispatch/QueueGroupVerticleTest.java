@@ -6,7 +6,9 @@ import io.sluice.log.api.DamagedLogException;
 import io.sluice.log.api.LogReader;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.Contention;
 import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.HeavyTenants;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -45,7 +47,7 @@ class QueueGroupVerticleTest {
     private static final Origin ORIGIN = new Origin(1, 1, 0);
 
     private Vertx vertx;
-    private final BodyReaders readers = new BodyReaders(1);
+    private final BodyReaders readers = new BodyReaders(1, new HeavyTenants(new Contention(() -> 0)));
     private final Disk disk = new Disk();
     private final List<Throwable> fatal = new CopyOnWriteArrayList<>();
     private final List<ShardCommand> proposed = new CopyOnWriteArrayList<>();

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.Contention;
+import io.sluice.queuegroups.api.HeavyTenants;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.TenantLookup;
 import io.sluice.queuegroups.shard.RecordingMeters;
@@ -20,7 +22,7 @@ final class IntakeTest {
     /** A refused publish waits too, without its messages. */
     private static final int REFUSALS = 1_000 * 200;
 
-    private final FairQueue queue = new FairQueue(16 << 10, tenant -> 1, () -> 0);
+    private final FairQueue queue = new FairQueue(16 << 10, tenant -> 1, new HeavyTenants(new Contention(() -> 0)));
     private final NodeFigures figures = new NodeFigures(new RecordingMeters(), new Names(), 600 << 20);
     private final Intake intake = new Intake(queue, new Intake.Bounds(MAX_PENDING, 1 << 20, 0), figures);
 

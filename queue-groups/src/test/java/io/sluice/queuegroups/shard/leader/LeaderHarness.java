@@ -5,7 +5,9 @@ import io.sluice.metrics.Events;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.ConsumerAsk;
+import io.sluice.queuegroups.api.Contention;
 import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.HeavyTenants;
 import io.sluice.queuegroups.api.NodeIdentity;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardCommand;
@@ -76,7 +78,7 @@ final class LeaderHarness implements AutoCloseable {
         this.context = vertx.getOrCreateContext();
         BusCodecs.register(vertx.eventBus());
         LogClock clock = new LogClock("shard-0", System::currentTimeMillis);
-        machine = new ShardStateMachine(MachineLimits.DEFAULT, clock);
+        machine = new ShardStateMachine(MachineLimits.DEFAULT, clock, () -> 0);
         machine.attach(new Gatherer(), new Nobody());
         log = new MemoryLog(machine);
         vertx.eventBus().<EventBatch>consumer(ORIGIN.address(), m -> {
@@ -84,7 +86,8 @@ final class LeaderHarness implements AutoCloseable {
             failures.addAll(m.body().events());
         });
         NodeFigures figures = new NodeFigures(meters, new Names(), 1 << 30);
-        FairQueue queue = new FairQueue(16 << 10, tenant -> 1, steadyMs::get);
+        FairQueue queue = new FairQueue(
+                16 << 10, tenant -> 1, new HeavyTenants(new Contention(() -> steadyMs.get() * 1_000_000)));
         ShardLeader.Parts parts = new ShardLeader.Parts(
                 queue,
                 new Intake(queue, bounds, figures),

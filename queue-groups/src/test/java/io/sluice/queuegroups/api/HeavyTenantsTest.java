@@ -1,0 +1,87 @@
+package io.sluice.queuegroups.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+final class HeavyTenantsTest {
+    private static final long MILLI_NS = 1_000_000;
+    private static final long FLOOD = 1;
+    private static final long LIGHT = 2;
+
+    /** Near the end of its range: only differences of this clock mean anything. */
+    private long nowNs = Long.MAX_VALUE - 500 * MILLI_NS;
+
+    private final Contention contention = new Contention(() -> nowNs);
+    private final HeavyTenants heavy = new HeavyTenants(contention);
+
+    @Test
+    void aTenantIsHeavyByRequestsOrBytesAndLightAgainWithinASecond() {
+        heavy.served(1, 1, 100_000_000);
+        heavy.served(2, 2_000, 0);
+        heavy.served(0, 2_000, 100_000_000);
+        assertThat(heavy.isHeavy(1)).isTrue();
+        assertThat(heavy.isHeavy(2)).isTrue();
+        assertThat(heavy.isHeavy(0)).as("the node itself").isFalse();
+        nowNs += 1_000 * MILLI_NS;
+        assertThat(heavy.isHeavy(1)).isFalse();
+    }
+
+    @Test
+    void aThousandSmallMessagesASecondAreLight() {
+        for (int ms = 0; ms < 10_000; ms++) {
+            nowNs += MILLI_NS;
+            heavy.served(LIGHT, 2, 350);
+            assertThat(heavy.isHeavy(LIGHT)).isFalse();
+        }
+    }
+
+    @Test
+    void floodsAreNotPacedWhileStepsAreFast() {
+        assertThat(floodsPartOfTheTime(Contention.SLOW_STEP_NS - 1, true)).isEqualTo(1);
+    }
+
+    @Test
+    void floodsAreNotPacedWithoutALightTenant() {
+        assertThat(floodsPartOfTheTime(10 * MILLI_NS, false)).isEqualTo(1);
+    }
+
+    @Test
+    void floodsKeepAPartOfTheTimeHoweverSlowStepsAre() {
+        double least = 1.0 / (Contention.HIGHEST_LEVEL + 1);
+        assertThat(floodsPartOfTheTime(1_000 * MILLI_NS, true)).isBetween(least, 2 * least);
+    }
+
+    @Test
+    void oneSlowStepIsSoonForgotten() {
+        contention.stepTook(1_000 * MILLI_NS);
+        assertThat(floodsPartOfTheTime(0, true)).isGreaterThan(0.9);
+    }
+
+    @Test
+    void aThreadThatWasSuspendedInItsWorkCausesNoLongPause() {
+        heavy.served(LIGHT, 1, 1);
+        contention.stepTook(1_000 * MILLI_NS);
+        heavy.worked(1_000 * MILLI_NS);
+        assertThat(heavy.pauseMs()).isEqualTo(HeavyTenants.LONGEST_PAUSE_NS / MILLI_NS);
+    }
+
+    /** Over five seconds, after five others. Each millisecond has a step of the given length. */
+    private double floodsPartOfTheTime(long stepNs, boolean besideLightTenant) {
+        int workedMs = 0;
+        for (int ms = -5_000; ms < 5_000; ms++) {
+            boolean paused = heavy.pauseMs() > 0 && heavy.isHeavy(FLOOD);
+            nowNs += MILLI_NS;
+            contention.stepTook(stepNs);
+            if (besideLightTenant) {
+                heavy.served(LIGHT, 1, 1);
+            }
+            if (!paused) {
+                heavy.served(FLOOD, 1, 100_000);
+                heavy.worked(MILLI_NS);
+                workedMs += ms >= 0 ? 1 : 0;
+            }
+        }
+        return workedMs / 5_000.0;
+    }
+}
