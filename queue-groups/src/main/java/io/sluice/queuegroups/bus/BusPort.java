@@ -129,6 +129,10 @@ final class BusPort implements ShardPort {
 
     private void received(Message<EventBatch> message) {
         EventBatch batch = message.body();
+        if (message.replyAddress() != null) {
+            // The shard waits for this before it sends further bodies.
+            message.reply(null);
+        }
         if (batch.origin() != packedOrigin) {
             return;
         }

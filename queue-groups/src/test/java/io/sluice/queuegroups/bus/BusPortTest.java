@@ -68,6 +68,15 @@ class BusPortTest {
         assertThat(sent.poll(10, TimeUnit.SECONDS).commands()).containsExactly(newer);
     }
 
+    @Test
+    void aShardThatAsksIsToldThatItsEventsWereTaken() throws Exception {
+        EventBatch batch = new EventBatch(ORIGIN.pack(), 1, 1, 1, Sharing.UNKNOWN, List.of());
+        assertThat(vertx.eventBus()
+                        .request(ORIGIN.address(), batch, BusCodecs.forEvents())
+                        .await(10, TimeUnit.SECONDS))
+                .isNotNull();
+    }
+
     private void tell(int shard, Sharing sharing) {
         EventBatch batch = new EventBatch(ORIGIN.pack(), shard, 1, 1, sharing, List.of());
         vertx.eventBus().send(ORIGIN.address(), batch, BusCodecs.forEvents());

@@ -161,6 +161,10 @@ final class SimBus {
             return body;
         }
 
+        public String replyAddress() {
+            return reply == null ? null : "reply";
+        }
+
         public void reply(Object answer) {
             back(() -> reply.tryComplete(Proxies.of(Message.class, new Received(sender, receiver, answer, null))));
         }

@@ -2,7 +2,6 @@ package io.sluice.queuegroups.shard.dispatch;
 
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.shard.dispatch.Bodies.EntryContent;
-import it.unimi.dsi.fastutil.longs.LongOpenHashSet;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -10,20 +9,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deliveries of one group that wait for bodies from disk, per consumer and in order.
- *
- * <p>The entries of the first few are read ahead; what arrives is delivered as far as the order allows.
+ * Deliveries of one group that wait, per consumer and in order: for bodies from disk, or for room in their
+ * {@link DeliveryWindow}. They hold no bodies meanwhile.
  *
  * <p><em>Invariants:</em> a consumer is held here exactly while a delivery of its waits. <em>Confined to:</em> the
  * group's context.
  */
 final class BlockedDeliveries {
-    /** Different entries a consumer has asked for at once. */
-    private static final int READ_AHEAD_ENTRIES = 4;
-
     private final QueueGroupVerticle verticle;
     private final Bodies bodies;
-    private final Map<Consumer, ArrayDeque<Effect.Deliver>> byConsumer = new LinkedHashMap<>();
+    private final Map<Consumer, Blocked> byConsumer = new LinkedHashMap<>();
 
     private record Consumer(long origin, long sender) {}
 
@@ -36,66 +31,138 @@ final class BlockedDeliveries {
         return !byConsumer.isEmpty() && byConsumer.containsKey(new Consumer(origin, sender));
     }
 
-    void add(long origin, Effect.Deliver deliver) {
-        Consumer consumer = new Consumer(origin, deliver.sender());
-        ArrayDeque<Effect.Deliver> deliveries = byConsumer.computeIfAbsent(consumer, key -> new ArrayDeque<>());
-        deliveries.addLast(deliver);
-        boolean near = deliveries.size() <= READ_AHEAD_ENTRIES && bodies.inMemory(deliver.index()) == null;
-        if (deliveries.size() == 1 || near) {
-            bodies.read(deliver.index(), verticle);
-        }
+    void add(long origin, Effect.Deliver deliver, DeliveryWindow window) {
+        byConsumer
+                .computeIfAbsent(new Consumer(origin, deliver.sender()), consumer -> new Blocked(consumer, window))
+                .add(deliver);
     }
 
     /** The consumer is gone: what it was to get returns to its queue. */
     void forget(long origin, long sender) {
-        if (!byConsumer.isEmpty()) {
-            byConsumer.remove(new Consumer(origin, sender));
+        Blocked blocked = byConsumer.isEmpty() ? null : byConsumer.get(new Consumer(origin, sender));
+        if (blocked != null) {
+            blocked.end();
         }
     }
 
     void clear() {
-        byConsumer.clear();
+        new ArrayList<>(byConsumer.values()).forEach(Blocked::end);
     }
 
     void entryArrived(long index, @Nullable EntryContent content, @Nullable Exception failure) {
-        for (Consumer consumer : new ArrayList<>(byConsumer.keySet())) {
-            ArrayDeque<Effect.Deliver> deliveries = byConsumer.get(consumer);
-            if (deliveries == null || deliveries.getFirst().index() != index) {
+        boolean used = false;
+        for (Blocked blocked : new ArrayList<>(byConsumer.values())) {
+            Effect.Deliver first = blocked.deliveries.getFirst();
+            if (first.index() != index) {
                 continue;
             }
             if (content != null) {
-                deliverAhead(consumer, deliveries, index, content);
+                // Once whatever the window says, or an entry might be read again and again for nobody.
+                blocked.deliverFrom(content, !used);
+                used = true;
             } else if (failure != null) {
-                byConsumer.remove(consumer);
-                verticle.giveUp(consumer.origin(), deliveries.getFirst(), failure);
+                blocked.end();
+                verticle.giveUp(blocked.consumer.origin(), first, failure);
             }
         }
     }
 
-    /** Delivers from the entry that arrived and goes on as long as the next one's entry is in memory. */
-    private void deliverAhead(
-            Consumer consumer, ArrayDeque<Effect.Deliver> deliveries, long arrivedIndex, EntryContent arrived) {
-        for (Effect.Deliver next = deliveries.peekFirst(); next != null; next = deliveries.peekFirst()) {
-            EntryContent content = next.index() == arrivedIndex ? arrived : bodies.inMemory(next.index());
-            if (content == null) {
-                readAhead(deliveries);
-                return;
-            }
-            deliveries.removeFirst();
-            verticle.deliver(consumer.origin(), next, content);
-        }
-        byConsumer.remove(consumer);
-    }
+    /** The deliveries of one consumer. */
+    private final class Blocked implements Runnable {
+        private final Consumer consumer;
+        private final DeliveryWindow window;
+        private final ArrayDeque<Effect.Deliver> deliveries = new ArrayDeque<>();
 
-    private void readAhead(ArrayDeque<Effect.Deliver> deliveries) {
-        LongOpenHashSet asked = new LongOpenHashSet(READ_AHEAD_ENTRIES);
-        for (Effect.Deliver deliver : deliveries) {
-            if (asked.add(deliver.index()) && (asked.size() == 1 || bodies.inMemory(deliver.index()) == null)) {
-                bodies.read(deliver.index(), verticle);
-            }
-            if (asked.size() == READ_AHEAD_ENTRIES) {
+        /** Whether each delivery follows the one before it. */
+        private boolean gapless = true;
+
+        Blocked(Consumer consumer, DeliveryWindow window) {
+            this.consumer = consumer;
+            this.window = window;
+        }
+
+        void add(Effect.Deliver deliver) {
+            Effect.Deliver last = deliveries.peekLast();
+            if (last != null && waitsAlready(deliver)) {
                 return;
             }
+            gapless &= last == null || (deliver.epoch() == last.epoch() && deliver.previousTag() == lastTag(last));
+            deliveries.addLast(deliver);
+            if (last == null) {
+                run();
+            } else if (deliveries.size() <= DeliveryWindow.MOST_READS) {
+                readAhead();
+            }
+        }
+
+        /** A gateway asks again for deliveries that are late. */
+        private boolean waitsAlready(Effect.Deliver deliver) {
+            return gapless
+                    && deliver.epoch() == deliveries.getFirst().epoch()
+                    && deliver.firstTag() >= deliveries.getFirst().firstTag()
+                    && lastTag(deliver) <= lastTag(deliveries.getLast());
+        }
+
+        private static long lastTag(Effect.Deliver deliver) {
+            return deliver.firstTag() + deliver.count() - 1;
+        }
+
+        /** Delivers from the entry that arrived for the first delivery, and goes on. */
+        void deliverFrom(EntryContent content, boolean beyondWindow) {
+            long index = deliveries.getFirst().index();
+            if (beyondWindow) {
+                deliverFirst(content);
+            }
+            while (!deliveries.isEmpty() && deliveries.getFirst().index() == index && window.maySend()) {
+                deliverFirst(content);
+            }
+            run();
+        }
+
+        /** Delivers what is in memory, then waits for the disk or the window. */
+        @Override
+        public void run() {
+            while (!deliveries.isEmpty() && window.maySend()) {
+                EntryContent content = bodies.inMemory(deliveries.getFirst().index());
+                if (content == null) {
+                    break;
+                }
+                deliverFirst(content);
+            }
+            if (deliveries.isEmpty()) {
+                end();
+            } else if (window.mayRead()) {
+                bodies.read(deliveries.getFirst().index(), verticle, window);
+                readAhead();
+            } else {
+                window.await(this);
+            }
+        }
+
+        private void deliverFirst(EntryContent content) {
+            verticle.deliver(consumer.origin(), deliveries.removeFirst(), content, window);
+        }
+
+        private void readAhead() {
+            long index = deliveries.getFirst().index();
+            int entriesLeft = DeliveryWindow.MOST_READS - 1;
+            for (Effect.Deliver deliver : deliveries) {
+                if (entriesLeft == 0 || !window.mayRead()) {
+                    return;
+                }
+                if (deliver.index() != index) {
+                    index = deliver.index();
+                    entriesLeft--;
+                    if (bodies.inMemory(index) == null) {
+                        bodies.read(index, verticle, window);
+                    }
+                }
+            }
+        }
+
+        void end() {
+            window.forget(this);
+            byConsumer.remove(consumer);
         }
     }
 }

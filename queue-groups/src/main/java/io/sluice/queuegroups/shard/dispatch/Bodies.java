@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,9 +50,9 @@ public final class Bodies {
 
     /**
      * Reads the entry from disk; the verticle is told on its context by {@link QueueGroupVerticle#entryArrived}. Asked
-     * again meanwhile, nothing more happens.
+     * again meanwhile, nothing more happens. The read counts against the window that asked first.
      */
-    void read(long index, QueueGroupVerticle verticle) {
+    void read(long index, QueueGroupVerticle verticle, DeliveryWindow window) {
         List<QueueGroupVerticle> waiters = waiting.get(index);
         if (waiters != null) {
             if (!waiters.contains(verticle)) {
@@ -63,29 +64,33 @@ public final class Bodies {
         waiters.add(verticle);
         waiting.put(index, waiters);
         verticle.figures().bodyRead();
-        readers.submit(new BodyReaders.Job(verticle.tenantId(), () -> readNow(index, verticle)));
+        window.readBegan();
+        readers.submit(new BodyReaders.Job(verticle.tenantId(), () -> readNow(index, verticle, window)));
     }
 
-    private int readNow(long index, QueueGroupVerticle verticle) {
+    private int readNow(long index, QueueGroupVerticle verticle, DeliveryWindow window) {
         boolean counted = readers.awaitRoom();
         Runnable taken = counted ? readers::taken : () -> {};
         try {
             EntryContent content = EntryContent.of(reader.read(index));
-            verticle.onContext(() -> arrived(index, content, null), taken);
+            verticle.onContext(() -> arrived(index, content, null, window), taken);
             return content.sizeBytes();
         } catch (IOException | RuntimeException e) {
-            verticle.onContext(() -> arrived(index, null, e), taken);
+            verticle.onContext(() -> arrived(index, null, e, window), taken);
             return 0;
         }
     }
 
-    private void arrived(long index, @Nullable EntryContent content, @Nullable Exception failure) {
+    private void arrived(
+            long index, @Nullable EntryContent content, @Nullable Exception failure, DeliveryWindow window) {
         if (content != null) {
             cache.put(index, content);
         }
-        List<QueueGroupVerticle> waiters = waiting.remove(index);
-        if (waiters != null) {
-            waiters.forEach(verticle -> verticle.entryArrived(index, content, failure));
+        try {
+            Objects.requireNonNull(waiting.remove(index))
+                    .forEach(verticle -> verticle.entryArrived(index, content, failure));
+        } finally {
+            window.readEnded();
         }
     }
 

@@ -2,6 +2,8 @@ package io.sluice.queuegroups.shard.dispatch;
 
 import io.vertx.core.Context;
 import io.vertx.core.internal.ContextInternal;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -23,11 +25,17 @@ public final class DispatchLane {
     /** Work of one group before the next group gets its own. */
     private static final int GROUP_BUDGET = 64;
 
+    private static final int FEW_WINDOWS = 1_024;
+
+    private final Map<WindowKey, DeliveryWindow> windows = new HashMap<>();
     private final ConcurrentLinkedQueue<QueueGroupVerticle> ready = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final EventOutbox outbox;
     private final Bodies bodies;
     private final LongSupplier nowNs;
+    private int windowsAtNextSweep = FEW_WINDOWS;
+
+    private record WindowKey(long origin, long tenantId) {}
 
     public DispatchLane(EventOutbox outbox, Bodies bodies, LongSupplier nowNs) {
         this.outbox = outbox;
@@ -41,6 +49,17 @@ public final class DispatchLane {
 
     Bodies bodies() {
         return bodies;
+    }
+
+    DeliveryWindow window(long origin, long tenantId) {
+        if (windows.size() >= windowsAtNextSweep) {
+            // Tenants and gateway loops come and go.
+            windows.values().removeIf(DeliveryWindow::isIdle);
+            windowsAtNextSweep = FEW_WINDOWS + 2 * windows.size();
+        }
+        return windows.computeIfAbsent(
+                new WindowKey(origin, tenantId),
+                key -> new DeliveryWindow(taken -> outbox.whenTaken(key.origin, taken)));
     }
 
     /** The verticle has mail and was not in the ring; {@code context} is its context, on this lane's loop. */

@@ -9,6 +9,7 @@ import io.sluice.queuegroups.bus.EventBatch;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.EventBus;
 import it.unimi.dsi.fastutil.longs.Long2ObjectLinkedOpenHashMap;
+import it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntSupplier;
@@ -26,13 +27,17 @@ import java.util.function.Supplier;
 public final class EventOutbox {
     private static final long INTERNAL = Origin.INTERNAL.pack();
 
+    private static final long RECEIPT_TIMEOUT_MS = 2_000;
+
     private final EventBus bus;
     private final int shard;
     private final LongSupplier term;
     private final IntSupplier version;
     private final Supplier<Sharing> sharing;
-    private final DeliveryOptions options = BusCodecs.forEvents();
+    private final DeliveryOptions options = BusCodecs.forEvents().setSendTimeout(RECEIPT_TIMEOUT_MS);
+    private final Long2ObjectOpenHashMap<List<Runnable>> receipts = new Long2ObjectOpenHashMap<>();
     private final Long2ObjectLinkedOpenHashMap<List<ShardEvent>> byOrigin = new Long2ObjectLinkedOpenHashMap<>();
+    private boolean flushing;
     private long lastOrigin = INTERNAL;
     private List<ShardEvent> last = List.of();
 
@@ -67,20 +72,44 @@ public final class EventOutbox {
         }
     }
 
+    /** Runs a task once the loop has taken what the next flush sends it, or has not said so in time. */
+    void whenTaken(long origin, Runnable task) {
+        eventsOf(origin);
+        receipts.computeIfAbsent(origin, loop -> new ArrayList<>()).add(task);
+    }
+
     /** Sends what gathered. */
     public void flush() {
-        if (byOrigin.isEmpty()) {
+        if (byOrigin.isEmpty() || flushing) {
             return;
         }
         long now = term.getAsLong();
         int inForce = version.getAsInt();
         Sharing shared = sharing.get();
-        byOrigin.forEach((origin, events) -> {
-            EventBatch batch = new EventBatch(origin, shard, now, inForce, shared, events);
-            bus.send(Origin.unpack(origin).address(), batch, options);
+        // One at a time: a request to a loop that is gone may fail at once, and its tasks add further events.
+        flushing = true;
+        try {
+            while (!byOrigin.isEmpty()) {
+                lastOrigin = INTERNAL;
+                long origin = byOrigin.firstLongKey();
+                send(new EventBatch(origin, shard, now, inForce, shared, byOrigin.removeFirst()));
+            }
+        } finally {
+            flushing = false;
+        }
+    }
+
+    private void send(EventBatch batch) {
+        String address = Origin.unpack(batch.origin()).address();
+        List<Runnable> tasks = receipts.remove(batch.origin());
+        if (tasks == null) {
+            bus.send(address, batch, options);
+            return;
+        }
+        bus.request(address, batch, options).onComplete(answer -> {
+            tasks.forEach(Runnable::run);
+            flush();
         });
-        byOrigin.clear();
-        lastOrigin = INTERNAL;
     }
 
     private List<ShardEvent> eventsOf(long origin) {

@@ -7,6 +7,7 @@ import io.sluice.queuegroups.shard.figures.GroupFigures;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
+import java.nio.ByteBuffer;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -147,8 +148,10 @@ public final class QueueGroupVerticle extends VerticleBase {
     }
 
     /** Tells a consumer its messages. */
-    void deliver(long origin, Effect.Deliver deliver, EntryContent content) {
+    void deliver(long origin, Effect.Deliver deliver, EntryContent content, DeliveryWindow window) {
         figures.delivered(deliver);
+        ByteBuffer messages = content.slice(deliver.firstOrdinal(), deliver.count());
+        window.sent(messages.remaining());
         tell(
                 origin,
                 new ShardEvent.Delivered(
@@ -162,7 +165,7 @@ public final class QueueGroupVerticle extends VerticleBase {
                         deliver.timestampMs(),
                         deliver.settledFrames(),
                         deliver.deadLetter(),
-                        content.slice(deliver.firstOrdinal(), deliver.count())));
+                        messages));
     }
 
     /** Bodies cannot be had: the consumer is closed here and in the log. */
@@ -191,14 +194,15 @@ public final class QueueGroupVerticle extends VerticleBase {
 
     private void perform(AddressedEffect addressed, Effect.Deliver deliver) {
         BlockedDeliveries waiting = blocked();
-        if (!waiting.holds(addressed.origin(), deliver.sender())) {
+        DeliveryWindow window = lane().window(addressed.origin(), tenantId);
+        if (window.maySend() && !waiting.holds(addressed.origin(), deliver.sender())) {
             EntryContent content = lane().bodies().inMemory(deliver.index());
             if (content != null) {
-                deliver(addressed.origin(), deliver, content);
+                deliver(addressed.origin(), deliver, content, window);
                 return;
             }
         }
-        waiting.add(addressed.origin(), deliver);
+        waiting.add(addressed.origin(), deliver, window);
     }
 
     private void tell(long origin, ShardEvent event) {

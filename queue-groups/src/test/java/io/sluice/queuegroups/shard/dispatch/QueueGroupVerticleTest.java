@@ -22,6 +22,7 @@ import io.sluice.queuegroups.shard.RecordingMeters;
 import io.sluice.queuegroups.shard.figures.GroupFigures;
 import io.sluice.queuegroups.shard.figures.TenantShardFigures;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.Message;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.junit5.VertxTest;
 import java.io.IOException;
@@ -37,14 +38,21 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 @VertxTest
+@Timeout(60)
 class QueueGroupVerticleTest {
     private static final Origin ORIGIN = new Origin(1, 1, 0);
+
+    /** Of a message, so that four deliveries of ten fill a window. */
+    private static final int LARGE_BYTES = DeliveryWindow.BYTES / 40;
 
     private Vertx vertx;
     private final BodyReaders readers = new BodyReaders(1, new HeavyTenants(new Contention(() -> 0)));
@@ -52,29 +60,38 @@ class QueueGroupVerticleTest {
     private final List<Throwable> fatal = new CopyOnWriteArrayList<>();
     private final List<ShardCommand> proposed = new CopyOnWriteArrayList<>();
     private final BlockingQueue<ShardEvent> events = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Message<?>> receipts = new LinkedBlockingQueue<>();
+    private final Lanes lanes = lanes();
     private QueueGroupVerticle group;
 
-    private QueueGroupVerticle verticle() {
+    private Lanes lanes() {
         BodyFailures failures = new BodyFailures("shard-0", (log, cause) -> fatal.add(cause), proposed::add);
-        Lanes lanes = new Lanes(
+        return new Lanes(
                 () -> new DispatchLane(
                         new EventOutbox(vertx.eventBus(), 0, () -> 1, () -> 1, () -> Sharing.UNKNOWN),
                         new Bodies(disk, readers, 1 << 20),
                         // Each delivery takes a microsecond.
                         () -> disk.lookups.get() * 1_000L),
                 failures);
+    }
+
+    private QueueGroupVerticle verticle(long tenantId) {
         TenantShardFigures figures = TenantShardFigures.of(new RecordingMeters(), "t");
-        return new QueueGroupVerticle(21, 11, lanes, new GroupFigures(() -> figures, System::currentTimeMillis));
+        return new QueueGroupVerticle(
+                10 + tenantId, tenantId, lanes, new GroupFigures(() -> figures, System::currentTimeMillis));
     }
 
     @BeforeEach
     void deploy(Vertx ofThisTest) {
         vertx = ofThisTest;
-        group = verticle();
+        group = verticle(11);
         BusCodecs.register(vertx.eventBus());
-        vertx.eventBus()
-                .<EventBatch>consumer(
-                        ORIGIN.address(), m -> events.addAll(m.body().events()));
+        vertx.eventBus().<EventBatch>consumer(ORIGIN.address(), message -> {
+            if (message.replyAddress() != null) {
+                receipts.add(message);
+            }
+            events.addAll(message.body().events());
+        });
         vertx.deployVerticle(group).await();
     }
 
@@ -116,6 +133,87 @@ class QueueGroupVerticleTest {
 
         assertThat(tags(10)).containsExactly(1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L, 9L, 10L);
         assertThat(disk.permits.availablePermits()).isEqualTo(9);
+    }
+
+    @Test
+    void aGatewayThatTakesNothingIsSentOneWindowOfATenantAndAllOfOthers() throws Exception {
+        disk.messageBytes = LARGE_BYTES;
+        post(IntStream.rangeClosed(1, 40)
+                .mapToObj(consumer -> deliver(consumer, 9, consumer))
+                .toArray(Effect[]::new));
+        post(new ShardEvent.Confirmed(1, 1, 1));
+        assertThat(tags(4)).containsExactly(1L, 2L, 3L, 4L);
+        assertThat(next()).isInstanceOf(ShardEvent.Confirmed.class);
+
+        QueueGroupVerticle other = verticle(12);
+        vertx.deployVerticle(other).await();
+        other.post(new AddressedEffect(ORIGIN.pack(), deliver(77, 9, 77)));
+        other.signal();
+        assertThat(tags(1)).containsExactly(77L);
+
+        for (long tag = 5; tag <= 40; tag++) {
+            assertThat(takeNext().firstTag()).isEqualTo(tag);
+        }
+    }
+
+    @Test
+    void bodiesAreNotReadForAGatewayThatTakesNothing() throws Exception {
+        disk.messageBytes = LARGE_BYTES;
+        disk.cold(LongStream.rangeClosed(1, 40).toArray());
+        disk.permits.release(100);
+        post(IntStream.rangeClosed(1, 40)
+                .mapToObj(consumer -> deliver(consumer, consumer, consumer))
+                .toArray(Effect[]::new));
+        List<Long> tags = tags(4);
+        assertThat(100 - disk.permits.availablePermits()).isLessThanOrEqualTo(4 + DeliveryWindow.MOST_READS);
+
+        while (tags.size() < 40) {
+            tags.add(takeNext().firstTag());
+        }
+        assertThat(tags).doesNotHaveDuplicates();
+        assertThat(disk.permits.availablePermits())
+                .as("each entry is read once")
+                .isEqualTo(60);
+    }
+
+    @Test
+    void aReceiptThatIsLostDoesNotCloseTheWindowForGood() throws Exception {
+        disk.messageBytes = LARGE_BYTES;
+        post(IntStream.rangeClosed(1, 5)
+                .mapToObj(consumer -> deliver(consumer, 9, consumer))
+                .toArray(Effect[]::new));
+        assertThat(tags(5)).endsWith(5L);
+    }
+
+    @Test
+    void deliveriesThatAreAskedForAgainWhileTheyWaitAreSentOnce() throws Exception {
+        disk.cold(1);
+        post(deliver(5, 1, 11), deliver(5, 9, 21), deliver(5, 1, 11), deliver(5, 9, 21), deliver(5, 9, 31));
+        post(new ShardEvent.Confirmed(1, 1, 1));
+        next();
+        disk.permits.release(1);
+        assertThat(tags(3)).containsExactly(11L, 21L, 31L);
+    }
+
+    @Test
+    void aRepeatThatBeginsBeforeWhatWaitsIsSentWhole() throws Exception {
+        disk.cold(1);
+        post(deliver(5, 1, 11), deliver(5, 9, 1), deliver(5, 1, 11), new ShardEvent.Confirmed(1, 1, 1));
+        next();
+        disk.permits.release(1);
+        assertThat(tags(3)).containsExactly(11L, 1L, 11L);
+    }
+
+    /** As a gateway that takes what it is sent. */
+    private ShardEvent.Delivered takeNext() throws InterruptedException {
+        ShardEvent event = null;
+        while (event == null) {
+            for (Message<?> asked = receipts.poll(); asked != null; asked = receipts.poll()) {
+                asked.reply(null);
+            }
+            event = events.poll(1, TimeUnit.MILLISECONDS);
+        }
+        return (ShardEvent.Delivered) event;
     }
 
     @Test
@@ -202,6 +300,7 @@ class QueueGroupVerticleTest {
         final AtomicInteger lookups = new AtomicInteger();
         final Map<Long, Boolean> cold = new ConcurrentHashMap<>();
         volatile boolean damaged;
+        volatile int messageBytes = 13;
 
         void cold(long... indexes) {
             for (long index : indexes) {
@@ -224,13 +323,17 @@ class QueueGroupVerticleTest {
             return entry();
         }
 
-        private static ByteBuffer entry() {
-            ByteBuffer messages = ByteBuffer.allocate(10 * 13);
+        private ByteBuffer entry() {
+            ByteBuffer messages = ByteBuffer.allocate(10 * messageBytes);
             for (int i = 0; i < 10; i++) {
-                messages.putInt(9).put((byte) 0).putInt(0).putInt(i);
+                messages.putInt(messageBytes - 4).put((byte) 0).putInt(0).put(new byte[messageBytes - 9]);
             }
             ShardCommand publish = new PublishCommand(
-                            1, 1, false, List.of(new PublishCommand.Section(31, 10, 130, 0)), messages.flip())
+                            1,
+                            1,
+                            false,
+                            List.of(new PublishCommand.Section(31, 10, 10 * messageBytes, 0)),
+                            messages.flip())
                     .from(11, 21, 0, 1);
             ShardEntryWriter writer =
                     new ShardEntryWriter(ByteBuffer.allocate(ShardEntry.HEADER_BYTES + publish.sizeBytes()));

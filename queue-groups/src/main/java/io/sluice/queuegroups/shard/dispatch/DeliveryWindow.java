@@ -1,0 +1,85 @@
+package io.sluice.queuegroups.shard.dispatch;
+
+import it.unimi.dsi.fastutil.objects.ObjectLinkedOpenHashSet;
+import java.util.function.Consumer;
+
+/**
+ * Bounds the bodies that are on their way to one gateway loop for one tenant. The event bus has no back-pressure: they
+ * would pile up in memory, ahead of the confirms and deliveries of other tenants.
+ *
+ * <p><em>Invariants:</em> a full window has asked for a receipt, or waits for a read; both end, so it opens again.
+ * <em>Confined to:</em> one event loop.
+ */
+final class DeliveryWindow {
+    /** The last delivery may exceed it, and so may one for each entry that was being read. */
+    static final int BYTES = 1 << 20;
+
+    /** Entries that are read from disk at a time. */
+    static final int MOST_READS = 4;
+
+    private static final int RECEIPT_BYTES = BYTES / 4;
+
+    /** What a delivery costs beside its messages. */
+    private static final int DELIVERY_BYTES = 128;
+
+    private final Consumer<Runnable> receipts;
+    private final ObjectLinkedOpenHashSet<Runnable> waiting = new ObjectLinkedOpenHashSet<>(0);
+    private long untakenBytes;
+    private long unaskedBytes;
+    private int readCount;
+
+    /** @param receipts runs a task when the gateway has taken all that was sent so far, or does not answer */
+    DeliveryWindow(Consumer<Runnable> receipts) {
+        this.receipts = receipts;
+    }
+
+    boolean maySend() {
+        return untakenBytes < BYTES;
+    }
+
+    boolean mayRead() {
+        return maySend() && readCount < MOST_READS;
+    }
+
+    /** Whether nothing is lost if it is forgotten. */
+    boolean isIdle() {
+        return untakenBytes == unaskedBytes && readCount == 0;
+    }
+
+    void sent(int bodyBytes) {
+        untakenBytes += DELIVERY_BYTES + bodyBytes;
+        unaskedBytes += DELIVERY_BYTES + bodyBytes;
+        if (unaskedBytes >= RECEIPT_BYTES) {
+            long askedBytes = unaskedBytes;
+            unaskedBytes = 0;
+            receipts.accept(() -> {
+                untakenBytes -= askedBytes;
+                wake();
+            });
+        }
+    }
+
+    void readBegan() {
+        readCount++;
+    }
+
+    void readEnded() {
+        readCount--;
+        wake();
+    }
+
+    /** Runs the task once {@link #mayRead} holds, after those that waited before. */
+    void await(Runnable task) {
+        waiting.add(task);
+    }
+
+    void forget(Runnable task) {
+        waiting.remove(task);
+    }
+
+    private void wake() {
+        while (mayRead() && !waiting.isEmpty()) {
+            waiting.removeFirst().run();
+        }
+    }
+}
