@@ -95,7 +95,7 @@ public final class WebSocketWire implements Wire {
             gatherWrites(pipeline);
             readText(connection, receiver);
         } else {
-            ReadSizes.bound(channel(), () -> BINARY_READ_BYTES);
+            ReadSizes.bound(channel(), () -> Math.min(BINARY_READ_BYTES, messages.mostReadBytes()));
             socket.frameHandler(frame -> readBinary(frame, connection, receiver));
         }
         socket.pongHandler(pong -> connection.received(0));

@@ -18,6 +18,7 @@ public final class MemoryAccount {
     private Tenant tenant;
     private long usedBytes;
     private long reservedBytes;
+    private long ungrantedBytes;
     private boolean waits;
     private boolean closed;
 
@@ -65,6 +66,17 @@ public final class MemoryAccount {
         }
     }
 
+    /** Takes the part that is here already of what {@link #take} has just refused. */
+    public void addUngranted(long bytes) {
+        add(bytes);
+        ungranted(bytes);
+    }
+
+    private void ungranted(long bytes) {
+        budget.countUngranted(tenant, bytes - ungrantedBytes);
+        ungrantedBytes = bytes;
+    }
+
     public void give(long bytes) {
         add(-bytes);
     }
@@ -84,7 +96,7 @@ public final class MemoryAccount {
         return !closed && budget.isExhaustedBy(tenant);
     }
 
-    /** Whether the tenant has so much more than its share that a connection must end which adds to it. */
+    /** Whether the tenant holds so much without a grant that a connection must end which adds to it. */
     public boolean isExceeded() {
         return !closed && budget.isExceededBy(tenant);
     }
@@ -98,6 +110,7 @@ public final class MemoryAccount {
     public void waitNoMore() {
         if (waits) {
             waits = false;
+            ungranted(0);
             budget.endTurn(this);
         }
     }

@@ -136,20 +136,23 @@ public final class MemoryBudget {
     }
 
     /**
-     * Whether little is free for the others since this tenant has much more than its share, by what came without being
-     * granted.
+     * Whether little is free for the others while this tenant holds much that came without being granted. What it was
+     * granted does not count: it had room for that before the others came.
      */
     boolean isExceededBy(Tenant tenant) {
-        long freeBytes = Math.max(0, maxBytes - usedBytes.get());
-        return freeBytes < maxBytes / LEAST_FREE_SHARE
-                && tenant.usedBytes.get() > 2 * freeBytes * tenant.weight
-                && tenant.usedBytes.get() > maxBytes / MUCH_SHARE;
+        return maxBytes - usedBytes.get() < maxBytes / LEAST_FREE_SHARE
+                && tenant.ungrantedBytes.get() > maxBytes / MUCH_SHARE;
+    }
+
+    void countUngranted(Tenant tenant, long bytes) {
+        tenant.ungrantedBytes.addAndGet(bytes);
     }
 
     /** A tenant's sum. */
     static final class Tenant {
         private final long id;
         private final AtomicLong usedBytes = new AtomicLong();
+        private final AtomicLong ungrantedBytes = new AtomicLong();
         private volatile int weight = 1;
         /** Changes only while the map works on this tenant's entry. */
         private int accountCount;

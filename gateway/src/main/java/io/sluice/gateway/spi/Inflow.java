@@ -145,7 +145,7 @@ public final class Inflow {
         whole = received.take(frameBytes);
         chargedBytes = whole ? frameBytes : partBytes;
         if (!whole) {
-            received.add(partBytes);
+            received.addUngranted(partBytes);
         }
         return whole;
     }

@@ -69,6 +69,17 @@ final class InflowTest {
         }
     }
 
+    @Test
+    void aTenantThatCameFirstKeepsItsConnectionsWhenOthersFillTheRest() {
+        for (long tenant : new long[] {1, 2, 3, 4, 1}) {
+            for (int i = 0; i < 60; i++) {
+                Client client = new Client(tenant);
+                assertThat(client.inflow.readFrames(client.inflow.mostReadBytes(), MB))
+                        .isTrue();
+            }
+        }
+    }
+
     /** Its acks come over the same socket. */
     @Test
     void clientIsReadHoweverMuchItHasNotTaken() {
