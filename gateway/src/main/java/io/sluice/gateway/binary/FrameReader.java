@@ -33,7 +33,9 @@ final class FrameReader implements WireReceiver {
     private final FrameDecoder decoder = new FrameDecoder(FrameType.Sender.CLIENT, Wire.MAX_BYTES_BEFORE_LOGIN);
     private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>();
     private final Runnable goOn = this::goOn;
+    private long waitingBytes;
     private int frameCount;
+    private boolean goesOnLater;
     private boolean closed;
     private boolean dropped;
 
@@ -60,7 +62,7 @@ final class FrameReader implements WireReceiver {
         if (waiting.isEmpty() && admits(bytes)) {
             serve(bytes);
         }
-        if (bytes.isReadable()) {
+        if (bytes.isReadable() && !dropped) {
             postpone(bytes);
         }
     }
@@ -116,10 +118,12 @@ final class FrameReader implements WireReceiver {
     private void postpone(ByteBuf bytes) {
         if (waiting.isEmpty()) {
             wire.read(false);
+            goesOnLater = true;
             share.goOnLater(goOn);
         }
         waiting.addLast(bytes);
-        if (!inflow.postpone(bytes.readableBytes())) {
+        waitingBytes += bytes.readableBytes();
+        if (!inflow.postpone(bytes.readableBytes(), waitingBytes)) {
             drop();
         }
     }
@@ -127,6 +131,8 @@ final class FrameReader implements WireReceiver {
     /** There is no memory for what the client sends: it is told so, and nothing more is taken. */
     private void drop() {
         dropped = true;
+        waiting.clear();
+        release(waitingBytes);
         connection.overloaded();
     }
 
@@ -135,24 +141,35 @@ final class FrameReader implements WireReceiver {
             ByteBuf first = waiting.getFirst();
             int before = first.readableBytes();
             serve(first);
-            inflow.hold(first.readableBytes() - before);
+            if (dropped) {
+                break;
+            }
+            release(before - first.readableBytes());
             if (!first.isReadable()) {
                 waiting.removeFirst();
             }
         }
         if (!waiting.isEmpty()) {
             share.goOnLater(goOn);
-        } else if (closed) {
+            return;
+        }
+        goesOnLater = false;
+        if (closed) {
             end();
         } else {
             wire.read(true);
         }
     }
 
+    private void release(long bytes) {
+        waitingBytes -= bytes;
+        inflow.hold(-bytes);
+    }
+
     @Override
     public void closed() {
         closed = true;
-        if (waiting.isEmpty()) {
+        if (!goesOnLater) {
             end();
         }
     }

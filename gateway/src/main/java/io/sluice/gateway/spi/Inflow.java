@@ -24,6 +24,9 @@ public final class Inflow {
      */
     private static final int MOST_UNCHARGED_BYTES = 64 * 1024;
 
+    /** Reading stops with the first bytes that wait. Much more comes only from a client that has closed. */
+    private static final int MOST_POSTPONED_BYTES = 256 * 1024;
+
     /** A tenant gets full reads while it has room for so many of them. */
     private static final int READS_AHEAD = 16;
 
@@ -163,11 +166,13 @@ public final class Inflow {
     /**
      * Charges what was read and has to wait until it is worked off; {@link #hold} gives it back.
      *
+     * @param waitingBytes all that waits of this connection, these bytes included
      * @return false if the connection must end, since its tenant holds what others need
      */
-    public boolean postpone(long bytes) {
+    public boolean postpone(long bytes, long waitingBytes) {
         hold(bytes);
-        return !memory.received().isExhausted();
+        return !memory.received().isExhausted()
+                && (waitingBytes <= MOST_POSTPONED_BYTES || !memory.received().isOver());
     }
 
     /** Charges what a protocol holds of whole messages; less than 0 gives back. */

@@ -260,9 +260,21 @@ final class FrameReaderTest {
     void whatWaitsIsChargedAndEndsConnectionsWhereItFillsTheNode() {
         List<Client> clients = new ArrayList<>();
         IntStream.range(0, 1_000).forEach(i -> clients.add(new Client().send(0, FLOOD)));
-        assertThat(node.received().usedBytes()).isGreaterThan(32 << 20);
+        assertThat(node.received().usedBytes()).isBetween(31L << 20, 32L << 20);
         assertThat(clients.get(0).overloaded).isFalse();
         assertThat(clients.get(999).overloaded).isTrue();
+    }
+
+    @Test
+    void clientsThatCloseWhileTheyWaitTakeNoMoreThanTheirTenantsShare() {
+        for (int i = 0; i < 30; i++) {
+            Client client = new Client().of(1);
+            IntStream.range(0, 30).forEach(read -> client.send(0, FLOOD));
+            client.reader.closed();
+        }
+        assertThat(node.received().usedBytes()).isLessThan(node.received().maxBytes() * 2 / 3);
+        time.pass(10_000);
+        assertThat(node.received().usedBytes()).isZero();
     }
 
     /** When a client closes its socket, the system hands over all that it sent, also where nothing is to be read. */
