@@ -200,6 +200,7 @@ final class FrameReaderTest {
     @Test
     void aSlowTurnBesideALightTenantPausesFloodsOnly() {
         Client light = new Client().of(2).send(0, 1);
+        contention.requested(2);
         Client flood = heavyClient();
         time.take(20 * Contention.SLOW_STEP_NS);
         time.run();
@@ -229,7 +230,7 @@ final class FrameReaderTest {
         Client large = heavyClient();
         large.reader.maxFrameBytes(2 << 20);
         large.reader.read(Unpooled.buffer().writeInt(1 << 20).writeByte(3));
-        new Client().of(2).send(0, 1);
+        contention.requested(2);
         contention.stepTook(20 * Contention.SLOW_STEP_NS);
         new Client().of(1).send(0, FLOOD);
         assertThat(new Client().of(1).send(0, 1).numbers).isEmpty();

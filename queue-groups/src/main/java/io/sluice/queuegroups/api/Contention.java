@@ -1,12 +1,14 @@
 package io.sluice.queuegroups.api;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
  * How much the light tenants of this node wait for its cores. {@link HeavyTenants} are paced accordingly.
  *
  * <p>The level follows the time that went into slow steps of the message path in about the last half second. It is 0
- * while no light tenant is served. Time spent on disks and networks is no part of a step: pacing would not shorten it.
+ * unless a light tenant has sent a command within the last second. Time spent on disks and networks is no part of a step: pacing would not shorten it.
  *
  * <p>Safe for any thread.
  */
@@ -17,17 +19,22 @@ public final class Contention {
     /** A stage sees only a small part of what a request costs the node, so its pauses must be much longer. */
     public static final int HIGHEST_LEVEL = 16;
 
-    /** For so long after a light tenant was served, the node is considerate of it. */
+    /** For so long a light tenant is considered after its command, and a heavy one does not count as light. */
     public static final long RECENT_NS = 1_000_000_000;
 
     private static final double FADING_NS = 500_000_000;
 
-    /** All event loops write the time of the last light tenant, so it is kept coarse. */
+    /** All event loops write when tenants were seen, so these times are kept coarse. */
     private static final long PRECISION_NS = 10_000_000;
 
     private final LongSupplier nowNs;
     private volatile Reading last;
-    private volatile long lightTenantNs;
+    private volatile Seen light;
+
+    /** By tenant: when any stage last found it heavy. */
+    private final Map<Long, Long> heavyNs = new ConcurrentHashMap<>();
+
+    private record Seen(long tenantId, long atNs) {}
 
     private record Reading(double level, long atNs) {
         double levelAt(long nowNs) {
@@ -39,7 +46,7 @@ public final class Contention {
     public Contention(LongSupplier nowNs) {
         this.nowNs = nowNs;
         this.last = new Reading(0, nowNs.getAsLong());
-        this.lightTenantNs = nowNs.getAsLong() - RECENT_NS;
+        this.light = new Seen(0, nowNs.getAsLong() - RECENT_NS);
     }
 
     public long nowNs() {
@@ -49,7 +56,7 @@ public final class Contention {
     /** From 0 to {@link #HIGHEST_LEVEL}. A slow step adds 1 for each {@link #SLOW_STEP_NS} that it took. */
     public double level() {
         long now = nowNs();
-        return now - lightTenantNs < RECENT_NS ? last.levelAt(now) : 0;
+        return now - light.atNs < RECENT_NS ? last.levelAt(now) : 0;
     }
 
     /** A turn of an event loop, or the work for a log entry, took so long. */
@@ -64,9 +71,26 @@ public final class Contention {
         last = new Reading(Math.min(HIGHEST_LEVEL, last.levelAt(now) + more), now);
     }
 
-    void servedLightTenant(long now) {
-        if (now - lightTenantNs >= PRECISION_NS) {
-            lightTenantNs = now;
+    /** A command of this tenant is on its way. Heartbeats do not count, since no one waits for them. */
+    public void requested(long tenantId) {
+        long now = nowNs();
+        if (tenantId != 0 && now - light.atNs >= PRECISION_NS && !wasHeavy(tenantId, now, RECENT_NS)) {
+            light = new Seen(tenantId, now);
         }
+    }
+
+    void foundHeavy(long tenantId, long now) {
+        if (light.tenantId == tenantId) {
+            // Each burst begins as a light tenant, and must not be paced for its own sake.
+            light = new Seen(0, now - RECENT_NS);
+        }
+        if (!wasHeavy(tenantId, now, PRECISION_NS) && heavyNs.put(tenantId, now) == null) {
+            heavyNs.values().removeIf(atNs -> now - atNs > RECENT_NS);
+        }
+    }
+
+    private boolean wasHeavy(long tenantId, long now, long withinNs) {
+        Long atNs = heavyNs.get(tenantId);
+        return atNs != null && now - atNs < withinNs;
     }
 }

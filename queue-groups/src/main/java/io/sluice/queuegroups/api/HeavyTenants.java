@@ -50,9 +50,8 @@ public final class HeavyTenants {
         long nowNs = contention.nowNs();
         long debtNs = debtNs(tenantId, nowNs) + (bytes + (long) requestCount * REQUEST_BYTES) * NS_PER_BYTE;
         coveredAtNs.put(tenantId, nowNs + Math.min(debtNs, MOST_DEBT_NS));
-        // A paced tenant hovers around the limit, and must not be the reason why it is paced.
-        if (debtNs < BURST_NS / 2) {
-            contention.servedLightTenant(nowNs);
+        if (debtNs > BURST_NS) {
+            contention.foundHeavy(tenantId, nowNs);
         }
         if (nowNs - sweptNs >= MOST_DEBT_NS) {
             sweptNs = nowNs;

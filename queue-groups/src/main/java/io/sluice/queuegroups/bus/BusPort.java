@@ -3,6 +3,7 @@ package io.sluice.queuegroups.bus;
 import io.sluice.config.LogSettings;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.ConsumerAsk;
+import io.sluice.queuegroups.api.Contention;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -42,6 +43,7 @@ final class BusPort implements ShardPort {
     private final MessageConsumer<EventBatch> consumer;
     private final Sharing[] sharing;
     private final KeepAlives keepAlives;
+    private final Contention contention;
     private final long timerId;
     private boolean flushing;
 
@@ -57,6 +59,7 @@ final class BusPort implements ShardPort {
         this.packedOrigin = origin.pack();
         this.addressOfShard = addressOfShard;
         this.events = events;
+        this.contention = around.contention();
         this.shardCount = around.shards();
         int shards = LogSettings.MAX_SHARDS;
         this.sharing = new Sharing[shards];
@@ -89,6 +92,7 @@ final class BusPort implements ShardPort {
             gathered.add(new ArrayList<>());
         }
         gathered.get(shard).add(command);
+        contention.requested(command.tenantId());
         if (!flushing) {
             flushing = true;
             context.runOnContext(done -> flush());

@@ -53,6 +53,20 @@ final class HeavyTenantsTest {
     }
 
     @Test
+    void aTenantIsNotPacedForItsOwnSakeThoughAnotherStageSeesLittleOfIt() {
+        contention.stepTook(100 * MILLI_NS);
+        contention.requested(FLOOD);
+        assertThat(contention.level()).isPositive();
+        heavy.served(FLOOD, 1, 1_000_000);
+        assertThat(contention.level()).isZero();
+
+        nowNs += 500 * MILLI_NS;
+        new HeavyTenants(contention).served(FLOOD, 1, 1);
+        contention.requested(FLOOD);
+        assertThat(contention.level()).isZero();
+    }
+
+    @Test
     void oneSlowStepIsSoonForgotten() {
         contention.stepTook(1_000 * MILLI_NS);
         assertThat(floodsPartOfTheTime(0, true)).isGreaterThan(0.9);
@@ -60,7 +74,7 @@ final class HeavyTenantsTest {
 
     @Test
     void aThreadThatWasSuspendedInItsWorkCausesNoLongPause() {
-        heavy.served(LIGHT, 1, 1);
+        contention.requested(LIGHT);
         contention.stepTook(1_000 * MILLI_NS);
         heavy.worked(1_000 * MILLI_NS);
         assertThat(heavy.pauseMs()).isEqualTo(HeavyTenants.LONGEST_PAUSE_NS / MILLI_NS);
@@ -74,9 +88,10 @@ final class HeavyTenantsTest {
             nowNs += MILLI_NS;
             contention.stepTook(stepNs);
             if (besideLightTenant) {
-                heavy.served(LIGHT, 1, 1);
+                contention.requested(LIGHT);
             }
             if (!paused) {
+                contention.requested(FLOOD);
                 heavy.served(FLOOD, 1, 100_000);
                 heavy.worked(MILLI_NS);
                 workedMs += ms >= 0 ? 1 : 0;

@@ -9,6 +9,7 @@ import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.Sharing;
+import io.sluice.queuegroups.api.command.TickCommand;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxTest;
 import java.nio.ByteBuffer;
@@ -26,13 +27,14 @@ class BusPortTest {
     private Vertx vertx;
     private final BlockingQueue<ShardEvent> events = new LinkedBlockingQueue<>();
 
+    private final Contention contention = new Contention(() -> 0);
     private BusPort port;
 
     @BeforeEach
     void open(Vertx ofThisTest) {
         vertx = ofThisTest;
         BusCodecs.register(vertx.eventBus());
-        BusRouter.Surroundings around = new BusRouter.Surroundings(() -> 2, 60_000, () -> 0, new Contention(() -> 0));
+        BusRouter.Surroundings around = new BusRouter.Surroundings(() -> 2, 60_000, () -> 0, contention);
         port = new BusPort(vertx, ORIGIN, around, shard -> "shard." + shard, events::addAll);
     }
 
@@ -75,6 +77,15 @@ class BusPortTest {
                         .request(ORIGIN.address(), batch, BusCodecs.forEvents())
                         .await(10, TimeUnit.SECONDS))
                 .isNotNull();
+    }
+
+    /** Its shard may be led by another node. */
+    @Test
+    void aLightTenantIsConsideredOnTheNodeOfItsGateway() {
+        contention.stepTook(Contention.SLOW_STEP_NS);
+        assertThat(contention.level()).isZero();
+        port.send(1, new TickCommand().forGroup(7, 8));
+        assertThat(contention.level()).isPositive();
     }
 
     private void tell(int shard, Sharing sharing) {

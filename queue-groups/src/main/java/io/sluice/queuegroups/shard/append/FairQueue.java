@@ -109,6 +109,7 @@ public final class FairQueue {
         (Priority.isUrgent(command.type()) ? lane.urgent : lane.others).addLast(pending);
         lane.bytes += command.costBytes();
         counted(command, 1);
+        heavy.contention().requested(command.tenantId());
     }
 
     /**

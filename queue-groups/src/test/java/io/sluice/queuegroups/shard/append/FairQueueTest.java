@@ -242,9 +242,9 @@ class FairQueueTest {
                         .max()
                         .orElseThrow()
                 + 1;
+        add(3, 42, 300);
         heavy.contention().stepTook(100_000_000);
         heavy.worked(100_000_000);
-        add(3, 42, 300);
         add(0, 43, 10);
 
         assertThat(entry()).extracting(ShardCommand::sender).containsExactly(42L, 43L);
@@ -320,7 +320,7 @@ class FairQueueTest {
         for (int step = 0; step < 3_000; step++) {
             nowMs++;
             if (random.nextInt(100) == 0) {
-                heavy.served(9, 1, 1);
+                heavy.contention().requested(9);
                 heavy.contention().stepTook(100_000_000);
                 heavy.worked(100_000_000);
             }

@@ -57,7 +57,7 @@ class BodyReadersTest {
         List<String> order = new CopyOnWriteArrayList<>();
         CountDownLatch light = new CountDownLatch(2);
         CountDownLatch flood = new CountDownLatch(1);
-        readers.submit(new BodyReaders.Job(2, () -> 100));
+        heavy.contention().requested(2);
         readers.submit(new BodyReaders.Job(1, () -> {
             heavy.contention().stepTook(10 * Contention.SLOW_STEP_NS);
             nowNs.addAndGet(1_000_000);
