@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * then, and they share its entry.
  *
  * <p>While a tenant is served that uses less than its share, entries are small and one at a time, since the tenant
- * waits for all entries in flight. The work for an entry counts towards the next pause of {@link HeavyTenants}, by
- * their part of its room.
+ * waits for all entries in flight. Under {@link Contention}, the same holds for the commands of {@link HeavyTenants}.
+ * The work for an entry counts towards their next pause, by their part of it.
  *
  * <p><em>Invariants:</em> at most {@code inFlightEntries} entries are in flight; every command offered is told once how
  * it went.
@@ -56,6 +56,10 @@ public final class Proposer {
     private boolean patient;
 
     private boolean awaitsEndOfPause;
+    private boolean lastWasHeavy;
+
+    /** @param heavyPart how much of a small entry the commands of heavy tenants would fill, from 0 to 1 */
+    private record Gathered(List<Pending> commands, double heavyPart) {}
 
     /**
      * @param batchBytes an entry is closed when the next command would make it larger; a single larger command gets an
@@ -111,12 +115,12 @@ public final class Proposer {
 
     private void appendAll() {
         while (inFlightCount < inFlightEntries() && !queue.isEmpty()) {
-            List<Pending> commands = gather();
-            if (commands.isEmpty()) {
+            Gathered gathered = gather();
+            if (gathered.commands.isEmpty()) {
                 awaitEndOfPause();
                 return;
             }
-            append(commands);
+            append(gathered);
         }
     }
 
@@ -130,16 +134,16 @@ public final class Proposer {
         }
     }
 
-    private boolean keepsEntriesSmall() {
-        return queue.servesBelowShare() || contention.level() >= 1;
+    private boolean isContended() {
+        return contention.level() >= 1;
     }
 
     private int inFlightEntries() {
-        return keepsEntriesSmall() ? 1 : limits.inFlightEntries();
+        return queue.servesBelowShare() || (lastWasHeavy && isContended()) ? 1 : limits.inFlightEntries();
     }
 
     private int batchBytes() {
-        return keepsEntriesSmall() ? Math.min(SMALL_BATCH_BYTES, limits.batchBytes()) : limits.batchBytes();
+        return queue.servesBelowShare() ? Math.min(SMALL_BATCH_BYTES, limits.batchBytes()) : limits.batchBytes();
     }
 
     /** Nothing waits and nothing is in flight. */
@@ -147,26 +151,28 @@ public final class Proposer {
         return inFlightCount == 0 && queue.isEmpty();
     }
 
-    private List<Pending> gather() {
+    private Gathered gather() {
         List<Pending> commands = new ArrayList<>();
-        Pending first = queue.poll(Integer.MAX_VALUE);
         int room = batchBytes() - ShardEntry.HEADER_BYTES;
-        for (Pending next = first; next != null; next = queue.poll(room)) {
+        int mostHeavyBytes = isContended() ? SMALL_BATCH_BYTES : Integer.MAX_VALUE;
+        int heavyBytes = 0;
+        Pending next = queue.poll(Integer.MAX_VALUE);
+        while (next != null) {
             commands.add(next);
-            room -= roomBytes(next);
+            int bytes = Math.max(LEAST_ROOM_BYTES, queue.entryBytes(next.command()));
+            room -= bytes;
+            heavyBytes += heavy.isHeavy(next.command().tenantId()) ? bytes : 0;
+            next = heavyBytes < mostHeavyBytes ? queue.poll(room) : null;
         }
-        return commands;
+        return new Gathered(commands, Math.min(1, heavyBytes / (double) SMALL_BATCH_BYTES));
     }
 
-    private int roomBytes(Pending pending) {
-        return Math.max(LEAST_ROOM_BYTES, queue.entryBytes(pending.command()));
-    }
-
-    private void append(List<Pending> commands) {
+    private void append(Gathered gathered) {
+        List<Pending> commands = gathered.commands;
+        lastWasHeavy = gathered.heavyPart > 0.5;
         long beganNs = contention.nowNs();
         ByteBuffer entry = pack(commands);
         int sizeBytes = entry.remaining();
-        double heavyPart = heavyPart(commands);
         long startNs = contention.nowNs();
         countInFlight(1, startNs);
         appended(entry).whenComplete((index, failure) -> {
@@ -175,20 +181,11 @@ public final class Proposer {
                 long endNs = contention.nowNs();
                 long busyNs = busy ? endNs - changedNs : 0;
                 countInFlight(-1, endNs);
-                worked(startNs - beganNs + endNs - applyBeganNs, heavyPart);
+                worked(startNs - beganNs + endNs - applyBeganNs, gathered.heavyPart);
                 listener.completed(commands, new Entry(sizeBytes, startNs, endNs - startNs, busyNs), failure);
                 pump();
             });
         });
-    }
-
-    /** How much of a small entry the commands of heavy tenants fill, from 0 to 1. */
-    private double heavyPart(List<Pending> commands) {
-        long bytes = 0;
-        for (Pending pending : commands) {
-            bytes += heavy.isHeavy(pending.command().tenantId()) ? roomBytes(pending) : 0;
-        }
-        return Math.min(1, bytes / (double) SMALL_BATCH_BYTES);
     }
 
     /** @param durationNs to pack an entry, to apply it, and for this event loop to learn of that */

@@ -99,6 +99,16 @@ class ProposerTest {
     }
 
     @Test
+    void lightTenantsAloneKeepLargeEntriesUnderContention() {
+        for (int i = 0; i < 1_000; i++) {
+            add(1 + i % 100, 1_000);
+        }
+        heavy.contention().stepTook(100_000_000);
+        proposer.pump();
+        assertThat(entryBytes).hasSize(2).allMatch(bytes -> bytes > 250 << 10);
+    }
+
+    @Test
     void aSlowDiskCausesNoPause() {
         floodBesideVictim(50, 0);
         assertThat(appended).isNotEmpty();
