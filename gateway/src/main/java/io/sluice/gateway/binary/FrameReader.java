@@ -18,7 +18,7 @@ import java.util.ArrayDeque;
 /**
  * Bytes of one client to frames.
  *
- * <p>A turn of the event loop serves a bounded number of them. What was read beyond that waits in the
+ * <p>A turn of the event loop serves them for a bounded time. What was read beyond that waits in the
  * {@link Backlog}, and nothing more is read meanwhile.
  *
  * <p><em>Invariants:</em> frames are served in the order in which they came, and all of them before the connection is
@@ -70,7 +70,7 @@ final class FrameReader implements WireReceiver {
     /** The middle of a large frame is only copied into it. If it waited, it would take its memory twice. */
     private boolean admits(ByteBuf bytes) {
         if (decoder.pendingBytes() + bytes.readableBytes() < decoder.frameBytes()) {
-            share.admit();
+            share.admitAnyway();
             return true;
         }
         return share.admits();

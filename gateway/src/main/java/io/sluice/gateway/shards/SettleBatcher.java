@@ -17,7 +17,8 @@ import java.util.List;
  * what is checked out.
  *
  * <p>Other tenants wait while the shard applies a SETTLE, for a few microseconds a run. So a SETTLE ends at the first
- * frame with which it names about {@link #MOST_RUNS}. <em>Confined to:</em> one event loop.
+ * frame with which it names about {@link #MOST_RUNS}, by the length of the last runs. That is an estimate, which a
+ * client can evade. <em>Confined to:</em> one event loop.
  */
 public final class SettleBatcher {
     static final int MOST_RUNS = 128;

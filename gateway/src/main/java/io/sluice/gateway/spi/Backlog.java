@@ -62,7 +62,7 @@ public final class Backlog {
             if (isPaused()) {
                 return false;
             }
-            admit();
+            admitAnyway();
             if (servedInTurn != turnNumber) {
                 servedInTurn = turnNumber;
                 sinceNs = admittedNs;
@@ -72,7 +72,7 @@ public final class Backlog {
         }
 
         /** For what is served in any case; {@link #served} must follow. */
-        public void admit() {
+        public void admitAnyway() {
             admittedNs = timers.nowNs();
             beginTurn(admittedNs);
         }
@@ -147,15 +147,17 @@ public final class Backlog {
             armed = false;
             endTurn();
             beginTurn(timers.nowNs());
+            // If the pause has grown meanwhile, all are looked at: tenants that have become light go on.
+            boolean paused = delayMs.getAsLong() > 0;
             // Those that add themselves again have had their part of this turn.
-            for (int left = lines.size(); left > 0 && mayGoOn(); left--) {
+            for (int left = lines.size(); left > 0 && mayGoOn(paused); left--) {
                 Turn.runOne(lines.next());
             }
             arm();
         }
 
-        private boolean mayGoOn() {
-            return timers.nowNs() - beganNs < TURN_NS && delayMs.getAsLong() == 0;
+        private boolean mayGoOn(boolean wasPaused) {
+            return timers.nowNs() - beganNs < TURN_NS && (wasPaused || delayMs.getAsLong() == 0);
         }
     }
 }

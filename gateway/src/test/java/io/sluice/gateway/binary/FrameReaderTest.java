@@ -35,7 +35,8 @@ final class FrameReaderTest {
     private final ClientMemory node = ClientMemory.of(64 << 20);
     private final MemoryWaiters waiters = new MemoryWaiters(time::after);
     private final Contention contention = new Contention(time::nowNs);
-    private final Backlog backlog = new Backlog(new Turn(time), time, new HeavyTenants(contention));
+    private final HeavyTenants heavy = new HeavyTenants(contention);
+    private final Backlog backlog = new Backlog(new Turn(time), time, heavy);
     private final List<Client> served = new ArrayList<>();
     private int frameNs = FRAME_NS;
 
@@ -237,6 +238,21 @@ final class FrameReaderTest {
 
         large.reader.read(Unpooled.buffer().writeZero(60_000));
         assertThat(large.wire.reads).isTrue();
+    }
+
+    @Test
+    void aTenantThatHasBecomeLightGoesOnThoughThePauseNeverEnds() {
+        Client waiting = heavyClient();
+        for (int ms = 0; ms < 1_000; ms++) {
+            contention.requested(2);
+            contention.stepTook(20 * Contention.SLOW_STEP_NS);
+            heavy.worked(Backlog.TURN_NS);
+            if (ms == 0) {
+                assertThat(waiting.send(0, 1).numbers).isEmpty();
+            }
+            time.pass(1);
+        }
+        assertThat(waiting.numbers).hasSize(1);
     }
 
     /** Of tenant 1, in a turn that has just begun. */

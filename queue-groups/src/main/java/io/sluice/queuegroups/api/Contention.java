@@ -8,7 +8,8 @@ import java.util.function.LongSupplier;
  * How much the light tenants of this node wait for its cores. {@link HeavyTenants} are paced accordingly.
  *
  * <p>The level follows the time that went into slow steps of the message path in about the last half second. It is 0
- * unless a light tenant has sent a command within the last second. Time spent on disks and networks is no part of a step: pacing would not shorten it.
+ * unless a light tenant has sent a command within the last second. Time spent on disks and networks is no part of a
+ * step: pacing would not shorten it.
  *
  * <p>Safe for any thread.
  */
@@ -31,6 +32,9 @@ public final class Contention {
     private volatile Reading last;
     private volatile Seen light;
 
+    /** The last one before it of another tenant. */
+    private volatile Seen lightBefore;
+
     /** By tenant: when any stage last found it heavy. */
     private final Map<Long, Long> heavyNs = new ConcurrentHashMap<>();
 
@@ -47,6 +51,7 @@ public final class Contention {
         this.nowNs = nowNs;
         this.last = new Reading(0, nowNs.getAsLong());
         this.light = new Seen(0, nowNs.getAsLong() - RECENT_NS);
+        this.lightBefore = light;
     }
 
     public long nowNs() {
@@ -75,14 +80,18 @@ public final class Contention {
     public void requested(long tenantId) {
         long now = nowNs();
         if (tenantId != 0 && now - light.atNs >= PRECISION_NS && !wasHeavy(tenantId, now, RECENT_NS)) {
+            if (light.tenantId != tenantId) {
+                lightBefore = light;
+            }
             light = new Seen(tenantId, now);
         }
     }
 
     void foundHeavy(long tenantId, long now) {
-        if (light.tenantId == tenantId) {
-            // Each burst begins as a light tenant, and must not be paced for its own sake.
-            light = new Seen(0, now - RECENT_NS);
+        // Each burst begins as a light tenant, and must not be paced for its own sake.
+        if (light.tenantId == tenantId || lightBefore.tenantId == tenantId) {
+            light = light.tenantId == tenantId ? lightBefore : light;
+            lightBefore = new Seen(0, now - RECENT_NS);
         }
         if (!wasHeavy(tenantId, now, PRECISION_NS) && heavyNs.put(tenantId, now) == null) {
             heavyNs.values().removeIf(atNs -> now - atNs > RECENT_NS);

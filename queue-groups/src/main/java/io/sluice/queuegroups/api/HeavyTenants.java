@@ -6,7 +6,7 @@ import it.unimi.dsi.fastutil.longs.Long2LongOpenHashMap;
  * Tells heavy from light tenants at one stage of the message path, and paces the heavy ones under {@link Contention}.
  *
  * <p>Each tenant has an allowance of about a megabyte a second, in which a request counts 256 bytes more than its size.
- * A tenant that exceeds it by half a second's worth is heavy, until it is back within. Light tenants are never paced.
+ * A tenant that exceeds it by half a second's worth is heavy, until it is back within. Only heavy tenants are paced.
  *
  * <p>Under contention, work for heavy tenants is followed by a pause for all of them, of its duration times the
  * {@linkplain Contention#level level}. So cheap work is hardly slowed down.

@@ -67,6 +67,16 @@ final class HeavyTenantsTest {
     }
 
     @Test
+    void aTenantThatTurnsHeavyDoesNotEndTheConsiderationOfAnother() {
+        contention.stepTook(100 * MILLI_NS);
+        contention.requested(LIGHT);
+        nowNs += 20 * MILLI_NS;
+        contention.requested(FLOOD);
+        heavy.served(FLOOD, 1, 1_000_000);
+        assertThat(contention.level()).isPositive();
+    }
+
+    @Test
     void oneSlowStepIsSoonForgotten() {
         contention.stepTook(1_000 * MILLI_NS);
         assertThat(floodsPartOfTheTime(0, true)).isGreaterThan(0.9);

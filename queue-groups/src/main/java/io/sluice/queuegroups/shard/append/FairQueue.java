@@ -5,6 +5,7 @@ import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.Sharing;
 import it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap;
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -122,8 +123,8 @@ public final class FairQueue {
     Pending poll(int maxBytes) {
         int barren = 0;
         boolean pause = heavy.pauseMs() > 0;
-        while (!pause && !paused.isEmpty()) {
-            ring.addFirst(paused.removeLast());
+        if (!paused.isEmpty()) {
+            resume(pause);
         }
         while (!newcomers.isEmpty() || !ring.isEmpty()) {
             ArrayDeque<Lane> line = newcomers.isEmpty() ? ring : newcomers;
@@ -151,6 +152,17 @@ public final class FairQueue {
             }
         }
         return null;
+    }
+
+    /** Pauses may follow each other without a gap. A tenant that has become light meanwhile goes on all the same. */
+    private void resume(boolean pause) {
+        for (Iterator<Lane> parked = paused.descendingIterator(); parked.hasNext(); ) {
+            Lane lane = parked.next();
+            if (!pause || !heavy.isHeavy(lane.tenantId)) {
+                parked.remove();
+                ring.addFirst(lane);
+            }
+        }
     }
 
     /**

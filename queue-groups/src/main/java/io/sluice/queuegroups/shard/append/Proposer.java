@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Packs waiting commands into log entries and keeps a few of these in flight. While they are, what arrives gathers into
- * the next: nothing waits on a timer.
+ * the next.
  *
  * <p>Acks that no client waits for start no entry of their own for {@link #PATIENCE_MS}. Mostly a publish arrives by
  * then, and they share its entry.

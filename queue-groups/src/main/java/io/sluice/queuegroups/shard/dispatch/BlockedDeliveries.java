@@ -2,7 +2,7 @@ package io.sluice.queuegroups.shard.dispatch;
 
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.shard.dispatch.Bodies.EntryContent;
-import java.util.ArrayDeque;
+import it.unimi.dsi.fastutil.longs.Long2ObjectRBTreeMap;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -16,6 +16,12 @@ import org.jspecify.annotations.Nullable;
  * group's context.
  */
 final class BlockedDeliveries {
+    /**
+     * Beyond this the oldest is forgotten; its gateway asks again if it still cares. Pull receives whose leases end
+     * could otherwise pile up.
+     */
+    static final int MOST_CONSUMERS = 32_768;
+
     private final QueueGroupVerticle verticle;
     private final Bodies bodies;
     private final Map<Consumer, Blocked> byConsumer = new LinkedHashMap<>();
@@ -35,6 +41,9 @@ final class BlockedDeliveries {
         byConsumer
                 .computeIfAbsent(new Consumer(origin, deliver.sender()), consumer -> new Blocked(consumer, window))
                 .add(deliver);
+        if (byConsumer.size() > MOST_CONSUMERS) {
+            byConsumer.values().iterator().next().end();
+        }
     }
 
     /** The consumer is gone: what it was to get returns to its queue. */
@@ -52,12 +61,12 @@ final class BlockedDeliveries {
     void entryArrived(long index, @Nullable EntryContent content, @Nullable Exception failure) {
         boolean used = false;
         for (Blocked blocked : new ArrayList<>(byConsumer.values())) {
-            Effect.Deliver first = blocked.deliveries.getFirst();
+            Effect.Deliver first = blocked.first();
             if (first.index() != index) {
                 continue;
             }
             if (content != null) {
-                // Once whatever the window says, or an entry might be read again and again for nobody.
+                // The first one is served even if its window is full. Else the entry could be evicted and read again.
                 blocked.deliverFrom(content, !used);
                 used = true;
             } else if (failure != null) {
@@ -71,10 +80,9 @@ final class BlockedDeliveries {
     private final class Blocked implements Runnable {
         private final Consumer consumer;
         private final DeliveryWindow window;
-        private final ArrayDeque<Effect.Deliver> deliveries = new ArrayDeque<>();
 
-        /** Whether each delivery follows the one before it. */
-        private boolean gapless = true;
+        /** By first tag. A gateway asks again for deliveries that are late, and the repeat takes their place. */
+        private final Long2ObjectRBTreeMap<Effect.Deliver> deliveries = new Long2ObjectRBTreeMap<>();
 
         Blocked(Consumer consumer, DeliveryWindow window) {
             this.consumer = consumer;
@@ -82,38 +90,28 @@ final class BlockedDeliveries {
         }
 
         void add(Effect.Deliver deliver) {
-            Effect.Deliver last = deliveries.peekLast();
-            if (last != null && waitsAlready(deliver)) {
-                return;
+            if (!deliveries.isEmpty() && first().epoch() != deliver.epoch()) {
+                deliveries.clear();
             }
-            gapless &= last == null || (deliver.epoch() == last.epoch() && deliver.previousTag() == lastTag(last));
-            deliveries.addLast(deliver);
-            if (last == null) {
+            deliveries.put(deliver.firstTag(), deliver);
+            if (deliveries.firstLongKey() == deliver.firstTag()) {
                 run();
             } else if (deliveries.size() <= DeliveryWindow.MOST_READS) {
                 readAhead();
             }
         }
 
-        /** A gateway asks again for deliveries that are late. */
-        private boolean waitsAlready(Effect.Deliver deliver) {
-            return gapless
-                    && deliver.epoch() == deliveries.getFirst().epoch()
-                    && deliver.firstTag() >= deliveries.getFirst().firstTag()
-                    && lastTag(deliver) <= lastTag(deliveries.getLast());
-        }
-
-        private static long lastTag(Effect.Deliver deliver) {
-            return deliver.firstTag() + deliver.count() - 1;
+        Effect.Deliver first() {
+            return deliveries.get(deliveries.firstLongKey());
         }
 
         /** Delivers from the entry that arrived for the first delivery, and goes on. */
         void deliverFrom(EntryContent content, boolean beyondWindow) {
-            long index = deliveries.getFirst().index();
+            long index = first().index();
             if (beyondWindow) {
                 deliverFirst(content);
             }
-            while (!deliveries.isEmpty() && deliveries.getFirst().index() == index && window.maySend()) {
+            while (!deliveries.isEmpty() && first().index() == index && window.maySend()) {
                 deliverFirst(content);
             }
             run();
@@ -123,7 +121,7 @@ final class BlockedDeliveries {
         @Override
         public void run() {
             while (!deliveries.isEmpty() && window.maySend()) {
-                EntryContent content = bodies.inMemory(deliveries.getFirst().index());
+                EntryContent content = bodies.inMemory(first().index());
                 if (content == null) {
                     break;
                 }
@@ -132,7 +130,7 @@ final class BlockedDeliveries {
             if (deliveries.isEmpty()) {
                 end();
             } else if (window.mayRead()) {
-                bodies.read(deliveries.getFirst().index(), verticle, window);
+                bodies.read(first(), verticle, window);
                 readAhead();
             } else {
                 window.await(this);
@@ -140,13 +138,13 @@ final class BlockedDeliveries {
         }
 
         private void deliverFirst(EntryContent content) {
-            verticle.deliver(consumer.origin(), deliveries.removeFirst(), content, window);
+            verticle.deliver(consumer.origin(), deliveries.remove(deliveries.firstLongKey()), content, window);
         }
 
         private void readAhead() {
-            long index = deliveries.getFirst().index();
+            long index = first().index();
             int entriesLeft = DeliveryWindow.MOST_READS - 1;
-            for (Effect.Deliver deliver : deliveries) {
+            for (Effect.Deliver deliver : deliveries.values()) {
                 if (entriesLeft == 0 || !window.mayRead()) {
                     return;
                 }
@@ -154,7 +152,7 @@ final class BlockedDeliveries {
                     index = deliver.index();
                     entriesLeft--;
                     if (bodies.inMemory(index) == null) {
-                        bodies.read(index, verticle, window);
+                        bodies.read(deliver, verticle, window);
                     }
                 }
             }

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.shard.dispatch;
 
 import io.sluice.log.api.LogReader;
+import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.machine.entry.EntryMessages;
 import it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap;
 import java.io.IOException;
@@ -49,10 +50,11 @@ public final class Bodies {
     }
 
     /**
-     * Reads the entry from disk; the verticle is told on its context by {@link QueueGroupVerticle#entryArrived}. Asked
+     * Reads the delivery's entry from disk; the verticle is told on its context by {@link QueueGroupVerticle#entryArrived}. Asked
      * again meanwhile, nothing more happens. The read counts against the window that asked first.
      */
-    void read(long index, QueueGroupVerticle verticle, DeliveryWindow window) {
+    void read(Effect.Deliver deliver, QueueGroupVerticle verticle, DeliveryWindow window) {
+        long index = deliver.index();
         List<QueueGroupVerticle> waiters = waiting.get(index);
         if (waiters != null) {
             if (!waiters.contains(verticle)) {
@@ -65,19 +67,18 @@ public final class Bodies {
         waiting.put(index, waiters);
         verticle.figures().bodyRead();
         window.readBegan();
-        readers.submit(new BodyReaders.Job(verticle.tenantId(), () -> readNow(index, verticle, window)));
+        readers.submit(
+                new BodyReaders.Job(verticle.tenantId(), deliver.bytes(), () -> readNow(index, verticle, window)));
     }
 
-    private int readNow(long index, QueueGroupVerticle verticle, DeliveryWindow window) {
+    private void readNow(long index, QueueGroupVerticle verticle, DeliveryWindow window) {
         boolean counted = readers.awaitRoom();
         Runnable taken = counted ? readers::taken : () -> {};
         try {
             EntryContent content = EntryContent.of(reader.read(index));
             verticle.onContext(() -> arrived(index, content, null, window), taken);
-            return content.sizeBytes();
         } catch (IOException | RuntimeException e) {
             verticle.onContext(() -> arrived(index, null, e, window), taken);
-            return 0;
         }
     }
 

@@ -11,7 +11,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +29,12 @@ public final class BodyReaders implements AutoCloseable {
 
     private static final long LONGEST_WAIT_MS = 1_000;
 
+    /** What a read counts beside the bytes that are wanted of it. */
+    private static final int READ_BYTES = 4_096;
+
+    /** To read, check and pass on a byte. Not measured, since a slow disk must not lengthen pauses. */
+    private static final int WORK_NS_PER_BYTE = 1;
+
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition work = lock.newCondition();
     private final Map<Long, ArrayDeque<Job>> jobsByTenant = new HashMap<>();
@@ -39,8 +44,13 @@ public final class BodyReaders implements AutoCloseable {
     private final HeavyTenants heavy;
     private boolean closed;
 
-    /** One read; {@code read} runs on a reader thread and must pass its outcome on. It answers the bytes read. */
-    record Job(long tenantId, IntSupplier read) {}
+    /**
+     * One read.
+     *
+     * @param bytes that the tenant wants; the rest of the entry may belong to others
+     * @param read runs on a reader thread, and must pass its outcome on
+     */
+    record Job(long tenantId, long bytes, Runnable read) {}
 
     public BodyReaders(int threadCount, HeavyTenants heavy) {
         this.heavy = heavy;
@@ -111,24 +121,10 @@ public final class BodyReaders implements AutoCloseable {
     private void run() {
         for (Job job = next(); job != null; job = next()) {
             try {
-                long startNs = heavy.contention().nowNs();
-                int bytes = job.read().getAsInt();
-                served(job.tenantId(), bytes, heavy.contention().nowNs() - startNs);
+                job.read().run();
             } catch (RuntimeException e) {
                 LOG.error("body reader: unexpected failure", e);
             }
-        }
-    }
-
-    private void served(long tenantId, int bytes, long durationNs) {
-        lock.lock();
-        try {
-            heavy.served(tenantId, 1, bytes);
-            if (heavy.isHeavy(tenantId)) {
-                heavy.worked(durationNs);
-            }
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -165,6 +161,11 @@ public final class BodyReaders implements AutoCloseable {
             jobsByTenant.remove(tenant);
         } else {
             turns.addLast(tenant);
+        }
+        long bytes = READ_BYTES + job.bytes();
+        heavy.served(tenant, 1, bytes);
+        if (heavy.isHeavy(tenant)) {
+            heavy.worked(bytes * WORK_NS_PER_BYTE);
         }
         return job;
     }

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  * <em>Confined to:</em> one event loop.
  */
 final class DeliveryWindow {
-    /** The last delivery may exceed it, and so may one for each entry that was being read. */
+    /** The last delivery may exceed it, and so may one of each group for an entry that was being read. */
     static final int BYTES = 1 << 20;
 
     /** Entries that are read from disk at a time. */
@@ -23,7 +23,8 @@ final class DeliveryWindow {
     private static final int DELIVERY_BYTES = 128;
 
     private final Consumer<Runnable> receipts;
-    private final ObjectLinkedOpenHashSet<Runnable> waiting = new ObjectLinkedOpenHashSet<>(0);
+    private final ObjectLinkedOpenHashSet<Runnable> awaitRoom = new ObjectLinkedOpenHashSet<>(0);
+    private final ObjectLinkedOpenHashSet<Runnable> awaitRead = new ObjectLinkedOpenHashSet<>(0);
     private long untakenBytes;
     private long unaskedBytes;
     private int readCount;
@@ -68,18 +69,22 @@ final class DeliveryWindow {
         wake();
     }
 
-    /** Runs the task once {@link #mayRead} holds, after those that waited before. */
+    /** Runs the task when what it lacks now is there, room or else a read, after those that waited before. */
     void await(Runnable task) {
-        waiting.add(task);
+        (maySend() ? awaitRead : awaitRoom).add(task);
     }
 
     void forget(Runnable task) {
-        waiting.remove(task);
+        awaitRoom.remove(task);
+        awaitRead.remove(task);
     }
 
     private void wake() {
-        while (mayRead() && !waiting.isEmpty()) {
-            waiting.removeFirst().run();
+        while (mayRead() && !awaitRead.isEmpty()) {
+            awaitRead.removeFirst().run();
+        }
+        while (maySend() && !awaitRoom.isEmpty()) {
+            awaitRoom.removeFirst().run();
         }
     }
 }

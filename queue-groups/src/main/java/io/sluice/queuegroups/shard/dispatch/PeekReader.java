@@ -68,7 +68,8 @@ public final class PeekReader {
             if (next == stored.size() || bytes >= MOST_BYTES) {
                 end();
             } else {
-                readers.submit(new BodyReaders.Job(peek.tenantId(), this::readEntry));
+                readers.submit(
+                        new BodyReaders.Job(peek.tenantId(), stored.get(next).bytes(), this::readEntry));
             }
         }
 
@@ -78,10 +79,8 @@ public final class PeekReader {
                     List.copyOf(found), more ? stored.get(next - 1).place() : 0));
         }
 
-        /** Answers the bytes of the messages that it found. */
-        private int readEntry() {
+        private void readEntry() {
             long index = stored.get(next).index();
-            int before = bytes;
             try {
                 EntryMessages entry = entry(index);
                 while (next < stored.size() && stored.get(next).index() == index && bytes < MOST_BYTES) {
@@ -97,11 +96,9 @@ public final class PeekReader {
                 }
             } catch (IOException | RuntimeException e) {
                 done.fail(e);
-                return 0;
+                return;
             }
-            int read = bytes - before;
             goOn();
-            return read;
         }
 
         private void add(StoredMessage message, ByteBuffer content) {

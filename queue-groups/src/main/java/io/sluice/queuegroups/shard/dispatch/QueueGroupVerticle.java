@@ -179,7 +179,9 @@ public final class QueueGroupVerticle extends VerticleBase {
             perform(addressed, deliver);
             return;
         }
-        if (effect instanceof ShardEvent.ConsumerClosed) {
+        if (effect instanceof ShardEvent.ConsumerClosed
+                || (effect instanceof ShardEvent.Received received
+                        && received.parts().isEmpty())) {
             blocked().forget(addressed.origin(), effect.sender());
         }
         figures.performed(effect);

@@ -109,6 +109,22 @@ class ProposerTest {
     }
 
     @Test
+    void aTenantGetsItsAllowanceThoughThePauseNeverEnds() {
+        flood();
+        for (int ms = 0; ms < 2_000; ms++) {
+            nowMs++;
+            heavy.contention().requested(VICTIM);
+            heavy.contention().stepTook(100_000_000);
+            heavy.worked(100_000_000);
+            proposer.pump();
+            while (!appended.isEmpty()) {
+                finishOne();
+            }
+        }
+        assertThat(entryBytes.stream().mapToInt(bytes -> bytes).sum()).isBetween(1_500_000, 2_500_000);
+    }
+
+    @Test
     void aSlowDiskCausesNoPause() {
         floodBesideVictim(50, 0);
         assertThat(appended).isNotEmpty();

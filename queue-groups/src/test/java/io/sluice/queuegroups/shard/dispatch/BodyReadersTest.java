@@ -58,13 +58,11 @@ class BodyReadersTest {
         CountDownLatch light = new CountDownLatch(2);
         CountDownLatch flood = new CountDownLatch(1);
         heavy.contention().requested(2);
-        readers.submit(new BodyReaders.Job(1, () -> {
-            heavy.contention().stepTook(10 * Contention.SLOW_STEP_NS);
-            nowNs.addAndGet(1_000_000);
+        heavy.contention().stepTook(10 * Contention.SLOW_STEP_NS);
+        readers.submit(new BodyReaders.Job(1, 1_000_000, () -> {
             submit(1, "flood", order, flood);
             submit(2, "light", order, light);
             submit(2, "light", order, light);
-            return 1_000_000;
         }));
         assertThat(light.await(10, TimeUnit.SECONDS)).isTrue();
         assertThat(order).containsExactly("light", "light");
@@ -81,10 +79,7 @@ class BodyReadersTest {
     }
 
     private void submit(long tenant, Runnable read) {
-        readers.submit(new BodyReaders.Job(tenant, () -> {
-            read.run();
-            return 0;
-        }));
+        readers.submit(new BodyReaders.Job(tenant, 100, read));
     }
 
     private static void await(CountDownLatch latch) {

@@ -38,6 +38,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -138,9 +139,7 @@ class QueueGroupVerticleTest {
     @Test
     void aGatewayThatTakesNothingIsSentOneWindowOfATenantAndAllOfOthers() throws Exception {
         disk.messageBytes = LARGE_BYTES;
-        post(IntStream.rangeClosed(1, 40)
-                .mapToObj(consumer -> deliver(consumer, 9, consumer))
-                .toArray(Effect[]::new));
+        postToMany(40, consumer -> 9);
         post(new ShardEvent.Confirmed(1, 1, 1));
         assertThat(tags(4)).containsExactly(1L, 2L, 3L, 4L);
         assertThat(next()).isInstanceOf(ShardEvent.Confirmed.class);
@@ -161,9 +160,7 @@ class QueueGroupVerticleTest {
         disk.messageBytes = LARGE_BYTES;
         disk.cold(LongStream.rangeClosed(1, 40).toArray());
         disk.permits.release(100);
-        post(IntStream.rangeClosed(1, 40)
-                .mapToObj(consumer -> deliver(consumer, consumer, consumer))
-                .toArray(Effect[]::new));
+        postToMany(40, consumer -> consumer);
         List<Long> tags = tags(4);
         assertThat(100 - disk.permits.availablePermits()).isLessThanOrEqualTo(4 + DeliveryWindow.MOST_READS);
 
@@ -179,9 +176,7 @@ class QueueGroupVerticleTest {
     @Test
     void aReceiptThatIsLostDoesNotCloseTheWindowForGood() throws Exception {
         disk.messageBytes = LARGE_BYTES;
-        post(IntStream.rangeClosed(1, 5)
-                .mapToObj(consumer -> deliver(consumer, 9, consumer))
-                .toArray(Effect[]::new));
+        postToMany(5, consumer -> 9);
         assertThat(tags(5)).endsWith(5L);
     }
 
@@ -196,12 +191,42 @@ class QueueGroupVerticleTest {
     }
 
     @Test
-    void aRepeatThatBeginsBeforeWhatWaitsIsSentWhole() throws Exception {
+    void repeatsThatBeginBeforeWhatWaitsAreSentOnceAndInOrder() throws Exception {
         disk.cold(1);
-        post(deliver(5, 1, 11), deliver(5, 9, 1), deliver(5, 1, 11), new ShardEvent.Confirmed(1, 1, 1));
+        for (int repeat = 0; repeat < 3; repeat++) {
+            post(deliver(5, 9, 11 + 10 * repeat), deliver(5, 1, 1));
+        }
+        post(deliver(5, 9, 21), deliver(5, 9, 31), deliver(5, 9, 41), new ShardEvent.Confirmed(1, 1, 1));
+        assertThat(tags(1)).containsExactly(11L);
         next();
         disk.permits.release(1);
-        assertThat(tags(3)).containsExactly(11L, 1L, 11L);
+        assertThat(tags(4)).containsExactly(1L, 21L, 31L, 41L);
+    }
+
+    @Test
+    void whatWaitsForAPullReceiveThatWasGivenUpIsNotSent() throws Exception {
+        disk.cold(1);
+        post(deliver(5, 1, 1), new ShardEvent.Received(5, 0, List.of()), deliver(6, 1, 3));
+        assertThat(next()).isInstanceOf(ShardEvent.Received.class);
+        disk.permits.release(1);
+        assertThat(tags(1)).containsExactly(3L);
+    }
+
+    @Test
+    void theOldestOfTooManyConsumersThatWaitIsForgotten() throws Exception {
+        disk.cold(1);
+        postToMany(BlockedDeliveries.MOST_CONSUMERS + 1, consumer -> 1);
+        post(new ShardEvent.Confirmed(1, 1, 1));
+        next();
+        disk.permits.release(1);
+        assertThat(tags(1)).containsExactly(2L);
+    }
+
+    /** One delivery each to consumers 1, 2, 3 …, with their numbers as tags. */
+    private void postToMany(int consumers, IntToLongFunction index) {
+        post(IntStream.rangeClosed(1, consumers)
+                .mapToObj(consumer -> deliver(consumer, index.applyAsLong(consumer), consumer))
+                .toArray(Effect[]::new));
     }
 
     /** As a gateway that takes what it is sent. */
