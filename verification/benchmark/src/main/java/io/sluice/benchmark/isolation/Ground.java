@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +37,8 @@ final class Ground implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(cleaner);
     }
 
-    static Ground start(IsolationOptions options) throws IOException {
+    /** @param prefix words before the command of each node */
+    static Ground start(IsolationOptions options, List<String> prefix) throws IOException {
         IsolationOptions.Server server = options.server();
         Path folder = server.folder()
                 .toAbsolutePath()
@@ -44,7 +46,9 @@ final class Ground implements AutoCloseable {
         LocalCluster.Spec spec = LocalCluster.Spec.of(folder, server.heap(), options.nodes())
                 .withJvmFlags(List.of("-XX:+ExitOnOutOfMemoryError", "-XX:+DisplayVMOutputToStderr"))
                 .withJvmFlags(server.jvmFlags())
-                .withFlags(server.nodeFlags());
+                .withFlags(server.nodeFlags())
+                .withPlaces(Collections.nCopies(
+                        options.nodes(), new LocalCluster.Place(LocalCluster.Place.LOOPBACK.host(), prefix)));
         return new Ground(LocalCluster.start(spec, READY), folder);
     }
 

@@ -46,7 +46,7 @@ public final class IsolationRun {
     /** Measures everything; leaves no process and no data behind. */
     public IsolationReport run() throws IOException, InterruptedException {
         progress.accept("starting " + options.nodes() + (options.nodes() == 1 ? " node" : " nodes"));
-        try (Ground ground = Ground.start(options)) {
+        try (Ground ground = Ground.start(options, core.nodePrefix())) {
             warmUp(ground);
             String key = ground.onboard(VICTIM, "standard", Victim.GROUP, List.of(Victim.QUEUE));
             try (Bystanders bystanders = new Bystanders(ground.tcp(), VICTIM, key, LOAD, refusals)) {
