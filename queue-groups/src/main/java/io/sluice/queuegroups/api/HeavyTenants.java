@@ -21,7 +21,7 @@ public final class HeavyTenants {
     private static final long BURST_NS = 500_000_000;
     private static final long MOST_DEBT_NS = 2 * BURST_NS;
 
-    /** Shorter pauses add up until they exceed this: timers count in milliseconds. */
+    /** Short pauses are put off until they add up to this, since timers count in milliseconds. */
     private static final long SHORTEST_PAUSE_NS = 2_000_000;
 
     private final Contention contention;

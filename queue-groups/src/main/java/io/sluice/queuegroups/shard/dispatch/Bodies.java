@@ -50,8 +50,8 @@ public final class Bodies {
     }
 
     /**
-     * Reads the delivery's entry from disk; the verticle is told on its context by {@link QueueGroupVerticle#entryArrived}. Asked
-     * again meanwhile, nothing more happens. The read counts against the window that asked first.
+     * Reads the delivery's entry from disk, and tells the verticle by {@link QueueGroupVerticle#entryArrived}. If the
+     * entry is being read already, the verticle joins that read. It counts against the window that asked first.
      */
     void read(Effect.Deliver deliver, QueueGroupVerticle verticle, DeliveryWindow window) {
         long index = deliver.index();
