@@ -8,6 +8,7 @@ import io.sluice.local.LocalCluster;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.frame.Connected;
+import io.sluice.protocol.frame.Failure;
 import io.sluice.testkit.SluiceExtension;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -124,13 +125,22 @@ class StrangersIT {
 
     @Test
     void guessedKeysDelayNoRightOneFromTheSameAddress() throws Exception {
-        List<RawClient> guessing = new ArrayList<>();
         for (int i = 0; i < 500; i++) {
-            RawClient client = new RawClient(node.local().tcp());
-            sockets.add(client);
-            guessing.add(client.send(RawClient.connect("honest", "guess-" + i)));
+            sockets.add(guess("guess-" + i));
         }
         login();
-        assertThat(guessing.get(0).refusal().code()).isEqualTo(ErrorCode.UNAUTHENTICATED);
+        // As long as the storm lasts, a wrong key is closed without an answer.
+        Eventually.holds(this::wrongKeyIsAnswered, () -> "no wrong key was answered after the storm");
+    }
+
+    private RawClient guess(String wrongKey) throws IOException {
+        return new RawClient(node.local().tcp()).send(RawClient.connect("honest", wrongKey));
+    }
+
+    private boolean wrongKeyIsAnswered() throws IOException {
+        try (RawClient client = guess("typo")) {
+            return client.read().stream()
+                    .anyMatch(frame -> frame instanceof Failure failure && failure.code() == ErrorCode.UNAUTHENTICATED);
+        }
     }
 }
