@@ -4,6 +4,7 @@ import io.sluice.config.LoadedConfig;
 import io.sluice.config.SluiceConfig;
 import io.sluice.config.SluiceConfig.ClusterSettings;
 import io.sluice.gateway.Gateway;
+import io.sluice.gateway.api.HeapBodies;
 import io.sluice.gateway.spi.HttpRoutes;
 import io.sluice.gatewaysqs.SqsProtocol;
 import io.sluice.log.LogNodes;
@@ -218,7 +219,9 @@ final class NodeStarter {
         HttpServer server = vertx.createHttpServer(new HttpServerOptions()
                         .setHost(config.admin().host())
                         .setPort(config.admin().port())
-                        .setIdleTimeout(OPERATOR_IDLE_SECONDS))
+                        .setIdleTimeout(OPERATOR_IDLE_SECONDS)
+                        .setHttp2ClearTextEnabled(false))
+                .connectionHandler(HeapBodies::install)
                 .requestHandler(routes::all);
         StartStep.await(
                 "binding admin.host " + config.admin().host() + ", admin.port "
