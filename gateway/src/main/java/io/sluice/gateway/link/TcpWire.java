@@ -11,6 +11,7 @@ import io.sluice.gateway.spi.Outflow;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.gateway.spi.WireReceiver;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
@@ -88,9 +89,14 @@ public final class TcpWire implements Wire {
         return PooledByteBufAllocator.DEFAULT.directBuffer(bytes);
     }
 
+    /** Not through the socket, which does not release what it has queued when the connection closes. */
     @Override
     public Future<Void> write(ByteBuf bytes) {
-        return socket.writeMessage(bytes);
+        Promise<Void> done = Promise.promise();
+        var unused = socket.channelHandlerContext()
+                .writeAndFlush(bytes)
+                .addListener(written -> done.complete(null, written.cause()));
+        return done.future();
     }
 
     /** Not through the socket, which would continue to read for a while. */
