@@ -4,7 +4,7 @@ import io.sluice.config.LoadedConfig;
 import io.sluice.config.SluiceConfig;
 import io.sluice.config.SluiceConfig.ClusterSettings;
 import io.sluice.gateway.Gateway;
-import io.sluice.gateway.api.HeapBodies;
+import io.sluice.gateway.api.HttpIntake;
 import io.sluice.gateway.spi.HttpRoutes;
 import io.sluice.gatewaysqs.SqsProtocol;
 import io.sluice.log.LogNodes;
@@ -221,7 +221,7 @@ final class NodeStarter {
                         .setPort(config.admin().port())
                         .setIdleTimeout(OPERATOR_IDLE_SECONDS)
                         .setHttp2ClearTextEnabled(false))
-                .connectionHandler(HeapBodies::install)
+                .connectionHandler(HttpIntake::install)
                 .requestHandler(routes::all);
         StartStep.await(
                 "binding admin.host " + config.admin().host() + ", admin.port "

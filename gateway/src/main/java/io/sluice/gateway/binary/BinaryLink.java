@@ -94,6 +94,10 @@ final class BinaryLink implements ClientLink {
         }
         lastBytes = Math.max(FIRST_BUFFER_BYTES, buffer.readableBytes());
         meters.bytesOut().add(buffer.readableBytes());
+        if (outflow.isBehind()) {
+            // It may wait for long, and spare room is not charged.
+            buffer.capacity(buffer.readableBytes());
+        }
         outflow.wrote(wire.write(buffer));
     }
 

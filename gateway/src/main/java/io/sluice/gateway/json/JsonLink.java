@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Frames to one JSON client: each becomes text messages, or is for its publishers only. */
 final class JsonLink implements ClientLink, HeldPublishers.Answers {
+    private static final int PING_BYTES = 2;
+
     private final Wire wire;
     private final LinkMeters meters;
     private final Outflow outflow;
@@ -77,7 +79,7 @@ final class JsonLink implements ClientLink, HeldPublishers.Answers {
             return;
         }
         switch (frame.type()) {
-            case HEARTBEAT -> outflow.wrote(wire.ping());
+            case HEARTBEAT -> outflow.wroteAnswer(PING_BYTES, wire.ping());
             case CONNECTED -> write(JsonFrames.connected((Connected) frame, resumable));
             case SUBSCRIBED -> subscribed((Subscribed) frame);
             case CONSUMER_CLOSED -> consumerClosed((ConsumerClosed) frame);

@@ -22,6 +22,8 @@ public final class AcceptedSocket {
     private static final AttributeKey<AcceptedSocket> KEY = AttributeKey.valueOf(AcceptedSocket.class, "socket");
     /** For one HTTP request, its answer, and the pause after it. */
     private static final long REQUEST_MS = 60_000;
+    /** What is read for a paused request waits in Vert.x, and is charged to nobody. */
+    private static final int HTTP_READ_BYTES = 8 * 1024;
 
     private static final long RETRY_MS = 10;
     /** For a client that has to make room for others. */
@@ -150,6 +152,10 @@ public final class AcceptedSocket {
     /** The head of an HTTP request arrived. */
     public void requested() {
         allow(REQUEST_MS);
+        Channel open = channel;
+        if (open != null) {
+            ReadSizes.bound(open, () -> HTTP_READ_BYTES);
+        }
         SocketLimits.Entry own = entry;
         if (own != null) {
             own.stirred();

@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Confined to:</em> the channel's event loop.
  */
 final class PingAnswers extends ChannelInboundHandlerAdapter {
-    /** What an answer that waits costs beside its bytes. */
-    private static final int OVERHEAD_BYTES = 256;
+    private static final int HEAD_BYTES = 2;
 
     private final ChannelHandlerContext out;
     private final Outflow outflow;
@@ -57,7 +56,7 @@ final class PingAnswers extends ChannelInboundHandlerAdapter {
         ByteBuf ping = last;
         if (ping != null) {
             last = null;
-            int bytes = ping.readableBytes() + OVERHEAD_BYTES;
+            int bytes = HEAD_BYTES + ping.readableBytes();
             Promise<Void> done = Promise.promise();
             // The answer takes the ping's buffer over.
             var unused = out.writeAndFlush(new PongWebSocketFrame(ping)).addListener(written -> done.complete());

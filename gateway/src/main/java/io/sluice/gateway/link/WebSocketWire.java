@@ -92,7 +92,7 @@ public final class WebSocketWire implements Wire {
         PingAnswers.start(context(), outflow, () -> connection.received(0));
         if (endpoint.text()) {
             ReadSizes.bound(channel(), () -> TEXT_READ_BYTES);
-            gatherWrites(pipeline);
+            outflow.flushBy(gatherWrites(pipeline));
             readText(connection, receiver);
         } else {
             ReadSizes.bound(channel(), () -> Math.min(BINARY_READ_BYTES, messages.mostReadBytes()));
@@ -205,11 +205,20 @@ public final class WebSocketWire implements Wire {
         return socket.writePing(BufferInternal.buffer(0));
     }
 
-    /** Sends what is written in one turn of the loop by one system call: Vert.x flushes each message. */
-    static void gatherWrites(ChannelPipeline pipeline) {
-        pipeline.addFirst(
-                "flushConsolidation",
-                new FlushConsolidationHandler(FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true));
+    /**
+     * Sends what is written in one turn of the loop by one system call: Vert.x flushes each message.
+     *
+     * @return sends it earlier
+     */
+    static Runnable gatherWrites(ChannelPipeline pipeline) {
+        var gatherer =
+                new FlushConsolidationHandler(FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true);
+        ChannelHandlerContext own =
+                pipeline.addFirst("flushConsolidation", gatherer).context(gatherer);
+        return () -> {
+            pipeline.flush();
+            own.flush();
+        };
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.EventExecutor;
 import io.sluice.gateway.api.ClientNetwork;
+import io.sluice.gateway.api.HttpIntake;
 import io.sluice.gateway.link.AcceptedSocket;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.protocol.ErrorCode;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FirstRequest extends ChannelInboundHandlerAdapter {
     /** Longest head of an HTTP request. */
-    static final int MAX_HEAD_BYTES = 8192;
+    static final int MAX_HEAD_BYTES = HttpIntake.MAX_HEAD_BYTES;
 
     /** What was read from a socket before it had an event loop. */
     static final AttributeKey<ByteBuf> READ_EARLY = AttributeKey.valueOf(FirstRequest.class, "readEarly");

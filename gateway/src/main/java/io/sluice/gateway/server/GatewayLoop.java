@@ -2,7 +2,7 @@ package io.sluice.gateway.server;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.sluice.gateway.api.HeapBodies;
+import io.sluice.gateway.api.HttpIntake;
 import io.sluice.gateway.link.AcceptedSocket;
 import io.sluice.gateway.link.Guard;
 import io.sluice.gateway.link.TcpWire;
@@ -76,7 +76,7 @@ public final class GatewayLoop extends VerticleBase {
 
     private Future<?> listenToHttp(Loop own, Protocols open) {
         HttpServer server = vertx.createHttpServer(ListenerOptions.http(node.settings(), open.subprotocols()));
-        server.connectionHandler(HeapBodies::install);
+        server.connectionHandler(HttpIntake::install);
         server.webSocketHandshakeHandler(handshake -> handshake(handshake, open));
         server.webSocketHandler(socket -> accept(socket, own, open));
         server.requestHandler(request -> serveWhenWritable(request, own, open));

@@ -45,7 +45,6 @@ final class ListenerOptions {
                 .setWebSocketSubProtocols(subprotocols)
                 .setSslHandshakeTimeout(settings.connectTimeoutMs())
                 .setSslHandshakeTimeoutUnit(TimeUnit.MILLISECONDS)
-                .setMaxHeaderSize(FirstRequest.MAX_HEAD_BYTES)
                 .setStrictThreadMode(true)
                 .setHttp2ClearTextEnabled(false)
                 .setUseAlpn(false);

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The protocols of one event loop by their endpoints. <em>Confined to:</em> the loop. */
 final class Protocols {
+    private static final String VERSION_HEADER = "Sec-WebSocket-Version";
     private static final String SUBPROTOCOL_HEADER = "sec-websocket-protocol";
 
     private final List<Tcp> tcp = new ArrayList<>();
@@ -62,7 +63,9 @@ final class Protocols {
     /** The HTTP status that refuses a WebSocket, or 0. */
     int refuse(ServerWebSocketHandshake handshake) {
         boolean pathKnown = false;
-        for (String header : handshake.headers().getAll(SUBPROTOCOL_HEADER)) {
+        // Netty chooses from the first such header only, and would also speak drafts with another framing.
+        String header = handshake.headers().get(SUBPROTOCOL_HEADER);
+        if (header != null && "13".equals(handshake.headers().get(VERSION_HEADER))) {
             for (String offered : header.split(",", -1)) {
                 WebSocket known = bySubprotocol.get(offered.trim());
                 if (known != null && known.endpoint.path().equals(handshake.path())) {

@@ -16,11 +16,14 @@ public final class Outflow {
     private static final Logger LOG = LoggerFactory.getLogger(Outflow.class);
     static final int HIGH_BYTES = 256 * 1024;
     /** Answers that a client may leave unread whatever its tenant holds. */
-    private static final int LITTLE_BYTES = 16 * 1024;
+    private static final int LITTLE_BYTES = 32 * 1024;
+    /** What a write that waits costs beside its bytes. For a heartbeat that is nearly all. */
+    static final int WRITE_BYTES = 384;
 
     private final MemoryAccount memory;
     private final Runnable abort;
     private Runnable whenWritable = () -> {};
+    private Runnable flush = () -> {};
     private long gatheredAnswerBytes;
     private long gatheredBytes;
     private long waitingAnswerBytes;
@@ -36,6 +39,16 @@ public final class Outflow {
     /** @param task called after {@link #writable()} has answered false and there is room again */
     public void whenWritable(Runnable task) {
         whenWritable = task;
+    }
+
+    /** @param task hands writes that the wire holds back to the socket, so that they do not count as unread */
+    public void flushBy(Runnable task) {
+        flush = task;
+    }
+
+    /** Whether the socket has not taken all that was written. */
+    public boolean isBehind() {
+        return waitingBytes > 0;
     }
 
     public boolean writable() {
@@ -71,15 +84,25 @@ public final class Outflow {
     }
 
     private void await(long answerBytes, long bytes, Future<Void> done) {
-        waitingAnswerBytes += answerBytes;
-        waitingBytes += bytes;
+        long overhead = done.isComplete() ? 0 : WRITE_BYTES;
+        long answerCost = answerBytes == 0 ? 0 : answerBytes + overhead;
+        memory.add(overhead);
+        waitingAnswerBytes += answerCost;
+        waitingBytes += bytes + overhead;
         // A failed write needs nothing here: the socket's close handler follows.
-        done.onComplete(result -> taken(answerBytes, bytes));
-        if (waitingAnswerBytes > LITTLE_BYTES && memory.isOver()) {
+        done.onComplete(result -> taken(answerCost, bytes + overhead));
+        if (leavesTooMuchUnread()) {
+            flush.run();
+        }
+        if (leavesTooMuchUnread()) {
             LOG.info("a client does not read its answers: {} bytes wait", waitingAnswerBytes);
             aborted = true;
             abort.run();
         }
+    }
+
+    private boolean leavesTooMuchUnread() {
+        return waitingAnswerBytes > LITTLE_BYTES && memory.isOver();
     }
 
     private void taken(long answerBytes, long bytes) {

@@ -31,4 +31,17 @@ final class WebSocketWireTest {
         channel.runPendingTasks();
         assertThat(flushes).isEqualTo(1);
     }
+
+    @Test
+    void whatIsGatheredCanBeSentEarlier() {
+        EmbeddedChannel channel = new EmbeddedChannel();
+        Runnable now = WebSocketWire.gatherWrites(channel.pipeline());
+        channel.pipeline().addFirst(new Flushes());
+        var flushesInTheTurn = channel.eventLoop().submit(() -> {
+            now.run();
+            return flushes;
+        });
+        channel.runPendingTasks();
+        assertThat(flushesInTheTurn.getNow()).isPositive();
+    }
 }

@@ -91,6 +91,12 @@ final class BeforeLoginIT {
     }
 
     @Test
+    void moreThanAHundredHttpHeadersAreRefused() throws Exception {
+        assertThat(untilClosed(http("GET /v1/x HTTP/1.1\r\n" + "a:\r\n".repeat(101) + "\r\n")))
+                .startsWith("HTTP/1.1 431");
+    }
+
+    @Test
     void webSocketThatNeverConnectsIsToldAndClosed() throws Exception {
         node = node.restart(TestSettings.impatient("", ""), 1);
         assertThat(untilClosed(http(UPGRADE.formatted("sluice.v1"))))
@@ -103,6 +109,7 @@ final class BeforeLoginIT {
     void webSocketMaySendLittleBeforeItConnects() throws Exception {
         for (String protocol : List.of("sluice.v1", "sluice.v1.json")) {
             Socket socket = http(UPGRADE.formatted(protocol));
+            assertThat(socket.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 101");
             // Half of a binary message of 512 kB, which a session might send.
             byte[] half = new byte[256 * 1024];
             byte[] head = {(byte) 0x82, (byte) 0xFF, 0, 0, 0, 0, 0, 8, 0, 0, 0, 0, 0, 0};
@@ -113,6 +120,23 @@ final class BeforeLoginIT {
                 // Most of it was not read.
             }
             assertThat(untilClosed(socket)).as(protocol).contains("4096 bytes");
+        }
+    }
+
+    /** It would get past the bounds that a WebSocket has from its first byte. */
+    @Test
+    void webSocketThatSendsBeforeItIsAcceptedIsClosedAtOnce() throws Exception {
+        assertThat(untilClosed(http(UPGRADE.formatted("sluice.v1") + "A"))).doesNotContain("no CONNECT within");
+    }
+
+    @Test
+    void handshakesThatWouldEndInAnotherProtocolAreRefused() throws Exception {
+        String second = UPGRADE.formatted("x\r\nSec-WebSocket-Protocol: sluice.v1");
+        String draft = UPGRADE.formatted("sluice.v1").replace("Version: 13", "Version: 7");
+        for (String request : List.of(second, draft)) {
+            try (Socket socket = http(request)) {
+                assertThat(socket.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 400");
+            }
         }
     }
 

@@ -26,6 +26,12 @@ final class OutflowTest {
         void write() {
             outflow.wrote(wire.write(Unpooled.EMPTY_BUFFER));
         }
+
+        void readAll() {
+            while (!wire.unread.isEmpty()) {
+                wire.unread.remove().complete();
+            }
+        }
     }
 
     @Test
@@ -72,6 +78,31 @@ final class OutflowTest {
         neighbour.outflow.answer(1_000);
         neighbour.write();
         assertThat(neighbour.wire.aborted).isFalse();
+    }
+
+    @Test
+    void heartbeatsThatNobodyReadsCostWhatTheirWritesHold() {
+        Client client = new Client(1);
+        for (int i = 0; i < 1_000; i++) {
+            client.outflow.answer(5);
+            client.write();
+        }
+        assertThat(client.memory.usedBytes()).isGreaterThan(Outflow.HIGH_BYTES);
+        assertThat(client.outflow.writable()).isFalse();
+        client.readAll();
+        assertThat(client.memory.usedBytes()).isZero();
+    }
+
+    @Test
+    void answersThatTheWireHoldsBackAreNotUnread() {
+        Client client = new Client(1);
+        client.outflow.flushBy(client::readAll);
+        MemoryAccount.open(budget, 1, 1).add(30L * MB);
+        for (int i = 0; i < 1_000; i++) {
+            client.outflow.answer(100);
+            client.write();
+        }
+        assertThat(client.wire.aborted).isFalse();
     }
 
     @Test

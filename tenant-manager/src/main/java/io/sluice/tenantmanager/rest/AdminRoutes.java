@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -215,6 +216,7 @@ public final class AdminRoutes {
             ctx.queryParams();
             ctx.next();
         });
+        router.route("/v1/*").handler(AdminRoutes::leaveFormsUndecoded);
         router.route("/v1/*").handler(BodyHandler.create(false).setBodyLimit(maxBodyBytes));
         router.route("/*").subRouter(operations);
         router.route().failureHandler(failures);
@@ -236,6 +238,15 @@ public final class AdminRoutes {
                                         + ctx.request().path() + "; GET /v1/openapi.yaml tells what is")
                         .send(ctx));
         return router;
+    }
+
+    /** A form is refused like any body that is no JSON. Its decoder would take direct memory that nobody pays for. */
+    private static void leaveFormsUndecoded(RoutingContext ctx) {
+        String type = ctx.request().getHeader("Content-Type");
+        if (type != null && type.toLowerCase(Locale.ROOT).matches("(multipart/|application/x-www-form-).*")) {
+            ctx.request().headers().set("Content-Type", "application/octet-stream");
+        }
+        ctx.next();
     }
 
     private static Router contractRouter(

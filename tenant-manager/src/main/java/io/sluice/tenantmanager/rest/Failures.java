@@ -1,6 +1,5 @@
 package io.sluice.tenantmanager.rest;
 
-import io.netty.handler.codec.DecoderException;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpClosedException;
 import io.vertx.core.json.DecodeException;
@@ -53,10 +52,6 @@ final class Failures implements Handler<RoutingContext> {
         }
         if (failure instanceof HttpException refused && refused.getStatusCode() == 400) {
             return Problem.BROKEN_ESCAPE;
-        }
-        if (failure instanceof DecoderException) {
-            // Vert.x reads forms, which no operation takes.
-            return Problem.NOT_JSON;
         }
         if (failure instanceof DecodeException) {
             return Problem.invalid("", BrokenJson.describe(ctx.body().buffer()));

@@ -209,11 +209,15 @@ class WrongInputIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"displayName=x", "displayName=%zz"})
-    void refusesABodyThatIsNotJson(String form) throws Exception {
+    @CsvSource({
+        "application/x-www-form-urlencoded, displayName=x",
+        "application/x-www-form-urlencoded, displayName=%zz",
+        "multipart/form-data, no boundary: a decoder would fail"
+    })
+    void refusesABodyThatIsNotJson(String type, String form) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create(server.url() + "/tenants/acme"))
                 .PUT(HttpRequest.BodyPublishers.ofString(form))
-                .header("Content-Type", "application/x-www-form-urlencoded")
+                .header("Content-Type", type)
                 .header("Authorization", "Bearer " + AdminServer.TOKEN)
                 .build();
         HttpResponse<String> response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());

@@ -131,7 +131,8 @@ final class HostileTenantIT {
                 access,
                 "ReceiveMessage",
                 JsonObject.of("QueueUrl", url, "VisibilityTimeout", 0, "WaitTimeSeconds", 20));
-        int requests = 20;
+        // A client that pipelines many more is closed.
+        int requests = 10;
         try (RawClient client = new RawClient(access.endpoint())) {
             for (int i = 0; i < requests; i++) {
                 client.send(receive);

@@ -1,0 +1,65 @@
+package io.sluice.gateway.api;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.HttpMessage;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.util.AsciiString;
+import io.vertx.core.http.Http1ServerConfig;
+import io.vertx.core.http.impl.http1.VertxHttpRequestDecoder;
+import java.util.List;
+
+/**
+ * The HTTP decoder of Vert.x, with a bound on the number of headers: 8 kB of very short ones take 400 kB when they are
+ * decoded.
+ *
+ * <p><em>Confined to:</em> the channel's event loop.
+ */
+final class BoundedRequestDecoder extends VertxHttpRequestDecoder {
+    static final int MOST_HEADERS = 100;
+    /** Of a body. Vert.x queues about 24 parts before it stops reading. */
+    static final int PART_BYTES = 1024;
+
+    private final Runnable sentEarly;
+    private int headerCount;
+    private boolean hasRest;
+
+    /**
+     * @param sentEarly told if the client sent more before its WebSocket was accepted, which RFC 6455 forbids. Those
+     *     bytes would pass the handlers that bound and charge them.
+     */
+    BoundedRequestDecoder(Runnable sentEarly) {
+        super(new Http1ServerConfig()
+                .setMaxHeaderSize(HttpIntake.MAX_HEAD_BYTES)
+                .setMaxChunkSize(PART_BYTES));
+        this.sentEarly = sentEarly;
+    }
+
+    @Override
+    protected HttpMessage createMessage(String[] firstLine) {
+        headerCount = 0;
+        return super.createMessage(firstLine);
+    }
+
+    @Override
+    protected AsciiString splitHeaderName(byte[] line, int start, int length) {
+        if (++headerCount > MOST_HEADERS) {
+            throw new TooLongHttpHeaderException("a request may have " + MOST_HEADERS + " headers");
+        }
+        return super.splitHeaderName(line, start, length);
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) throws Exception {
+        super.decode(context, in, out);
+        hasRest = in.isReadable();
+    }
+
+    @Override
+    protected void handlerRemoved0(ChannelHandlerContext context) throws Exception {
+        super.handlerRemoved0(context);
+        if (hasRest) {
+            sentEarly.run();
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package io.sluice.gateway.api;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpStatusClass;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.util.ReferenceCountUtil;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.net.impl.ConnectionBase;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bounds what Vert.x holds of one HTTP client. Every HTTP listener needs it.
+ *
+ * <p>Vert.x queues what arrives for a request that is paused or waits behind another. It counts objects, not bytes, and
+ * does not release them when the connection closes. So it gets bodies on the heap, in parts of an even size, and only a
+ * few requests ahead. <em>Confined to:</em> the channel's event loop.
+ */
+public final class HttpIntake extends ChannelDuplexHandler {
+    public static final int MAX_HEAD_BYTES = 8192;
+    /** Of the requests behind the one that is served. Decoded, a line takes about 200 bytes however short it is. */
+    static final int MOST_WAITING_LINES = 128;
+    /** What a request takes beside its headers. */
+    private static final int REQUEST_LINES = 4;
+
+    private final ChannelHandlerContext vertx;
+    private @Nullable ByteBuf gathered;
+    private int unansweredCount;
+    private int waitingLines;
+    private boolean aborted;
+
+    private HttpIntake(ChannelHandlerContext vertx) {
+        this.vertx = vertx;
+    }
+
+    /** For the connection handler of an HTTP/1 server. */
+    public static void install(HttpConnection connection) {
+        install(((ConnectionBase) connection).channelHandlerContext());
+    }
+
+    static void install(ChannelHandlerContext vertx) {
+        HttpIntake intake = new HttpIntake(vertx);
+        String decoder = vertx.pipeline().context(HttpRequestDecoder.class).name();
+        vertx.pipeline().replace(decoder, decoder, new BoundedRequestDecoder(intake::abort));
+        vertx.pipeline().addBefore(vertx.name(), "intake", intake);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        if (aborted) {
+            ReferenceCountUtil.release(message);
+        } else if (vertx.isRemoved()) {
+            // A WebSocket from now on.
+            context.fireChannelRead(message);
+        } else if (message instanceof HttpRequest request && admits(request)) {
+            context.fireChannelRead(request);
+        } else if (message instanceof HttpContent part && part.decoderResult().isSuccess()) {
+            gather(context, part);
+        } else {
+            // A request too many, a broken chunk, or a frame before its WebSocket was accepted.
+            ReferenceCountUtil.release(message);
+            abort();
+        }
+    }
+
+    private boolean admits(HttpRequest request) {
+        if (++unansweredCount > 1) {
+            waitingLines += REQUEST_LINES + request.headers().size();
+        }
+        return waitingLines <= MOST_WAITING_LINES;
+    }
+
+    private void gather(ChannelHandlerContext context, HttpContent part) {
+        ByteBuf bytes = part.content();
+        if (bytes.isReadable()) {
+            gathered = (gathered == null ? Unpooled.buffer(bytes.readableBytes()) : gathered).writeBytes(bytes);
+        }
+        part.release();
+        if (part instanceof LastHttpContent) {
+            passGathered(context);
+            context.fireChannelRead(LastHttpContent.EMPTY_LAST_CONTENT);
+        } else if (gathered != null && gathered.readableBytes() >= BoundedRequestDecoder.PART_BYTES) {
+            passGathered(context);
+        }
+    }
+
+    private void passGathered(ChannelHandlerContext context) {
+        ByteBuf bytes = gathered;
+        if (bytes != null) {
+            gathered = null;
+            context.fireChannelRead(new DefaultHttpContent(bytes));
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        passGathered(context);
+        context.fireChannelReadComplete();
+    }
+
+    @Override
+    public void write(ChannelHandlerContext context, Object message, ChannelPromise written) {
+        boolean interim = message instanceof HttpResponse response
+                && response.status().codeClass() == HttpStatusClass.INFORMATIONAL;
+        if (message instanceof LastHttpContent && !interim && --unansweredCount <= 1) {
+            waitingLines = 0;
+        }
+        var unused = context.write(message, written);
+    }
+
+    /** Not through Vert.x, which would wait for the client to read what was written. */
+    private void abort() {
+        aborted = true;
+        ChannelHandlerContext first = vertx.pipeline().firstContext();
+        if (first != null) {
+            var unused = first.close();
+        }
+    }
+}
