@@ -38,7 +38,7 @@ public final class Main {
     }
 
     public static void main(String[] args) {
-        configureNetty();
+        configureLibraries();
         int code = new Main(System.out, System.err, System.getenv()).run(List.of(args));
         // A node that runs ends by a signal: see Shutdown.
         if (code != DONE || args.length == 0 || !args[0].equals("up")) {
@@ -51,10 +51,13 @@ public final class Main {
      * read finds a buffer, and clients that send much are cut off for good.
      *
      * <p>An event loop that has many tasks reads from no client for up to a second, unless it is told to look sooner.
+     *
+     * <p>JRaft keeps up to 4,096 buffers of up to 4 MB for each thread, for later requests.
      */
-    private static void configureNetty() {
+    private static void configureLibraries() {
         setUnlessSet("io.netty.allocator.type", "pooled");
         setUnlessSet("io.netty.eventLoop.maxTaskProcessingQuantumMs", "100");
+        setUnlessSet("jraft.recyclers.maxCapacityPerThread", "0");
     }
 
     private static void setUnlessSet(String property, String value) {

@@ -62,8 +62,8 @@ final class RaftSettings {
         raft.setMaxAppendBufferSize(8 << 20);
         raft.setApplyBatch(256);
         raft.setDisruptorBufferSize(4096);
-        // Bounds what waits on a slow peer's connection.
-        raft.setMaxReplicatorInflightMsgs(32);
+        // Bounds what waits on a slow peer's connection: a request has 512 kB and one entry more.
+        raft.setMaxReplicatorInflightMsgs(8);
         // Our transport keeps the order of requests itself, and answers need none.
         raft.setReplicatorPipeline(false);
         raft.setElectionHeartbeatFactor(HEARTBEATS);

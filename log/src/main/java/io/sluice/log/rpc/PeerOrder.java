@@ -1,5 +1,6 @@
 package io.sluice.log.rpc;
 
+import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
@@ -10,6 +11,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs what each peer appends to each group in the order in which it came, whatever connections it came over. Safe for
@@ -24,21 +26,40 @@ final class PeerOrder implements AutoCloseable {
     private static final int QUEUE = 10_000;
     private static final int IDLE_S = 60;
 
-    private final Map<Pair, ExecutorService> executors = new ConcurrentHashMap<>();
+    private final Map<Pair, Line> lines = new ConcurrentHashMap<>();
 
     private record Pair(String group, String from) {}
 
-    /** @param otherwise for groups that are not open here: they refuse it */
-    Executor of(AppendEntriesRequest request, Executor otherwise) {
+    private record Line(ExecutorService thread, UnappliedEntries unapplied) {}
+
+    /**
+     * Has a request served, or refused for now.
+     *
+     * @param otherwise for groups that are not open here: they refuse it
+     */
+    void run(AppendEntriesRequest request, Executor otherwise, Runnable serve, Runnable busy) {
         Pair pair = new Pair(request.getGroupId(), request.getServerId());
-        Executor known = executors.get(pair);
-        if (known != null) {
-            return known;
+        Node replica = replica(request);
+        if (replica == null || (lines.size() >= MAX_COUNT && !lines.containsKey(pair))) {
+            otherwise.execute(serve);
+            return;
         }
-        PeerId replica = new PeerId();
-        boolean open = replica.parse(request.getPeerId())
-                && NodeManager.getInstance().get(request.getGroupId(), replica) != null;
-        return open && executors.size() < MAX_COUNT ? executors.computeIfAbsent(pair, none -> thread()) : otherwise;
+        Line line = lines.computeIfAbsent(pair, none -> new Line(thread(), new UnappliedEntries()));
+        line.thread().execute(() -> (line.unapplied().admit(request, appliedIndex(replica)) ? serve : busy).run());
+    }
+
+    private static long appliedIndex(Node replica) {
+        try {
+            return replica.getLastAppliedLogIndex();
+        } catch (IllegalStateException closing) {
+            // It holds nothing more, and refuses the request itself.
+            return Long.MAX_VALUE;
+        }
+    }
+
+    private static @Nullable Node replica(AppendEntriesRequest request) {
+        PeerId id = new PeerId();
+        return id.parse(request.getPeerId()) ? NodeManager.getInstance().get(request.getGroupId(), id) : null;
     }
 
     private static ExecutorService thread() {
@@ -54,6 +75,6 @@ final class PeerOrder implements AutoCloseable {
 
     @Override
     public void close() {
-        executors.values().forEach(ExecutorService::shutdown);
+        lines.values().forEach(line -> line.thread().shutdown());
     }
 }

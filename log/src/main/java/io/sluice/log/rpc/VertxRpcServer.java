@@ -1,14 +1,17 @@
 package io.sluice.log.rpc;
 
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.ConnectionClosedEventListener;
+import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
@@ -174,18 +177,26 @@ public final class VertxRpcServer implements RpcServer {
                 fallback.execute(() -> context.sendResponse(entries.apply(file)));
                 return;
             }
-            executor(processor, frame.message()).execute(() -> processor.handleRequest(context, frame.message()));
+            run(processor, frame.message(), context);
         } catch (RejectedExecutionException busy) {
             LOG.warn("a Raft request is dropped, its executor is full or closing; the peer asks again");
         }
     }
 
-    private Executor executor(RpcProcessor<Message> processor, Message message) {
-        if (message instanceof InstallSnapshotRequest) {
-            return installs;
-        }
+    private void run(RpcProcessor<Message> processor, Message message, Context context) {
+        Runnable serve = () -> processor.handleRequest(context, message);
         Executor own = processor.executor() == null ? fallback : processor.executor();
-        return message instanceof AppendEntriesRequest append ? order.of(append, own) : own;
+        if (message instanceof AppendEntriesRequest append) {
+            order.run(append, own, serve, () -> context.sendResponse(busy()));
+        } else {
+            (message instanceof InstallSnapshotRequest ? installs : own).execute(serve);
+        }
+    }
+
+    /** The leader tries again after one heartbeat. */
+    private static Message busy() {
+        return RpcFactoryHelper.responseFactory()
+                .newResponse(AppendEntriesResponse.getDefaultInstance(), RaftError.EBUSY, "the machine is behind");
     }
 
     /** Where an answer goes. */

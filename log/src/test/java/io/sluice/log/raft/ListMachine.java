@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,8 +26,12 @@ final class ListMachine implements LogStateMachine {
     volatile boolean restored;
     final AtomicInteger restores = new AtomicInteger();
 
+    /** Nothing is applied until it is complete. */
+    volatile CompletableFuture<?> mayApply = CompletableFuture.completedFuture(null);
+
     @Override
     public void apply(long index, ByteBuffer entry) {
+        mayApply.join();
         String text =
                 StandardCharsets.UTF_8.decode(entry.duplicate()).toString().trim();
         if (text.startsWith("bug")) {

@@ -141,6 +141,30 @@ final class ThreeNodesTest {
         assertThat(fatal).isEmpty();
     }
 
+    /** They would stay on its heap. */
+    @Test
+    void aFollowerWhoseMachineIsBehindTakesNoMoreEntriesUntilItCatchesUp() throws Exception {
+        List<String> confirmed = new ArrayList<>(List.of("first"));
+        append("first", 0);
+        awaitEverywhere(confirmed);
+        Member slow = members.values().stream()
+                .filter(member -> !member.log().isLeader())
+                .findFirst()
+                .orElseThrow();
+        slow.machine().mayApply = new CompletableFuture<>();
+        try {
+            for (int i = 0; i < 700; i++) {
+                confirmed.add("entry " + i);
+                append("entry " + i, 60_000);
+            }
+            assertThat(slow.log().status().lastIndex()).isLessThan(600);
+        } finally {
+            slow.machine().mayApply.complete(null);
+        }
+        awaitEverywhere(confirmed);
+        assertThat(fatal).isEmpty();
+    }
+
     @Test
     void refusesAppendsOnAFollowerAndNamesTheLeader() throws Exception {
         append("first", 0);

@@ -1,0 +1,44 @@
+package io.sluice.log.rpc;
+
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import java.util.ArrayDeque;
+
+/**
+ * What a follower has taken from one leader and not applied yet. JRaft keeps that on the heap, without a bound, and the
+ * leader does not wait for a follower whose machine is slow or replays its log.
+ *
+ * <p><em>Invariant:</em> entries are refused only while the machine has committed ones to apply, so a refusal never
+ * keeps a leader from committing for good. <em>Confined to:</em> the thread of that leader's requests.
+ */
+final class UnappliedEntries {
+    static final long MOST_BYTES = 32 << 20;
+    /** What an entry takes beside its data. */
+    private static final int ENTRY_BYTES = 256;
+
+    private final ArrayDeque<Taken> taken = new ArrayDeque<>();
+    private long bytes;
+
+    private record Taken(long lastIndex, long bytes) {}
+
+    /** Counts the entries of a request, or answers false if the leader has to send them again later. */
+    boolean admit(AppendEntriesRequest request, long appliedIndex) {
+        int count = request.getEntriesCount();
+        if (count == 0) {
+            return true;
+        }
+        while (!taken.isEmpty() && taken.getFirst().lastIndex() <= appliedIndex) {
+            bytes -= taken.removeFirst().bytes();
+        }
+        // The leader went back: these were not stored, or are sent again.
+        while (!taken.isEmpty() && taken.getLast().lastIndex() > request.getPrevLogIndex()) {
+            bytes -= taken.removeLast().bytes();
+        }
+        if (bytes > MOST_BYTES && appliedIndex < request.getCommittedIndex()) {
+            return false;
+        }
+        long size = request.getData().size() + (long) count * ENTRY_BYTES;
+        taken.addLast(new Taken(request.getPrevLogIndex() + count, size));
+        bytes += size;
+        return true;
+    }
+}
