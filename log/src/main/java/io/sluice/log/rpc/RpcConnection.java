@@ -26,20 +26,25 @@ final class RpcConnection {
 
     private final NetSocket socket;
     private final RpcTransport transport;
+    private final Runnable onClose;
     private final AtomicLong nextId = new AtomicLong(1);
     private final Map<Long, Waiting> waiting = new ConcurrentHashMap<>();
     private volatile boolean closed;
     private volatile long heardNs = System.nanoTime();
 
+    /** @param onClose may be run more than once */
     RpcConnection(NetSocket socket, RpcTransport transport, Runnable onClose) {
         this.socket = socket;
         this.transport = transport;
+        this.onClose = onClose;
         RpcFrame.read(socket, transport, this::answered);
-        socket.closeHandler(none -> {
-            closed = true;
-            onClose.run();
-            waiting.keySet().forEach(id -> finish(id, null, new RemotingException("connection closed")));
-        });
+        socket.closeHandler(none -> ended());
+    }
+
+    private void ended() {
+        closed = true;
+        onClose.run();
+        waiting.keySet().forEach(id -> finish(id, null, new RemotingException("connection closed")));
     }
 
     void send(Message request, InvokeCallback callback, long timeoutMs) {
@@ -55,7 +60,12 @@ final class RpcConnection {
             finish(id, null, new RemotingException("connection closed"));
             return;
         }
-        socket.write(new RpcFrame(transport.clusterId(), id, false, request).encode());
+        // A peer that shuts down may close the socket before it has a close handler, which is never called then.
+        socket.write(new RpcFrame(transport.clusterId(), id, false, request).encode())
+                .onFailure(broken -> {
+                    close();
+                    ended();
+                });
     }
 
     /**

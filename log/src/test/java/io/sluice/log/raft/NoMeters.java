@@ -4,7 +4,7 @@ import io.sluice.metrics.Meters;
 import java.util.function.DoubleSupplier;
 
 /** Meters without a reader. */
-final class NoMeters implements Meters {
+public final class NoMeters implements Meters {
     @Override
     public Counter counter(String name, String description, String... tags) {
         return amount -> {};
