@@ -21,13 +21,14 @@ import org.jspecify.annotations.Nullable;
  * Bounds what Vert.x holds of one HTTP client. Every HTTP listener needs it.
  *
  * <p>Vert.x queues what arrives for a request that is paused or waits behind another. It counts objects, not bytes, and
- * does not release them when the connection closes. So it gets bodies on the heap, in parts of an even size, and only a
- * few requests ahead. <em>Confined to:</em> the channel's event loop.
+ * does not release them when the connection closes. So this handler copies bodies to the heap in parts of about 1 kB,
+ * and closes a client that pipelines many requests. <em>Confined to:</em> the channel's event loop.
  */
 public final class HttpIntake extends ChannelDuplexHandler {
+    /** Longest head of an HTTP request. */
     public static final int MAX_HEAD_BYTES = 8192;
     /** Of the requests behind the one that is served. Decoded, a line takes about 200 bytes however short it is. */
-    static final int MOST_WAITING_LINES = 128;
+    private static final int MOST_WAITING_LINES = 128;
     /** What a request takes beside its headers. */
     private static final int REQUEST_LINES = 4;
 
@@ -116,12 +117,8 @@ public final class HttpIntake extends ChannelDuplexHandler {
         var unused = context.write(message, written);
     }
 
-    /** Not through Vert.x, which would wait for the client to read what was written. */
     private void abort() {
         aborted = true;
-        ChannelHandlerContext first = vertx.pipeline().firstContext();
-        if (first != null) {
-            var unused = first.close();
-        }
+        Channels.abort(vertx.channel());
     }
 }

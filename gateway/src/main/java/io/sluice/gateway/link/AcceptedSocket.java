@@ -1,9 +1,9 @@
 package io.sluice.gateway.link;
 
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.EventExecutor;
+import io.sluice.gateway.api.Channels;
 import io.sluice.gateway.api.ClientNetwork;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;
@@ -181,17 +181,6 @@ public final class AcceptedSocket {
         }
     }
 
-    /**
-     * Closes a channel at once; any thread. Its own {@code close} is that of Vert.x, which waits until the client has
-     * read what was written.
-     */
-    static void abort(Channel channel) {
-        ChannelHandlerContext first = channel.pipeline().firstContext();
-        if (first != null) {
-            var unused = first.close();
-        }
-    }
-
     private void displace() {
         Channel open = channel;
         if (open != null && open.isRegistered()) {
@@ -209,7 +198,7 @@ public final class AcceptedSocket {
         Channel open = channel;
         SocketLimits.Entry own = entry;
         if (open != null && own != null && !own.mayStay()) {
-            abort(open);
+            Channels.abort(open);
         }
     }
 
@@ -239,7 +228,7 @@ public final class AcceptedSocket {
             allow(firstMs);
         } else if (open != null && deadlineNs - System.nanoTime() <= 0) {
             open.pipeline().fireUserEventTriggered(new Late(firstMs));
-            abort(open);
+            Channels.abort(open);
             return;
         }
         checkDeadline();

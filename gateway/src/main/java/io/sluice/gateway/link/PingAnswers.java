@@ -6,8 +6,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketFrameDecoder;
+import io.sluice.gateway.api.Channels;
 import io.sluice.gateway.spi.Outflow;
-import io.vertx.core.Promise;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,10 +57,8 @@ final class PingAnswers extends ChannelInboundHandlerAdapter {
         if (ping != null) {
             last = null;
             int bytes = HEAD_BYTES + ping.readableBytes();
-            Promise<Void> done = Promise.promise();
             // The answer takes the ping's buffer over.
-            var unused = out.writeAndFlush(new PongWebSocketFrame(ping)).addListener(written -> done.complete());
-            outflow.wroteAnswer(bytes, done.future());
+            outflow.wroteAnswer(bytes, Channels.write(out, new PongWebSocketFrame(ping)));
         }
         context.fireChannelReadComplete();
     }

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.sluice.config.SluiceConfig.GatewaySettings;
+import io.sluice.gateway.api.Channels;
 import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.Inflow;
@@ -11,7 +12,6 @@ import io.sluice.gateway.spi.Outflow;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.gateway.spi.WireReceiver;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
@@ -89,14 +89,9 @@ public final class TcpWire implements Wire {
         return PooledByteBufAllocator.DEFAULT.directBuffer(bytes);
     }
 
-    /** Not through the socket, which does not release what it has queued when the connection closes. */
     @Override
     public Future<Void> write(ByteBuf bytes) {
-        Promise<Void> done = Promise.promise();
-        var unused = socket.channelHandlerContext()
-                .writeAndFlush(bytes)
-                .addListener(written -> done.complete(null, written.cause()));
-        return done.future();
+        return Channels.write(socket.channelHandlerContext(), bytes);
     }
 
     /** Not through the socket, which would continue to read for a while. */
@@ -122,6 +117,6 @@ public final class TcpWire implements Wire {
     /** Not through the socket, which would wait for the client to read what was written. */
     @Override
     public void abort() {
-        AcceptedSocket.abort(channel());
+        Channels.abort(channel());
     }
 }

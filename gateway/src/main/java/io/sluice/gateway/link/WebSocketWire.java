@@ -9,6 +9,7 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.sluice.config.SluiceConfig.GatewaySettings;
+import io.sluice.gateway.api.Channels;
 import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.Endpoint;
@@ -208,7 +209,7 @@ public final class WebSocketWire implements Wire {
     /**
      * Sends what is written in one turn of the loop by one system call: Vert.x flushes each message.
      *
-     * @return sends it earlier
+     * @return a task that sends at once what was gathered
      */
     static Runnable gatherWrites(ChannelPipeline pipeline) {
         var gatherer =
@@ -253,6 +254,6 @@ public final class WebSocketWire implements Wire {
 
     @Override
     public void abort() {
-        AcceptedSocket.abort(channel());
+        Channels.abort(channel());
     }
 }

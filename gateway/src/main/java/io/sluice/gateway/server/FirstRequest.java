@@ -37,9 +37,6 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Confined to:</em> the channel's event loop: that of new clients, then the one that takes it over.
  */
 final class FirstRequest extends ChannelInboundHandlerAdapter {
-    /** Longest head of an HTTP request. */
-    static final int MAX_HEAD_BYTES = HttpIntake.MAX_HEAD_BYTES;
-
     /** What was read from a socket before it had an event loop. */
     static final AttributeKey<ByteBuf> READ_EARLY = AttributeKey.valueOf(FirstRequest.class, "readEarly");
 
@@ -203,7 +200,7 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
                     && (in.getInt(0) > Wire.MAX_BYTES_BEFORE_LOGIN
                             || in.readableBytes() - LENGTH_BYTES >= in.getInt(0));
         }
-        if (!beginsWithMethod(in) || in.readableBytes() > MAX_HEAD_BYTES) {
+        if (!beginsWithMethod(in) || in.readableBytes() > HttpIntake.MAX_HEAD_BYTES) {
             return true;
         }
         int from = Math.max(0, known - END_OF_HEAD.readableBytes());

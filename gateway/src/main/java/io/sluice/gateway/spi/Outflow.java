@@ -18,7 +18,7 @@ public final class Outflow {
     /** Answers that a client may leave unread whatever its tenant holds. */
     private static final int LITTLE_BYTES = 32 * 1024;
     /** What a write that waits costs beside its bytes. For a heartbeat that is nearly all. */
-    static final int WRITE_BYTES = 384;
+    private static final int WRITE_BYTES = 384;
 
     private final MemoryAccount memory;
     private final Runnable abort;
@@ -92,6 +92,7 @@ public final class Outflow {
         // A failed write needs nothing here: the socket's close handler follows.
         done.onComplete(result -> taken(answerCost, bytes + overhead));
         if (leavesTooMuchUnread()) {
+            // What the wire still holds back is not the client's fault.
             flush.run();
         }
         if (leavesTooMuchUnread()) {

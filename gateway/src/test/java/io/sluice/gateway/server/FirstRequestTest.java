@@ -9,6 +9,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.sluice.gateway.api.HttpIntake;
 import io.sluice.gateway.link.AcceptedSocket;
 import io.sluice.gateway.link.SocketLimits;
 import io.sluice.gateway.testkit.FakeTenants;
@@ -98,7 +99,7 @@ final class FirstRequestTest {
     @Test
     void headThatIsTooLargeIsPassedOn() {
         EmbeddedChannel client = accepted();
-        send(client, "G".repeat(FirstRequest.MAX_HEAD_BYTES));
+        send(client, "G".repeat(HttpIntake.MAX_HEAD_BYTES));
         assertThat(setUp).isEmpty();
         send(client, "G");
         assertThat(setUp).hasSize(1);

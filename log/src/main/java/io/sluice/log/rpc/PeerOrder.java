@@ -45,7 +45,13 @@ final class PeerOrder implements AutoCloseable {
             return;
         }
         Line line = lines.computeIfAbsent(pair, none -> new Line(thread(), new UnappliedEntries()));
-        line.thread().execute(() -> (line.unapplied().admit(request, appliedIndex(replica)) ? serve : busy).run());
+        line.thread().execute(() -> {
+            if (line.unapplied().admit(request, appliedIndex(replica))) {
+                serve.run();
+            } else {
+                busy.run();
+            }
+        });
     }
 
     private static long appliedIndex(Node replica) {

@@ -188,8 +188,10 @@ public final class VertxRpcServer implements RpcServer {
         Executor own = processor.executor() == null ? fallback : processor.executor();
         if (message instanceof AppendEntriesRequest append) {
             order.run(append, own, serve, () -> context.sendResponse(busy()));
+        } else if (message instanceof InstallSnapshotRequest) {
+            installs.execute(serve);
         } else {
-            (message instanceof InstallSnapshotRequest ? installs : own).execute(serve);
+            own.execute(serve);
         }
     }
 
