@@ -294,6 +294,11 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         return commands.presence(settles.epoch());
     }
 
+    @Override
+    public void doubt() {
+        missing.doubt();
+    }
+
     private void closedByShard(ErrorCode code, String message) {
         if (state == State.CLOSED) {
             return;

@@ -23,6 +23,7 @@ final class MissingDeliveries {
     private final MemoryWaiters waiters;
     private final Waiter readOn = this::tryToReadOn;
     private boolean asked;
+    private boolean doubted;
     private int epoch;
     private long upToTag;
     /** What was received when the shard last said that there is more; -1 while there is not. */
@@ -48,6 +49,14 @@ final class MissingDeliveries {
         return asked;
     }
 
+    /**
+     * The next delivery may have waited for so long that other consumers have its messages by now. It counts as lost,
+     * and so do those behind it. The shard sends them again if this consumer still has them.
+     */
+    void doubt() {
+        doubted = true;
+    }
+
     private boolean isLeft() {
         return leftTag > deliveries.receivedTag();
     }
@@ -58,7 +67,8 @@ final class MissingDeliveries {
      */
     boolean take(Delivered delivered) {
         epoch = delivered.epoch();
-        if (delivered.previousTag() > deliveries.receivedTag()) {
+        if (doubted || delivered.previousTag() > deliveries.receivedTag()) {
+            doubted = false;
             return follows(delivered);
         }
         if (!deliveries.take(delivered)) {

@@ -35,6 +35,9 @@ public final class ConsumerProbe {
         /** Null while there is nothing to ask. */
         @Nullable
         ConsumerAsk presence();
+
+        /** The shard may have given it up since it sent what comes next. */
+        void doubt();
     }
 
     ConsumerProbe(Asks asks) {
@@ -75,12 +78,13 @@ public final class ConsumerProbe {
         byShard.forEach(this::send);
     }
 
-    /** Asks for all consumers of the shard. */
+    /** Doubts all consumers of the shard, and asks for them. */
     void askAll(int shard) {
         List<ConsumerAsk> batch = new ArrayList<>();
         for (Target target : targets) {
             ConsumerAsk presence = target.route().shard() == shard ? target.presence() : null;
             if (presence != null) {
+                target.doubt();
                 batch.add(presence);
             }
             if (batch.size() == MOST_AT_ONCE) {

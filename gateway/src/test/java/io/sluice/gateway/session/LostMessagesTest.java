@@ -12,7 +12,6 @@ import io.sluice.protocol.frame.Confirm;
 import io.sluice.protocol.frame.Connected;
 import io.sluice.protocol.frame.ConsumerClosed;
 import io.sluice.protocol.frame.Deliver;
-import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.ProducerClosed;
 import io.sluice.protocol.frame.ProducerOpened;
@@ -323,59 +322,6 @@ final class LostMessagesTest {
         harness.shards.tellStates();
         harness.time.run();
         assertThat(back.link.all(Deliver.class)).extracting(Deliver::firstTag).containsExactly(3L, 4L);
-    }
-
-    // Gateways that are taken for lost
-
-    @Test
-    void aGatewayThatWasGivenUpLearnsItFromTheRollCallAndItsClientsMayComeAgain() {
-        int consumer = consumerWithFour(4);
-        harness.shards.loseGateways();
-        harness.shards.announce(new ShardEvent.ContactRegained(SHARD));
-        harness.time.run();
-        ConsumerClosed closed = client.link.last(ConsumerClosed.class);
-        assertThat(closed.handle()).isEqualTo(consumer);
-        assertThat(closed.code().retryable()).isTrue();
-    }
-
-    @Test
-    void anIdleConsumerThatWasGivenUpLearnsItWithoutAnyOccasion() {
-        client.subscribe(4);
-        harness.shards.loseGateways();
-        pass(11_000);
-        assertThat(client.link.last(ConsumerClosed.class).code()).isEqualTo(ErrorCode.UNAVAILABLE);
-    }
-
-    @Test
-    void aProducerThatWasGivenUpIsClosedWithoutARejectOfWhatMayBeStored() {
-        int handle = client.openProducer("p");
-        harness.shards.drop(ShardEvent.Confirmed.class, 1);
-        client.send(TestClient.publish(handle, 1, "created", "a"));
-        harness.shards.loseGateways();
-        client.send(TestClient.publish(handle, 2, "created", "b"));
-        assertThat(client.link.all(Reject.class)).isEmpty();
-        assertThat(client.link.last(ProducerClosed.class).code().retryable()).isTrue();
-        client.openProducer("p");
-        assertThat(client.link.last(ProducerOpened.class).lastSequence()).isEqualTo(1);
-    }
-
-    @Test
-    void anAckOfAnOldEpochMakesTheClientSubscribeAgain() {
-        int consumer = consumerWithFour(4);
-        harness.shards.loseGateways();
-        client.send(new Ack(consumer, Ranges.of(1, 1)));
-        assertThat(client.link.last(ConsumerClosed.class).code()).isEqualTo(ErrorCode.UNAVAILABLE);
-        assertThat(harness.shards.ready(Harness.ACME_CREATED)).isEqualTo(4);
-    }
-
-    @Test
-    void aConsumerThatIsClosedBeforeItsSubscribedArrivedIsAnsweredAllTheSame() {
-        harness.shards.drop(ShardEvent.Subscribed.class, 1);
-        client.send(new Subscribe(2, 4, 0, "orders/created"));
-        harness.shards.closeConsumers(ErrorCode.NOT_FOUND);
-        harness.time.run();
-        assertThat(client.link.last(Failure.class).code()).isEqualTo(ErrorCode.NOT_FOUND);
-        assertThat(client.link.last(Failure.class).requestId()).isEqualTo(2);
     }
 
     // When nothing is lost

@@ -145,6 +145,10 @@ final class BusPort implements ShardPort {
             return;
         }
         versions[batch.shard()] = Math.max(versions[batch.shard()], batch.version());
+        if (news == KeepAlives.News.CONTACT_REGAINED) {
+            // First: the events may be as old as the silence.
+            events.accept(List.of(new ShardEvent.ContactRegained(batch.shard())));
+        }
         events.accept(batch.events());
         if (batch.term() != 0 && !batch.sharing().equals(sharing[batch.shard()])) {
             sharing[batch.shard()] = batch.sharing();
@@ -152,13 +156,10 @@ final class BusPort implements ShardPort {
         }
         if (news == KeepAlives.News.LEADER_CHANGED) {
             events.accept(List.of(new ShardEvent.LeaderChanged(batch.shard())));
-        } else if (news == KeepAlives.News.CONTACT_REGAINED) {
-            events.accept(List.of(new ShardEvent.ContactRegained(batch.shard())));
         }
     }
 
     private void keepAlive() {
-        keepAlives.tick();
         for (int shard = 0; shard < shardCount.getAsInt(); shard++) {
             ask(shard, List.of());
         }

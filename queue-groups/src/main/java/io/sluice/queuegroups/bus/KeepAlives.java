@@ -1,6 +1,5 @@
 package io.sluice.queuegroups.bus;
 
-import java.util.Arrays;
 import java.util.function.LongSupplier;
 
 /**
@@ -17,8 +16,6 @@ final class KeepAlives {
     private final LongSupplier nowMs;
     private final long[] terms;
     private final long[] heardMs;
-    private final boolean[] doubtful;
-    private long tickedMs;
 
     /** What a message of a shard says beside its events. */
     enum News {
@@ -39,19 +36,6 @@ final class KeepAlives {
         this.nowMs = nowMs;
         this.terms = new long[shards];
         this.heardMs = new long[shards];
-        this.doubtful = new boolean[shards];
-        this.tickedMs = nowMs.getAsLong();
-        Arrays.fill(heardMs, tickedMs);
-    }
-
-    /** Call it once a pause: notes which shards are silent, and whether this process itself stood still. */
-    void tick() {
-        long now = nowMs.getAsLong();
-        boolean stoodStill = now - tickedMs > doubtMs;
-        tickedMs = now;
-        for (int shard = 0; shard < terms.length; shard++) {
-            doubtful[shard] |= terms[shard] != 0 && (stoodStill || now - heardMs[shard] > doubtMs);
-        }
     }
 
     /** A message came. @param term of its sender, 0 if that does not lead */
@@ -62,11 +46,12 @@ final class KeepAlives {
         if (term < terms[shard]) {
             return News.OUTDATED;
         }
+        long now = nowMs.getAsLong();
         boolean changed = term > terms[shard];
+        boolean regained = terms[shard] != 0 && now - heardMs[shard] > doubtMs;
         terms[shard] = term;
-        heardMs[shard] = nowMs.getAsLong();
-        if (doubtful[shard]) {
-            doubtful[shard] = false;
+        heardMs[shard] = now;
+        if (regained) {
             return News.CONTACT_REGAINED;
         }
         return changed ? News.LEADER_CHANGED : News.NOTHING;

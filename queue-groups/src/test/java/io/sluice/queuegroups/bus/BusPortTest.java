@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -28,13 +29,14 @@ class BusPortTest {
     private final BlockingQueue<ShardEvent> events = new LinkedBlockingQueue<>();
 
     private final Contention contention = new Contention(() -> 0);
+    private final AtomicLong nowMs = new AtomicLong();
     private BusPort port;
 
     @BeforeEach
     void open(Vertx ofThisTest) {
         vertx = ofThisTest;
         BusCodecs.register(vertx.eventBus());
-        BusRouter.Surroundings around = new BusRouter.Surroundings(() -> 2, 60_000, () -> 0, contention);
+        BusRouter.Surroundings around = new BusRouter.Surroundings(() -> 2, 60_000, nowMs::get, contention);
         port = new BusPort(vertx, ORIGIN, around, shard -> "shard." + shard, events::addAll);
     }
 
@@ -77,6 +79,18 @@ class BusPortTest {
                         .request(ORIGIN.address(), batch, BusCodecs.forEvents())
                         .await(10, TimeUnit.SECONDS))
                 .isNotNull();
+    }
+
+    @Test
+    void aLongSilenceIsToldBeforeTheEventsThatEndIt() throws Exception {
+        tell(1, Sharing.UNKNOWN);
+        assertThat(next()).isEqualTo(new ShardEvent.LeaderChanged(1));
+        nowMs.addAndGet(3_600_000);
+        ShardEvent old = new ShardEvent.Settled(9, 1, 1);
+        EventBatch batch = new EventBatch(ORIGIN.pack(), 1, 1, 1, Sharing.UNKNOWN, List.of(old));
+        vertx.eventBus().send(ORIGIN.address(), batch, BusCodecs.forEvents());
+        assertThat(next()).isEqualTo(new ShardEvent.ContactRegained(1));
+        assertThat(next()).isEqualTo(old);
     }
 
     /** Its shard may be led by another node. */

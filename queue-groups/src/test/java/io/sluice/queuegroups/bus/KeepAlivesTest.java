@@ -10,10 +10,7 @@ class KeepAlivesTest {
     private final KeepAlives keepAlives = new KeepAlives(2, 1_000, () -> nowMs);
 
     private void pass(int pauses) {
-        for (int i = 0; i < pauses; i++) {
-            nowMs += 1_000;
-            keepAlives.tick();
-        }
+        nowMs += pauses * 1_000L;
     }
 
     @Test
@@ -53,8 +50,6 @@ class KeepAlivesTest {
     void aProcessThatStoodStillDoubtsEveryShardItKnew() {
         keepAlives.heard(0, 3);
         nowMs += 60_000;
-        assertThat(keepAlives.heard(0, 3)).isEqualTo(News.NOTHING);
-        keepAlives.tick();
         assertThat(keepAlives.heard(0, 3)).isEqualTo(News.CONTACT_REGAINED);
         assertThat(keepAlives.heard(1, 3)).isEqualTo(News.LEADER_CHANGED);
     }
