@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The cluster as its nodes last reported it: a hint for people, clients and the balance of leaders. Thread-safe. */
 final class ClusterOverview implements ClusterView {
+    /** For an election, and for a leader to log that a gateway is lost. */
+    private static final long FAILOVER_MS = 5_000;
+
     private final String self;
     private final ClusterReports reports;
     private volatile Supplier<ClusterMap> map = () -> ClusterMap.EMPTY;
@@ -92,9 +95,15 @@ final class ClusterOverview implements ClusterView {
                 : new Shard(name, leader.node(), replicas, leader.replica().diskBytes());
     }
 
-    /** The data shards as the balance of leaders wants to know them. */
-    List<BalanceRule.Shard> balance() {
+    /**
+     * The data shards whose leaders may be moved. None while the leaders wait for a gateway that fell silent: a new
+     * leader would begin to wait anew, and the gateway's unacked messages would return twice as late.
+     */
+    List<BalanceRule.Shard> balance(long gatewayLostMs) {
         LastReports last = reports.refreshed();
+        if (last.hasFallenSilent(gatewayLostMs + FAILOVER_MS)) {
+            return List.of();
+        }
         List<List<String>> placed = map.get().replicas();
         List<BalanceRule.Shard> shards = new ArrayList<>();
         for (int i = 0; i < placed.size(); i++) {

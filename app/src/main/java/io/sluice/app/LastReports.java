@@ -51,6 +51,12 @@ final class LastReports {
         return last != null && isWithin(last, ALIVE_NS);
     }
 
+    /** Whether a node has not reported for the last two seconds, but did within this time. */
+    boolean hasFallenSilent(long withinMs) {
+        long ns = TimeUnit.MILLISECONDS.toNanos(withinMs);
+        return byNode.values().stream().anyMatch(last -> !isWithin(last, LATELY_NS) && isWithin(last, ns));
+    }
+
     /** Whether a node reported within the last two seconds that it leads the log. */
     boolean hasLeader(String log) {
         return within(LATELY_NS).stream().anyMatch(report -> leads(report.replica(log)));

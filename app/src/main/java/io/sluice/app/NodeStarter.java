@@ -125,7 +125,8 @@ final class NodeStarter {
         reports.report();
         if (!membership.isAlone()) {
             entry.watchForIsolation(vertx, tenants, groups, cluster, gateway, meters.events());
-            parts.add("balance", new LeaderBalance(vertx, logs, config.node().id(), cluster::balance));
+            long lostMs = config.groups().gatewayLostMs();
+            parts.add("balance", new LeaderBalance(vertx, logs, config.node().id(), () -> cluster.balance(lostMs)));
         }
         parts.add("members", new MemberDriver(vertx, config.node().id(), logs, tenants, groups, placed));
         Path folder = data.path().toAbsolutePath();

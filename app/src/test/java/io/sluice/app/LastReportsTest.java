@@ -30,6 +30,17 @@ class LastReportsTest {
     }
 
     @Test
+    void aNodeHasFallenSilentFromItsSecondMissingReportOn() {
+        last.put(report("n2", false, 1));
+        nowNs = TimeUnit.SECONDS.toNanos(1);
+        assertThat(last.hasFallenSilent(15_000)).isFalse();
+        nowNs = TimeUnit.SECONDS.toNanos(2);
+        assertThat(last.hasFallenSilent(15_000)).isTrue();
+        nowNs = TimeUnit.SECONDS.toNanos(15);
+        assertThat(last.hasFallenSilent(15_000)).as("gone for good").isFalse();
+    }
+
+    @Test
     void aNodeWithoutAReportForFiveSecondsIsNotAliveButStaysKnown() {
         last.put(report("n2", true, 1));
         nowNs = TimeUnit.SECONDS.toNanos(3);
