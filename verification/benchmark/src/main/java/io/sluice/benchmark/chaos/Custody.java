@@ -14,13 +14,20 @@ import java.util.Set;
  * returned, or held when it died, must come again in time. A key belongs to one consumer at a time, and its messages
  * are finished in order: returning one returns those behind it, and a later ack of these has no effect.
  *
+ * <p>Two things are with a lost consumer without the judge having seen it, and get that consumer's grace: a delivery
+ * that was on its way to it, which shows as a skipped count, and a message that it returned in its last second.
+ *
  * <p><em>Confined to:</em> the lock of its {@link Judge}.
  */
 final class Custody {
+    private static final long LAST_SECOND_US = 1_000_000;
+
     private final Patience patience;
     private final Reporter reporter;
     private final Map<Long, Held> latest = new HashMap<>();
     private final Map<String, Key> keys = new HashMap<>();
+    /** By queue, until when the server may keep deliveries for its lost consumers. */
+    private final Map<String, Long> keptUntilUs = new HashMap<>();
 
     /** Takes what is wrong with a message. */
     interface Reporter {
@@ -48,6 +55,7 @@ final class Custody {
         private final String name;
         private final Set<Held> holds = new LinkedHashSet<>();
         private long deliveries;
+        private long lastDeliveryUs;
         private boolean gone;
         private Grace grace = Grace.NONE;
 
@@ -137,6 +145,7 @@ final class Custody {
             violation(Kind.ACKED_AGAIN, lane, number, "delivered to " + hand.name + " after its ack was applied");
         }
         Held held = new Held(lane, number, count, hand);
+        hand.lastDeliveryUs = nowUs;
         Held before = latest.get(id(lane, number));
         if (before != null && count < before.count) {
             // Taken back on its way, and overtaken by the next delivery.
@@ -148,7 +157,7 @@ final class Custody {
             judgeKey(held);
         }
         if (before != null) {
-            supersede(before, hand);
+            supersede(before, held);
         }
         hand.holds.add(held);
         if (lane.byKey()) {
@@ -170,21 +179,28 @@ final class Custody {
     }
 
     /** The message was delivered again. */
-    private void supersede(Held before, Hand next) {
+    private void supersede(Held before, Held next) {
         if (before.state == State.BACK) {
-            long lateUs = lateUs(before);
+            long lateUs = lateUs(before, next.count > before.count + 1);
             if (lateUs > 0) {
                 violation(Kind.LATE, before.lane, before.number, "came again %.1f s too late".formatted(lateUs / 1e6));
             }
         } else {
-            before.wrongIfAcked = "delivered to " + next.name + " while " + before.hand.name + " had it";
+            before.wrongIfAcked = "delivered to " + next.hand.name + " while " + before.hand.name + " had it";
         }
         remove(before);
     }
 
-    private long lateUs(Held held) {
-        long graceMs = patience.isQuietSince(held.backUs) ? held.grace.ms : held.grace.nodeLostMs;
-        long mayComeUs = held.backUs + graceMs * 1_000;
+    private long endUs(Grace grace, long fromUs) {
+        return fromUs + (patience.isQuietSince(fromUs) ? grace.ms : grace.nodeLostMs) * 1_000;
+    }
+
+    /** @param unseen whether it was delivered meanwhile without any consumer seeing it */
+    private long lateUs(Held held, boolean unseen) {
+        long mayComeUs = endUs(held.grace, held.backUs);
+        if (unseen) {
+            mayComeUs = Math.max(mayComeUs, keptUntilUs.getOrDefault(held.hand.seat.source(), 0L));
+        }
         long sinceUs = held.lane.byKey() ? Math.max(mayComeUs, key(held).movedUs) : mayComeUs;
         return patience.waitedUs(sinceUs) - patience.boundUs();
     }
@@ -281,12 +297,17 @@ final class Custody {
     void gone(Hand hand, long nowUs, Grace grace) {
         hand.gone = true;
         hand.grace = grace;
+        if (!grace.equals(Grace.NONE)) {
+            keptUntilUs.merge(hand.seat.source(), endUs(grace, nowUs), Math::max);
+        }
         for (Held held : List.copyOf(hand.holds)) {
             if (held.state == State.ACKED) {
                 // Whether the server heard of it is not known.
                 drop(held, nowUs);
             } else if (held.state == State.OUT) {
                 back(held, nowUs, grace);
+            } else if (held.backUs > hand.lastDeliveryUs - LAST_SECOND_US) {
+                back(held, Math.max(held.backUs, nowUs), grace);
             }
         }
     }

@@ -165,7 +165,7 @@ final class JsonFeeder implements ChaosProducer {
             case "producerOpened" -> opened(message.getLong("lastSeq"));
             case "confirm" -> confirmed(message.getLong("id"));
             case "reject" -> rejected(message);
-            case "producerClosed" -> again = true;
+            case "producerClosed", "error" -> again = true;
             default -> {}
         }
     }

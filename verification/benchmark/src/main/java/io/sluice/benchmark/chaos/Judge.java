@@ -66,6 +66,10 @@ final class Judge {
         String name() {
             return name;
         }
+
+        String source() {
+            return tenant + " " + queue;
+        }
     }
 
     /** Totals so far. */

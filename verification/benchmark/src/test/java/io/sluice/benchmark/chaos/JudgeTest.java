@@ -8,83 +8,13 @@ import io.sluice.benchmark.chaos.Custody.Held;
 import io.sluice.benchmark.chaos.Journal.Place;
 import io.sluice.benchmark.chaos.Violation.Kind;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Histories with and without something wrong. */
-final class JudgeTest {
-    private static final int BODY_BYTES = 40;
-    private static final int BOUND_US = 3_000;
-
-    @TempDir
-    Path folder;
-
-    private final AtomicLong clockUs = new AtomicLong();
-    private Journal journal;
-    private Judge judge;
-    private ProducerHistory plain;
-    private ProducerHistory keyed;
-    private Hand plainHand;
-    private Hand keyedHand;
-    private Hand otherKeyedHand;
-
-    @BeforeEach
-    void begin() throws Exception {
-        journal = new Journal(folder.resolve("journal"));
-        judge = new Judge(journal, clockUs::incrementAndGet, new Patience(clockUs::get, BOUND_US));
-        plain = judge.lane("red", List.of("plain/q"), false);
-        keyed = judge.lane("red", List.of("keyed/q"), true);
-        plainHand = hand("one", "red", "plain/q");
-        keyedHand = hand("two", "red", "keyed/q");
-        otherKeyedHand = hand("three", "red", "keyed/q");
-    }
-
-    @AfterEach
-    void end() throws Exception {
-        journal.close();
-    }
-
-    private Hand hand(String name, String tenant, String queue) {
-        return new Hand(judge.seat(name, tenant, queue));
-    }
-
-    private void publish(ProducerHistory lane, int count) {
-        for (int i = 0; i < count; i++) {
-            judge.confirmed(lane, judge.published(lane));
-        }
-    }
-
-    /** Delivered and acked, and the ack applied. */
-    private void finish(Hand hand, ProducerHistory lane, int number, int count) {
-        Held held = take(hand, lane, number, count);
-        judge.acked(held);
-        judge.applied(held);
-    }
-
-    private Held take(Hand hand, ProducerHistory lane, int number, int count) {
-        return Objects.requireNonNull(judge.delivered(hand, body(lane, number), ChaosBody.key(number), count));
-    }
-
-    private static ByteBuffer body(ProducerHistory lane, int number) {
-        return ByteBuffer.wrap(ChaosBody.message(lane.id(), number, BODY_BYTES).body());
-    }
-
-    private void hasOnly(Kind kind, long count) {
-        judge.judgeEnd();
-        for (Kind each : Kind.values()) {
-            assertThat(judge.count(each))
-                    .as("%s in %s", each, judge.violations())
-                    .isEqualTo(each == kind ? count : 0);
-        }
-    }
-
+final class JudgeTest extends PlantedHistory {
     @Test
     void aTopicOwesEachMessageToEachSubscription() {
         ProducerHistory topic = judge.lane("red", List.of("topic/q first", "topic/q second"), false);
@@ -247,47 +177,6 @@ final class JudgeTest {
         hasOnly(Kind.GONE, 2);
     }
 
-    /** What a client said of a message without a connection of its own may get lost: it returns by itself later. */
-    @Test
-    void expectsAReturnedMessageSoonerOnceTheServerHasAppliedThat() {
-        publish(plain, 2);
-        Held said = take(plainHand, plain, 0, 1);
-        judge.returned(said, 100);
-        Held applied = take(plainHand, plain, 1, 1);
-        judge.returned(applied, 100);
-        judge.returnApplied(applied, 0);
-        clockUs.addAndGet(BOUND_US + 1_000);
-        Hand heir = hand("heir", "red", "plain/q");
-        finish(heir, plain, 0, 2);
-        assertThat(judge.isClean()).as("%s", judge.violations()).isTrue();
-        finish(heir, plain, 1, 2);
-        hasOnly(Kind.LATE, 1);
-    }
-
-    /** 5 s or, where its node died too, 10 s; 2 s for another consumer to get free, and 3 s for the cluster. */
-    @Test
-    void expectsWhatADeadConsumerHeldWithinTheNodesGrace() {
-        assertThat(JavaLife.GRACE).isEqualTo(new Grace(7_000, 12_000));
-        assertThat(JsonLife.GRACE).isEqualTo(new Grace(9_500, 14_500));
-        Patience patience = new Patience(clockUs::get, ChaosFault.KILL_NODE.boundUs());
-        patience.calm();
-        Judge timed = new Judge(journal, clockUs::get, patience);
-        ProducerHistory lane = timed.lane("red", List.of("plain/q"), false);
-        Hand heir = new Hand(timed.seat("heir", "red", "plain/q"));
-        for (int number = 0; number < 2; number++) {
-            timed.confirmed(lane, timed.published(lane));
-            clockUs.addAndGet(60_000_000);
-            Hand dead = new Hand(timed.seat("dead", "red", "plain/q"));
-            String key = ChaosBody.key(number);
-            assertThat(timed.delivered(dead, body(lane, number), key, 1)).isNotNull();
-            timed.gone(dead, JavaLife.GRACE);
-            clockUs.addAndGet(10_000_000 + number);
-            assertThat(timed.isClean()).isTrue();
-            assertThat(timed.delivered(heir, body(lane, number), key, 2)).isNotNull();
-        }
-        assertThat(timed.count(Kind.LATE)).isEqualTo(1);
-    }
-
     @Test
     void doesNotMissWhatWasAckedByAConsumerThatDied() {
         publish(plain, 1);
@@ -295,22 +184,6 @@ final class JudgeTest {
         judge.gone(plainHand, Grace.NONE);
         judge.judgeEnd();
         assertThat(judge.isClean()).isTrue();
-    }
-
-    @Test
-    void findsWhatCameAgainTooLate() {
-        publish(plain, 3);
-        Hand heir = hand("heir", "red", "plain/q");
-        take(plainHand, plain, 0, 1);
-        judge.returned(take(plainHand, plain, 1, 1), 2);
-        judge.returned(take(plainHand, plain, 2, 1), 0);
-        judge.gone(plainHand, new Grace(2, 9));
-        clockUs.addAndGet(BOUND_US + 1_000);
-        finish(heir, plain, 0, 2);
-        finish(heir, plain, 1, 2);
-        assertThat(judge.isClean()).as("%s", judge.violations()).isTrue();
-        finish(heir, plain, 2, 2);
-        hasOnly(Kind.LATE, 1);
     }
 
     @Test

@@ -1,0 +1,111 @@
+package io.sluice.benchmark.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.benchmark.chaos.Custody.Grace;
+import io.sluice.benchmark.chaos.Custody.Hand;
+import io.sluice.benchmark.chaos.Custody.Held;
+import io.sluice.benchmark.chaos.Violation.Kind;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** By when a message has to come again. */
+final class LatenessTest extends PlantedHistory {
+    private static final Grace GRACE = new Grace(50, 50);
+
+    /** What a client said of a message without a connection of its own may get lost: it returns by itself later. */
+    @Test
+    void expectsAReturnedMessageSoonerOnceTheServerHasAppliedThat() {
+        publish(plain, 2);
+        Held said = take(plainHand, plain, 0, 1);
+        judge.returned(said, 100);
+        Held applied = take(plainHand, plain, 1, 1);
+        judge.returned(applied, 100);
+        judge.returnApplied(applied, 0);
+        clockUs.addAndGet(BOUND_US + 1_000);
+        Hand heir = hand("heir", "red", "plain/q");
+        finish(heir, plain, 0, 2);
+        assertThat(judge.isClean()).as("%s", judge.violations()).isTrue();
+        finish(heir, plain, 1, 2);
+        hasOnly(Kind.LATE, 1);
+    }
+
+    /** 5 s or, where its node died too, 10 s; 2 s for another consumer to get free, and 3 s for the cluster. */
+    @Test
+    void expectsWhatADeadConsumerHeldWithinTheNodesGrace() {
+        assertThat(JavaLife.GRACE).isEqualTo(new Grace(7_000, 12_000));
+        assertThat(JsonLife.GRACE).isEqualTo(new Grace(9_500, 14_500));
+        Patience patience = new Patience(clockUs::get, ChaosFault.KILL_NODE.boundUs());
+        patience.calm();
+        Judge timed = new Judge(journal, clockUs::get, patience);
+        ProducerHistory lane = timed.lane("red", List.of("plain/q"), false);
+        Hand heir = new Hand(timed.seat("heir", "red", "plain/q"));
+        for (int number = 0; number < 2; number++) {
+            timed.confirmed(lane, timed.published(lane));
+            clockUs.addAndGet(60_000_000);
+            Hand dead = new Hand(timed.seat("dead", "red", "plain/q"));
+            String key = ChaosBody.key(number);
+            assertThat(timed.delivered(dead, body(lane, number), key, 1)).isNotNull();
+            timed.gone(dead, JavaLife.GRACE);
+            clockUs.addAndGet(10_000_000 + number);
+            assertThat(timed.isClean()).isTrue();
+            assertThat(timed.delivered(heir, body(lane, number), key, 2)).isNotNull();
+        }
+        assertThat(timed.count(Kind.LATE)).isEqualTo(1);
+    }
+
+    @Test
+    void findsWhatCameAgainTooLate() {
+        publish(plain, 3);
+        Hand heir = hand("heir", "red", "plain/q");
+        take(plainHand, plain, 0, 1);
+        judge.returned(take(heir, plain, 1, 1), 2);
+        judge.returned(take(heir, plain, 2, 1), 0);
+        judge.gone(plainHand, new Grace(2, 9));
+        clockUs.addAndGet(BOUND_US + 1_000);
+        finish(heir, plain, 0, 2);
+        finish(heir, plain, 1, 2);
+        assertThat(judge.isClean()).as("%s", judge.violations()).isTrue();
+        finish(heir, plain, 2, 2);
+        hasOnly(Kind.LATE, 1);
+    }
+
+    @Test
+    void onlyAReturnInTheLastSecondOfALostConsumerGetsItsGrace() {
+        publish(plain, 2);
+        judge.returned(take(plainHand, plain, 0, 1), 0);
+        clockUs.addAndGet(1_000_000);
+        judge.returned(take(plainHand, plain, 1, 1), 0);
+        judge.gone(plainHand, new Grace(2_000, 2_000));
+        clockUs.addAndGet(1_000_000);
+        Hand heir = hand("heir", "red", "plain/q");
+        finish(heir, plain, 1, 2);
+        assertThat(judge.isClean()).as("%s", judge.violations()).isTrue();
+        finish(heir, plain, 0, 2);
+        hasOnly(Kind.LATE, 1);
+    }
+
+    @Test
+    void aDeliveryThatNobodySawGetsTheGraceOfALostConsumerOfItsQueue() {
+        publish(plain, 2);
+        judge.returned(take(plainHand, plain, 0, 1), 0);
+        judge.returned(take(plainHand, plain, 1, 1), 0);
+        judge.gone(hand("lost", "red", "plain/q"), GRACE);
+        clockUs.addAndGet(GRACE.ms() * 1_000);
+        finish(plainHand, plain, 0, 3);
+        assertThat(judge.isClean()).as("%s", judge.violations()).isTrue();
+        clockUs.addAndGet(BOUND_US + 1_000);
+        finish(plainHand, plain, 1, 3);
+        hasOnly(Kind.LATE, 1);
+    }
+
+    @Test
+    void aSkippedCountExcusesNothingWhereItsQueueLostNoConsumer() {
+        publish(plain, 1);
+        judge.returned(take(plainHand, plain, 0, 1), 0);
+        judge.gone(keyedHand, GRACE);
+        clockUs.addAndGet(BOUND_US + 1_000);
+        finish(plainHand, plain, 0, 3);
+        hasOnly(Kind.LATE, 1);
+    }
+}
