@@ -53,15 +53,17 @@ public final class PublishAdmission {
     /**
      * Takes tokens for the next messages.
      *
+     * @param mostCredit that the producer can use; it takes no tokens for more
      * @return the credit that they are worth; 0 if the tenant must wait, for as long as its pace says
      */
-    public long reserve() {
+    public long reserve(long mostCredit) {
         int share = share();
         if (share == Integer.MAX_VALUE) {
             // The limits were changed while it waited.
             return Long.MAX_VALUE;
         }
-        int missing = share - heldMessages;
+        long usable = mostCredit / PublishCredit.cost(bytesEach, 1) + 2;
+        int missing = (int) Math.min(share, usable) - heldMessages;
         if (missing > 0) {
             Verdict verdict = gate.reservePublish(missing, missing * bytesEach);
             if (verdict instanceof Verdict.Paced paced) {

@@ -82,6 +82,11 @@ public final class PublishWindow {
         return window;
     }
 
+    /** The window that it may grow to with the next raise. */
+    public long nextWindow() {
+        return 2 * window;
+    }
+
     /**
      * Whether a client that keeps to its credit can have sent this: while some is left and nothing is unresolved, it
      * may be exceeded once.

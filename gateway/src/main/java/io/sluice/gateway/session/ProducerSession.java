@@ -333,7 +333,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
         if (!takesCredit()) {
             return;
         }
-        long credit = admission.reserve();
+        long credit = admission.reserve(window.nextWindow());
         if (credit == 0) {
             scope.flow.publishPace.awaitFirst(grant);
         } else {

@@ -22,6 +22,7 @@ import io.sluice.tenantmanager.admission.LocalTokenSource;
 import io.sluice.tenantmanager.api.Admission;
 import io.sluice.tenantmanager.api.Limits;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 
 /** One event loop of a gateway without sockets, with two tenants; and one of another node. */
@@ -65,6 +66,11 @@ final class Harness {
         tenants.onChange(real::changed);
         tenants.onChange(loop::changed);
         tenants.onChange(elsewhere::changed);
+    }
+
+    /** In the bucket of {@code acme}, where it has a publish rate. */
+    long publishTokens() {
+        return Objects.requireNonNull(((AdmissionControl) admission).usage(ACME).publishMessagesLeft());
     }
 
     private final class Clock implements TimeMeter {

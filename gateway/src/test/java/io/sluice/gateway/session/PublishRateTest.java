@@ -183,6 +183,14 @@ final class PublishRateTest {
         assertThat(rejected).isZero();
     }
 
+    /** A node that loses the grid has to pay for them from an empty bucket. */
+    @Test
+    void producersTakeNoTokensForMoreThanTheirWindows() {
+        limit(1_000_000);
+        flood(10, 100);
+        assertThat(harness.publishTokens()).isGreaterThan(950_000);
+    }
+
     /** Not one publish that takes all at once, and then a silence of minutes. */
     @ParameterizedTest
     @ValueSource(ints = {1, 100, 10_000})
