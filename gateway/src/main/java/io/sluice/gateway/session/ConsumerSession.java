@@ -32,6 +32,8 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     /** A quarter of a minute in all. */
     private static final int MOST_OPENS = 4;
 
+    private static final String GIVEN_UP = "the shard gave this consumer up; subscribe again";
+
     private enum State {
         OPENING,
         ACTIVE,
@@ -75,6 +77,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         this.timer = new RetransmissionTimer(scope.shards.retransmissions(), this, OVERDUE_SWEEPS);
         this.prefetch = new ConsumerPrefetch(scope, commands, timer, prefetch);
         timer.requested();
+        scope.shards.consumerProbe().add(this);
     }
 
     void subscribe(SubscriptionSpec subscription) {
@@ -150,8 +153,20 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         }
     }
 
+    /**
+     * Whether an event is for this consumer. A newer epoch means that the shard gave it up, and made another one from a
+     * repeated SUBSCRIBE. That one is ended too.
+     */
+    private boolean isCurrent(int epoch) {
+        if (state == State.ACTIVE && epoch > settles.epoch()) {
+            scope.link.send(new ConsumerClosed(handle, ErrorCode.UNAVAILABLE, GIVEN_UP));
+            end(0, false);
+        }
+        return state == State.ACTIVE && epoch == settles.epoch();
+    }
+
     private void delivered(ShardEvent.Delivered delivered) {
-        if (state == State.ACTIVE && delivered.epoch() == settles.epoch()) {
+        if (isCurrent(delivered.epoch())) {
             settles.delivered(delivered.count());
             if (missing.take(delivered)) {
                 timer.answered();
@@ -163,7 +178,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
 
     /** Where the log stands. */
     private void compare(ShardEvent.ConsumerState now) {
-        if (state == State.ACTIVE && now.epoch() == settles.epoch()) {
+        if (isCurrent(now.epoch())) {
             settled(new ShardEvent.Settled(sender, now.epoch(), now.settledFrames()));
             prefetch.compare(now);
             missing.compare(now);
@@ -180,7 +195,6 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         state = State.ACTIVE;
         settles = new SettleBatcher(commands, subscribed.epoch());
         handle = handles.opened(this);
-        scope.shards.consumerProbe().add(this);
         long id = scope.consumerIds.told(scope.shards.origin().pack(), queue, sender);
         scope.link.send(new Subscribed(
                 requestId,
@@ -288,10 +302,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
 
     @Override
     public @Nullable ConsumerAsk presence() {
-        if (state == State.CLOSED || state == State.LEAVING) {
-            return null;
-        }
-        return commands.presence(settles.epoch());
+        return state == State.ACTIVE ? commands.presence(settles.epoch()) : null;
     }
 
     @Override

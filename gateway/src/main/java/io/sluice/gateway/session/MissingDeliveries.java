@@ -68,7 +68,8 @@ final class MissingDeliveries {
     boolean take(Delivered delivered) {
         epoch = delivered.epoch();
         if (doubted || delivered.previousTag() > deliveries.receivedTag()) {
-            doubted = false;
+            // A repeated delivery leaves no gap behind it.
+            doubted &= lastTag(delivered) <= deliveries.receivedTag();
             return follows(delivered);
         }
         if (!deliveries.take(delivered)) {

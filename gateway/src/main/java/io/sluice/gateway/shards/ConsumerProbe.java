@@ -82,9 +82,12 @@ public final class ConsumerProbe {
     void askAll(int shard) {
         List<ConsumerAsk> batch = new ArrayList<>();
         for (Target target : targets) {
-            ConsumerAsk presence = target.route().shard() == shard ? target.presence() : null;
+            if (target.route().shard() != shard) {
+                continue;
+            }
+            target.doubt();
+            ConsumerAsk presence = target.presence();
             if (presence != null) {
-                target.doubt();
                 batch.add(presence);
             }
             if (batch.size() == MOST_AT_ONCE) {

@@ -64,6 +64,23 @@ final class LostGatewayTest {
         assertThat(client.link.all(ConsumerClosed.class)).isEmpty();
     }
 
+    @Test
+    void aConsumerThatWasGivenUpBeforeItsSubscribedArrivedLeavesNoOtherOneBehind() {
+        int producer = client.openProducer("");
+        client.send(TestClient.publish(producer, 1, "created", "a"));
+        harness.shards.hold();
+        client.send(new Subscribe(2, 4, 0, "orders/created"));
+        harness.shards.loseGateways();
+        harness.shards.announce(new ShardEvent.ContactRegained(SHARD));
+        harness.time.run();
+        harness.shards.release();
+        harness.time.run();
+        assertThat(tags()).isEmpty();
+        assertThat(client.link.last(ConsumerClosed.class).code()).isEqualTo(ErrorCode.UNAVAILABLE);
+        assertThat(harness.shards.consumers()).isZero();
+        assertThat(harness.shards.ready(Harness.ACME_CREATED)).isEqualTo(1);
+    }
+
     private void deliverAfterSilence(Runnable meanwhile) {
         int producer = client.openProducer("");
         harness.shards.hold();

@@ -35,13 +35,14 @@ final class FakeMachine {
     }
 
     private static final long TIME_MS = 1_700_000_000_000L;
+    private int firstEpoch = 1;
 
-    private static final class Consumer {
+    private final class Consumer {
         private final long queueId;
         private Key owner;
         private int prefetch;
         private long prefetchBytes;
-        private int epoch = 1;
+        private int epoch = firstEpoch;
         private long lastTag;
         private long settledFrames;
         private boolean detached;
@@ -359,6 +360,7 @@ final class FakeMachine {
 
     /** All of every gateway is given up. */
     void loseGateways() {
+        firstEpoch++;
         consumers.values().forEach(consumer -> {
             List<Stored> back = new ArrayList<>(consumer.out.descendingMap().values());
             back.forEach(message -> queue(consumer.queueId).addFirst(message));
