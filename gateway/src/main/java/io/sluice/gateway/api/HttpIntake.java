@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponse;
@@ -76,7 +77,9 @@ public final class HttpIntake extends ChannelDuplexHandler {
         if (++unansweredCount > 1) {
             waitingLines += REQUEST_LINES + request.headers().size();
         }
-        return waitingLines <= MOST_WAITING_LINES;
+        // Vert.x answers requests for a WebSocket at once, also while earlier answers are unread.
+        boolean pilesUp = !vertx.channel().isWritable() && request.headers().contains(HttpHeaderNames.UPGRADE);
+        return waitingLines <= MOST_WAITING_LINES && !pilesUp;
     }
 
     private void gather(ChannelHandlerContext context, HttpContent part) {

@@ -12,6 +12,7 @@ import io.sluice.config.SluiceConfig.GatewaySettings;
 import io.sluice.gateway.link.AcceptedSocket;
 import io.sluice.gateway.link.ProxyHeaderReader;
 import io.sluice.gateway.link.SocketLimits;
+import io.sluice.gateway.link.TlsAnswers;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
@@ -29,6 +30,7 @@ final class AcceptHandler extends ChannelInboundHandlerAdapter {
 
     private final SocketLimits limits;
     private final int firstMs;
+    private final boolean tls;
     private final List<IpSubnetFilterRule> proxies;
     private final EventLoop newClients;
     private final Supplier<ChannelHandler> handler;
@@ -47,6 +49,7 @@ final class AcceptHandler extends ChannelInboundHandlerAdapter {
             Predicate<Channel> drops) {
         this.limits = limits;
         this.firstMs = settings.connectTimeoutMs();
+        this.tls = settings.tls().enabled();
         this.proxies = settings.proxies().stream().map(AcceptHandler::rule).toList();
         this.newClients = newClients;
         this.handler = handler;
@@ -67,6 +70,9 @@ final class AcceptHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         AcceptedSocket.open(client, limits, context.executor(), firstMs);
+        if (tls) {
+            TlsAnswers.bound(client);
+        }
         if (isProxy(client.remoteAddress())) {
             client.pipeline().addLast(new ProxyHeaderReader());
         }

@@ -91,6 +91,19 @@ final class HttpIntakeTest {
     }
 
     @Test
+    void clientThatAsksForWebSocketsAndReadsNoAnswersIsClosed() {
+        String upgrade = "GET / HTTP/1.1\r\nUpgrade: websocket\r\n\r\n";
+        send(upgrade);
+        answer(HttpResponseStatus.NOT_FOUND);
+        channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
+        send(GET);
+        answer(HttpResponseStatus.OK);
+        assertThat(channel.isOpen()).isTrue();
+        send(upgrade);
+        assertThat(channel.isOpen()).isFalse();
+    }
+
+    @Test
     void headersAreCountedForEachRequest() {
         String most = "GET / HTTP/1.1\r\n" + "a:\r\n".repeat(BoundedRequestDecoder.MOST_HEADERS);
         send(most + "\r\n");

@@ -10,11 +10,13 @@ import io.sluice.gateway.testkit.TestGateway;
 import io.sluice.gateway.testkit.TestSettings;
 import io.sluice.protocol.frame.Confirm;
 import io.sluice.protocol.frame.Connected;
+import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.ProducerOpened;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.ProvidedBy;
 import io.vertx.junit5.VertxTest;
+import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -25,10 +27,13 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.util.Base64;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @VertxTest
 final class TlsIT {
@@ -119,6 +124,38 @@ final class TlsIT {
                     stalled.awaitEnd();
                 }
             }
+        }
+    }
+
+    /** Another handshake is a renegotiation in TLS 1.2, and a key update in TLS 1.3. */
+    @ParameterizedTest
+    @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+    void clientThatChangesItsKeysWithoutEndIsClosed(String version) throws Exception {
+        KeyStore store = makeKeyStore();
+        try (TestGateway node = new TestGateway(vertx, TestSettings.tls(certOf(store), keyOf(store)), 1)) {
+            SSLSocket socket =
+                    (SSLSocket) trusting(store).getSocketFactory().createSocket("127.0.0.1", node.gateway.tcpPort());
+            socket.setEnabledProtocols(new String[] {version});
+            try (SocketClient client = new SocketClient(socket)) {
+                client.send(TestClient.connect("acme"));
+                client.next(Connected.class);
+                ask(client, 50, () -> {});
+                ask(client, 1, socket::startHandshake);
+                assertThatThrownBy(() -> ask(client, 50, socket::startHandshake))
+                        .isInstanceOfAny(IOException.class, AssertionError.class);
+            }
+        }
+    }
+
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    private static void ask(SocketClient client, int count, Step before) throws Exception {
+        for (int i = 0; i < count; i++) {
+            before.run();
+            client.send(new OpenProducer(1, false, "unknown", ""));
+            client.next(Failure.class);
         }
     }
 

@@ -1,0 +1,74 @@
+package io.sluice.gateway.link;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.ssl.SslHandler;
+import io.sluice.gateway.api.Channels;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Closes a client that makes TLS itself answer over and over, by renegotiations or key updates. They cost CPU, and
+ * their answers wait in a buffer that is charged to no one.
+ *
+ * <p><em>Confined to:</em> the channel's event loop.
+ */
+public final class TlsAnswers extends ChannelDuplexHandler {
+    /** A handshake takes up to ten writes. */
+    private static final int MOST_AT_ONCE = 32;
+
+    private static final long ONE_MORE_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private boolean watching;
+    private boolean sendsData;
+    private int answerCount;
+    private long countedNs = System.nanoTime();
+
+    private TlsAnswers() {}
+
+    /** Call it before the channel's first read. */
+    public static void bound(Channel channel) {
+        channel.pipeline().addFirst(new TlsAnswers());
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object bytes) {
+        ChannelHandlerContext tls = watching ? null : context.pipeline().context(SslHandler.class);
+        if (tls != null) {
+            watching = true;
+            context.pipeline().addAfter(tls.name(), null, new DataFlushes());
+        }
+        context.fireChannelRead(bytes);
+    }
+
+    @Override
+    public void write(ChannelHandlerContext context, Object record, ChannelPromise written) {
+        var unused = context.write(record, written);
+        if (watching && !sendsData && isOneTooMany()) {
+            Channels.abort(context.channel());
+        }
+    }
+
+    private boolean isOneTooMany() {
+        long forgiven = (System.nanoTime() - countedNs) / ONE_MORE_NS;
+        countedNs += forgiven * ONE_MORE_NS;
+        answerCount = (int) Math.max(0, answerCount - forgiven) + 1;
+        return answerCount > MOST_AT_ONCE;
+    }
+
+    /** TLS encrypts and writes the application's data when it is flushed. */
+    private final class DataFlushes extends ChannelOutboundHandlerAdapter {
+        @Override
+        public void flush(ChannelHandlerContext context) {
+            boolean before = sendsData;
+            sendsData = true;
+            try {
+                context.flush();
+            } finally {
+                sendsData = before;
+            }
+        }
+    }
+}
