@@ -16,9 +16,9 @@ import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.queuegroups.api.SubscriptionList;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
-import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import java.util.List;
@@ -34,6 +34,7 @@ import java.util.function.LongSupplier;
 public final class BusRouter implements ShardRouter {
     private static final long REQUEST_TIMEOUT_MS = 3_000;
     private static final long RETRY_PAUSE_MS = 100;
+    private static final long WATCH_LEADER_MS = 200;
     private static final long RETRY_FOR_MS = 10_000;
 
     private final Vertx vertx;
@@ -127,10 +128,22 @@ public final class BusRouter implements ShardRouter {
     }
 
     private <T> Future<T> ask(int shard, ShardAsk ask, long deadlineMs) {
-        return vertx.eventBus()
-                .<T>request(addressOfShard.apply(shard), ask, askOptions)
-                .map(Message::body)
-                .recover(failure -> again(shard, ask, deadlineMs, failure));
+        return this.<T>request(shard, ask).recover(failure -> again(shard, ask, deadlineMs, failure));
+    }
+
+    /** Does not wait for the answer of a node that no longer leads: it may be dead. */
+    private <T> Future<T> request(int shard, ShardAsk ask) {
+        String address = addressOfShard.apply(shard);
+        Promise<T> answer = Promise.promise();
+        long watch = vertx.setPeriodic(WATCH_LEADER_MS, fired -> {
+            if (!address.equals(addressOfShard.apply(shard))) {
+                answer.tryFail(new ReplyException(ReplyFailure.TIMEOUT, "shard " + shard + " lost its leader"));
+            }
+        });
+        vertx.eventBus()
+                .<T>request(address, ask, askOptions)
+                .onComplete(reply -> answer.tryComplete(reply.body()), answer::tryFail);
+        return answer.future().andThen(done -> vertx.cancelTimer(watch));
     }
 
     /** Definitions are idempotent (they carry the control index), so one whose outcome is unknown is sent again. */

@@ -1,10 +1,12 @@
 package io.sluice.queuegroups.bus;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.Contention;
+import io.sluice.queuegroups.api.NodeIdentity;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -18,6 +20,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -91,6 +94,16 @@ class BusPortTest {
         vertx.eventBus().send(ORIGIN.address(), batch, BusCodecs.forEvents());
         assertThat(next()).isEqualTo(new ShardEvent.ContactRegained(1));
         assertThat(next()).isEqualTo(old);
+    }
+
+    @Test
+    void aRequestDoesNotWaitForANodeThatLeadsNoMore() {
+        AtomicReference<String> leader = new AtomicReference<>("dead");
+        vertx.eventBus().consumer("dead", unanswered -> leader.set("elected"));
+        BusRouter.Surroundings around = new BusRouter.Surroundings(() -> 2, 60_000, nowMs::get, contention);
+        BusRouter router = new BusRouter(vertx, new NodeIdentity("n1", 1, 7), around, shard -> leader.get());
+        assertThatThrownBy(() -> router.moveStatus(1, 2, 3).await(10, TimeUnit.SECONDS))
+                .hasMessage("shard 1 lost its leader");
     }
 
     /** Its shard may be led by another node. */
