@@ -4,7 +4,6 @@ import io.sluice.config.LoadedConfig;
 import io.sluice.config.SluiceConfig;
 import io.sluice.config.SluiceConfig.ClusterSettings;
 import io.sluice.gateway.Gateway;
-import io.sluice.gateway.api.HttpIntake;
 import io.sluice.gateway.spi.HttpRoutes;
 import io.sluice.gatewaysqs.SqsProtocol;
 import io.sluice.log.LogNodes;
@@ -30,13 +29,12 @@ import io.sluice.tenantmanager.spi.TokenSource;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpServer;
-import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +46,6 @@ import org.slf4j.LoggerFactory;
  */
 final class NodeStarter {
     private static final Logger LOG = LoggerFactory.getLogger(NodeStarter.class);
-    private static final int OPERATOR_IDLE_SECONDS = 60;
     private static final long SMALL_HEAP_BYTES = 256L << 20;
 
     private final LoadedConfig loaded;
@@ -109,7 +106,7 @@ final class NodeStarter {
         NodeIdentity identity =
                 new NodeIdentity(config.node().id(), map.number(config.node().id()), data.boot());
         QueueGroups groups = startGroups(vertx, logs, meters, link, identity, placed.placement());
-        readiness.require("a shard has no leader", () -> haveLeaders(groups, tenants.clusterMap()));
+        requireShards(groups, tenants, reports.last());
         reports.own().holds(groups::shards);
         reports.own().measures(new LoadMeter(registry, System::nanoTime));
         reports.inform(groups);
@@ -117,7 +114,7 @@ final class NodeStarter {
                 groups.router(), () -> tenants.clusterMap().usableShards()));
         Handler<HttpServerRequest> admin = StartStep.await("the admin interface", tenants.adminRoutes())::handle;
         OperatorRoutes routes = new OperatorRoutes(vertx, readiness, registry, token, tenants::admits, admin);
-        startOperatorListener(vertx, routes);
+        OperatorListener.start(vertx, config.admin(), routes);
         entry.joinGrid(vertx);
         Gateway gateway = startGateway(vertx, groups, tenants, cluster, meters, routes);
         Endpoints endpoints = Endpoints.of(config.node().id(), config.gateway(), gateway.tcpPort(), gateway.httpPort());
@@ -199,6 +196,17 @@ final class NodeStarter {
                 .allMatch(shard -> !shard.leader().isEmpty() || shard.name().equals(forming));
     }
 
+    private void requireShards(QueueGroups groups, TenantManager tenants, LastReports reports) {
+        readiness.require("a shard has no leader", () -> haveLeaders(groups, tenants.clusterMap()));
+        CatchUp catchUp = new CatchUp(
+                reports, groups.shards().stream().map(shard -> shard.name()).collect(Collectors.toSet()));
+        readiness.require(
+                "a replica is still catching up with its leader",
+                () -> groups.shards().stream()
+                        .allMatch(shard ->
+                                catchUp.isDone(shard.name(), shard.log().appliedIndex())));
+    }
+
     private TenantManager startTenants(TenantManagerEnvironment needed, AdminToken token) throws IOException {
         TenantManager tenants = TenantManager.start(
                 needed,
@@ -211,24 +219,6 @@ final class NodeStarter {
         }
         readiness.require("the tenants are not all known yet", tenants::isReady);
         return tenants;
-    }
-
-    private void startOperatorListener(Vertx vertx, OperatorRoutes routes) throws IOException {
-        if (config.admin().host().isEmpty()) {
-            return;
-        }
-        HttpServer server = vertx.createHttpServer(new HttpServerOptions()
-                        .setHost(config.admin().host())
-                        .setPort(config.admin().port())
-                        .setIdleTimeout(OPERATOR_IDLE_SECONDS)
-                        .setHttp2ClearTextEnabled(false))
-                .connectionHandler(HttpIntake::install)
-                .requestHandler(routes::all);
-        StartStep.await(
-                "binding admin.host " + config.admin().host() + ", admin.port "
-                        + config.admin().port(),
-                server.listen());
-        LOG.info("the operator's paths are at http://{}:{}", config.admin().host(), server.actualPort());
     }
 
     private Gateway startGateway(

@@ -3,6 +3,7 @@ package io.sluice.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +28,19 @@ class LastReportsTest {
 
         assertThat(leader).isNotNull();
         assertThat(leader.node()).isEqualTo("elected");
+    }
+
+    @Test
+    void aReplicaHasCaughtUpOnceItHasWhatItsLeaderFirstReported() {
+        CatchUp catchUp = new CatchUp(last, Set.of("shard-0"));
+        assertThat(catchUp.isDone("shard-0", 0)).as("without a leader").isTrue();
+        last.put(report("n2", true, 90));
+        assertThat(catchUp.isDone("shard-0", 89)).isFalse();
+        last.put(report("n2", true, 5_000));
+        assertThat(catchUp.isDone("shard-0", 90)).isTrue();
+        assertThat(new CatchUp(last, Set.of()).isDone("shard-0", 0))
+                .as("placed here later")
+                .isTrue();
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.sluice.local.LocalNode;
 import io.sluice.testkit.SluiceExtension;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -49,6 +50,22 @@ class UnreadBodiesIT {
     @Test
     void bodiesBehindAnotherRequestAreFreedAtTheOperatorsListener() throws Exception {
         assertNothingStays(operator(), "GET /v1/tenants" + WRONG_TOKEN + "\r\n" + HALF_BODY);
+    }
+
+    @Test
+    void theOperatorsListenerTakesFewConnections() throws Exception {
+        List<Socket> silent = new ArrayList<>();
+        try {
+            for (int i = 0; i < 100; i++) {
+                silent.add(new Socket(operator().getHost(), operator().getPort()));
+            }
+            silent.get(99).setSoTimeout(30_000);
+            assertThat(silent.get(99).getInputStream().read()).isEqualTo(-1);
+        } finally {
+            for (Socket socket : silent) {
+                socket.close();
+            }
+        }
     }
 
     private void assertNothingStays(URI listener, String request) throws Exception {
