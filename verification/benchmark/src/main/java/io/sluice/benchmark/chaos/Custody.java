@@ -14,20 +14,22 @@ import java.util.Set;
  * returned, or held when it died, must come again in time. A key belongs to one consumer at a time, and its messages
  * are finished in order: returning one returns those behind it, and a later ack of these has no effect.
  *
- * <p>Two things are with a lost consumer without the judge having seen it, and get that consumer's grace: a delivery
- * that was on its way to it, which shows as a skipped count, and a message that it returned in its last second.
+ * <p>Two things may be with a lost consumer without the judge having seen it, and get such a consumer's grace. One is a
+ * delivery that was on its way, which shows as a skipped count. The other is a return that may not have arrived.
  *
  * <p><em>Confined to:</em> the lock of its {@link Judge}.
  */
 final class Custody {
     private static final long LAST_SECOND_US = 1_000_000;
+    /** The longest of all kinds of consumers. */
+    private static final Grace UNSEEN = JsonLife.GRACE.orLonger(PullLife.GRACE);
 
     private final Patience patience;
     private final Reporter reporter;
     private final Map<Long, Held> latest = new HashMap<>();
     private final Map<String, Key> keys = new HashMap<>();
-    /** By queue, until when the server may keep deliveries for its lost consumers. */
-    private final Map<String, Long> keptUntilUs = new HashMap<>();
+    /** By queue, when it last lost a consumer. */
+    private final Map<String, Long> lostUs = new HashMap<>();
 
     /** Takes what is wrong with a message. */
     interface Reporter {
@@ -80,6 +82,10 @@ final class Custody {
 
         Grace and(long moreMs) {
             return new Grace(ms + moreMs, nodeLostMs + moreMs);
+        }
+
+        Grace orLonger(Grace other) {
+            return new Grace(Math.max(ms, other.ms), Math.max(nodeLostMs, other.nodeLostMs));
         }
     }
 
@@ -191,18 +197,21 @@ final class Custody {
         remove(before);
     }
 
-    private long endUs(Grace grace, long fromUs) {
-        return fromUs + (patience.isQuietSince(fromUs) ? grace.ms : grace.nodeLostMs) * 1_000;
-    }
-
     /** @param unseen whether it was delivered meanwhile without any consumer seeing it */
     private long lateUs(Held held, boolean unseen) {
-        long mayComeUs = endUs(held.grace, held.backUs);
-        if (unseen) {
-            mayComeUs = Math.max(mayComeUs, keptUntilUs.getOrDefault(held.hand.seat.source(), 0L));
+        boolean quiet = patience.isQuietSince(held.backUs);
+        Grace grace = unseen && (!quiet || hasLostConsumer(held)) ? UNSEEN : held.grace;
+        long waitedUs = patience.waitedUs(held.backUs) - (quiet ? grace.ms : grace.nodeLostMs) * 1_000;
+        if (held.lane.byKey()) {
+            waitedUs = Math.min(waitedUs, patience.waitedUs(key(held).movedUs));
         }
-        long sinceUs = held.lane.byKey() ? Math.max(mayComeUs, key(held).movedUs) : mayComeUs;
-        return patience.waitedUs(sinceUs) - patience.boundUs();
+        return waitedUs - patience.boundUs();
+    }
+
+    /** Whether its queue had a lost consumer to deliver it to. */
+    private boolean hasLostConsumer(Held held) {
+        Long atUs = lostUs.get(held.hand.seat.source());
+        return atUs != null && atUs > held.backUs - UNSEEN.ms * 1_000;
     }
 
     private void judgeKey(Held held) {
@@ -298,7 +307,7 @@ final class Custody {
         hand.gone = true;
         hand.grace = grace;
         if (!grace.equals(Grace.NONE)) {
-            keptUntilUs.merge(hand.seat.source(), endUs(grace, nowUs), Math::max);
+            lostUs.put(hand.seat.source(), nowUs);
         }
         for (Held held : List.copyOf(hand.holds)) {
             if (held.state == State.ACKED) {
@@ -307,7 +316,8 @@ final class Custody {
             } else if (held.state == State.OUT) {
                 back(held, nowUs, grace);
             } else if (held.backUs > hand.lastDeliveryUs - LAST_SECOND_US) {
-                back(held, Math.max(held.backUs, nowUs), grace);
+                // Returned just before the consumer was last heard of.
+                held.grace = grace;
             }
         }
     }

@@ -39,6 +39,7 @@ final class JsonFeeder implements ChaosProducer {
     private long heardNs;
     private volatile boolean stopping;
     private volatile boolean goingHome;
+    private volatile boolean sentAway;
 
     JsonFeeder(Stage stage, Vertx vertx, Feeder.Where where, double perSecond) {
         this.stage = stage;
@@ -86,6 +87,7 @@ final class JsonFeeder implements ChaosProducer {
         synchronized (this) {
             ready = false;
             again = false;
+            sentAway = false;
             heardNs = System.nanoTime();
         }
         JsonLine own;
@@ -100,6 +102,7 @@ final class JsonFeeder implements ChaosProducer {
         openProducer(own);
         double due = 0;
         while (!goingHome
+                && !sentAway
                 && !own.isClosed()
                 && !isSilent()
                 && System.nanoTime() < deadlineNs
@@ -160,12 +163,14 @@ final class JsonFeeder implements ChaosProducer {
     }
 
     private synchronized void received(JsonObject message) {
-        heardNs = System.nanoTime();
-        switch (message.getString("op")) {
+        String op = message.getString("op");
+        heardNs = op.equals("error") ? heardNs : System.nanoTime();
+        switch (op) {
             case "producerOpened" -> opened(message.getLong("lastSeq"));
             case "confirm" -> confirmed(message.getLong("id"));
             case "reject" -> rejected(message);
             case "producerClosed", "error" -> again = true;
+            case "goaway" -> sentAway = true;
             default -> {}
         }
     }

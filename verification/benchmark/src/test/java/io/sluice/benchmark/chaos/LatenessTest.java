@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 
 /** By when a message has to come again. */
 final class LatenessTest extends PlantedHistory {
-    private static final Grace GRACE = new Grace(50, 50);
+    private static final long QUIET_US = 60_000_000;
+    private static final Grace GRACE = PullLife.GRACE;
 
     /** What a client said of a message without a connection of its own may get lost: it returns by itself later. */
     @Test
@@ -86,7 +87,18 @@ final class LatenessTest extends PlantedHistory {
     }
 
     @Test
+    void aConsumerThatIsLostMuchLaterExcusesNoReturn() {
+        publish(plain, 1);
+        judge.returned(take(plainHand, plain, 0, 1), 0);
+        clockUs.addAndGet(QUIET_US);
+        judge.gone(plainHand, GRACE);
+        finish(hand("heir", "red", "plain/q"), plain, 0, 3);
+        hasOnly(Kind.LATE, 1);
+    }
+
+    @Test
     void aDeliveryThatNobodySawGetsTheGraceOfALostConsumerOfItsQueue() {
+        clockUs.addAndGet(QUIET_US);
         publish(plain, 2);
         judge.returned(take(plainHand, plain, 0, 1), 0);
         judge.returned(take(plainHand, plain, 1, 1), 0);
@@ -101,6 +113,7 @@ final class LatenessTest extends PlantedHistory {
 
     @Test
     void aSkippedCountExcusesNothingWhereItsQueueLostNoConsumer() {
+        clockUs.addAndGet(QUIET_US);
         publish(plain, 1);
         judge.returned(take(plainHand, plain, 0, 1), 0);
         judge.gone(keyedHand, GRACE);
