@@ -220,7 +220,9 @@ final class Custody {
                 other.wrongIfAcked = held.lane + " message " + held.number + " went to " + held.hand.name + " while "
                         + other.hand.name + " had its key";
             }
-            if (other.state == State.BACK && held.isBehind(other) && !other.overtaken) {
+            // What arrives while its consumer is being killed was sent when that one still held the earlier ones.
+            boolean returned = other.state == State.BACK && !(held.hand.gone && other.hand == held.hand);
+            if (returned && held.isBehind(other) && !other.overtaken) {
                 other.overtaken = true;
                 String text = "delivered before " + other.number + " of its key, which had been returned";
                 violation(Kind.REORDERED, held.lane, held.number, text);

@@ -27,6 +27,9 @@ final class JsonLine {
 
     private static final int CONNECT_MS = 3_000;
 
+    /** Vert.x closes a client that is no longer referred to, and its sockets with it. */
+    private final WebSocketClient client;
+
     private final WebSocket socket;
     private volatile boolean closed;
 
@@ -39,7 +42,7 @@ final class JsonLine {
                 .setURI("/ws")
                 .setTimeout(CONNECT_MS)
                 .setSubProtocols(List.of("sluice.v1.json"));
-        WebSocketClient client = vertx.createWebSocketClient();
+        client = vertx.createWebSocketClient();
         try {
             socket = client.connect(options)
                     .toCompletionStage()
@@ -83,6 +86,6 @@ final class JsonLine {
 
     void close() {
         closed = true;
-        var unused = socket.close();
+        var unused = socket.close().eventually(client::close);
     }
 }

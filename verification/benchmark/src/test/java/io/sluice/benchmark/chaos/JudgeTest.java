@@ -224,6 +224,15 @@ final class JudgeTest extends PlantedHistory {
     }
 
     @Test
+    void aDeliveryThatCrossesTheEndOfItsConsumerIsInOrder() {
+        publish(keyed, ProducerHistory.KEYS + 1);
+        take(keyedHand, keyed, 0, 1);
+        judge.gone(keyedHand, Grace.NONE);
+        take(keyedHand, keyed, ProducerHistory.KEYS, 1);
+        assertThat(judge.isClean()).as("%s", judge.violations()).isTrue();
+    }
+
+    @Test
     void findsAKeyInTwoHands() {
         publish(keyed, ProducerHistory.KEYS + 1);
         Held first = take(keyedHand, keyed, 0, 1);
