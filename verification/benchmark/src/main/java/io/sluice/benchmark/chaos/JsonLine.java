@@ -54,7 +54,12 @@ final class JsonLine {
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException(http + " takes no WebSocket: " + e.getMessage(), e);
         }
-        socket.textMessageHandler(text -> received.accept(new JsonObject(text)));
+        socket.textMessageHandler(text -> {
+            // A node that was frozen may still answer when its client has gone on elsewhere.
+            if (!closed) {
+                received.accept(new JsonObject(text));
+            }
+        });
         socket.closeHandler(nothing -> closed = true);
         socket.exceptionHandler(lost -> closed = true);
         send(new JsonObject()
