@@ -54,6 +54,27 @@ final class PeerOrder implements AutoCloseable {
         });
     }
 
+    /** Whether requests of this peer for this group have been served. */
+    boolean serves(AppendEntriesRequest request) {
+        return lines.containsKey(new Pair(request.getGroupId(), request.getServerId()));
+    }
+
+    /**
+     * The connection over which a leader sent this request has closed, as when its process ends. The replica's election
+     * timer starts anew, and so is due just after the leader's time is up. Else that may be a whole period later.
+     */
+    void closed(AppendEntriesRequest request) {
+        Line line = lines.get(new Pair(request.getGroupId(), request.getServerId()));
+        Node replica = replica(request);
+        if (line != null && replica != null) {
+            line.thread().execute(() -> {
+                if (request.getServerId().equals(String.valueOf(replica.getLeaderId()))) {
+                    replica.resetElectionTimeoutMs(replica.getOptions().getElectionTimeoutMs());
+                }
+            });
+        }
+    }
+
     private static long appliedIndex(Node replica) {
         try {
             return replica.getLastAppliedLogIndex();

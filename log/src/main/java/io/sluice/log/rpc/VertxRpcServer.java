@@ -16,6 +16,7 @@ import com.google.protobuf.Message;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.NetSocket;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -145,13 +146,32 @@ public final class VertxRpcServer implements RpcServer {
             return;
         }
         SocketConnection connection = new SocketConnection(socket, new ConcurrentHashMap<>());
+        Map<String, AppendEntriesRequest> heartbeats = new HashMap<>();
         newcomers.add(socket);
         RpcFrame.read(socket, transport, frame -> {
             peer.mustHaveSent(frame.message());
             dispatch(connection, frame);
             newcomers.remove(socket);
+            if (frame.message() instanceof AppendEntriesRequest append && isHeartbeat(append)) {
+                heartbeats.put(append.getGroupId(), append);
+            }
         });
-        socket.closeHandler(none -> newcomers.remove(socket));
+        socket.closeHandler(none -> {
+            newcomers.remove(socket);
+            leaderLeft(heartbeats.values());
+        });
+    }
+
+    private boolean isHeartbeat(AppendEntriesRequest request) {
+        return request.getEntriesCount() == 0 && !request.hasData() && order.serves(request);
+    }
+
+    private void leaderLeft(Collection<AppendEntriesRequest> heartbeats) {
+        try {
+            heartbeats.forEach(order::closed);
+        } catch (RejectedExecutionException closing) {
+            LOG.debug("a Raft connection closed while the node closes");
+        }
     }
 
     /** A connection that failed before it was one: in its handshake. */
