@@ -193,6 +193,13 @@ final class Admin {
                 () -> call("GET", "/v1/cluster", "").getJsonArray("changing").isEmpty());
     }
 
+    /** As an operator has to before the next node is taken down. */
+    void awaitReady() throws IOException, InterruptedException {
+        for (LocalNode node : cluster.nodes()) {
+            await("a node does not get ready", () -> node.admin("GET", "/readyz", "") != null);
+        }
+    }
+
     /** Returns when the node is gone. */
     void removeNode(int node) throws IOException, InterruptedException {
         await(id(node) + " is not removed", () -> {

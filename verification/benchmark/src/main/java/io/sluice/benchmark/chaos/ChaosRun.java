@@ -86,7 +86,12 @@ public final class ChaosRun {
         Faults faults = new Faults(
                 ground, admin, stage.judge(), random.split(), once ? LONGEST_SHORT_FAULT_MS : LONGEST_FAULT_MS);
         Faults companions = new Faults(ground, admin, stage.judge(), random.split(), 0);
-        Trial trial = new Trial(stage.watch(), faults::strike, workload.producers(), options.timed(), this::nowUs);
+        Trial.Striker striker = fault -> {
+            String target = faults.strike(fault);
+            admin.awaitReady();
+            return target;
+        };
+        Trial trial = new Trial(stage.watch(), striker, workload.producers(), options.timed(), this::nowUs);
         long endNs = startNs + TimeUnit.MILLISECONDS.toNanos(options.runMs());
         Deque<ChaosFault> next = new ArrayDeque<>(once ? ground.possible() : shuffled(ground.possible()));
         boolean healthy = trial.awaitRecovery(0);

@@ -15,14 +15,15 @@ import java.util.Set;
  * are finished in order: returning one returns those behind it, and a later ack of these has no effect.
  *
  * <p>Two things may be with a lost consumer without the judge having seen it, and get such a consumer's grace. One is a
- * delivery that was on its way, which shows as a skipped count. The other is a return that may not have arrived.
+ * delivery that was on its way, which shows as a skipped count. The other is a return that is not known to be applied.
  *
  * <p><em>Confined to:</em> the lock of its {@link Judge}.
  */
 final class Custody {
-    private static final long LAST_SECOND_US = 1_000_000;
     /** The longest of all kinds of consumers. */
     private static final Grace UNSEEN = JsonLife.GRACE.orLonger(PullLife.GRACE);
+    /** For what is lost only together with a node. */
+    static final Grace IF_NODE_FAILS = new Grace(0, UNSEEN.nodeLostMs);
 
     private final Patience patience;
     private final Reporter reporter;
@@ -57,7 +58,6 @@ final class Custody {
         private final String name;
         private final Set<Held> holds = new LinkedHashSet<>();
         private long deliveries;
-        private long lastDeliveryUs;
         private boolean gone;
         private Grace grace = Grace.NONE;
 
@@ -151,7 +151,6 @@ final class Custody {
             violation(Kind.ACKED_AGAIN, lane, number, "delivered to " + hand.name + " after its ack was applied");
         }
         Held held = new Held(lane, number, count, hand);
-        hand.lastDeliveryUs = nowUs;
         Held before = latest.get(id(lane, number));
         if (before != null && count < before.count) {
             // Taken back on its way, and overtaken by the next delivery.
@@ -262,7 +261,7 @@ final class Custody {
         if (held.recalled) {
             return;
         }
-        back(held, fromUs, Grace.NONE);
+        back(held, fromUs, IF_NODE_FAILS);
         if (!held.lane.byKey()) {
             return;
         }
@@ -272,16 +271,18 @@ final class Custody {
             }
             if (other.state == State.OUT) {
                 other.recalled = true;
-                back(other, fromUs, Grace.NONE);
+                back(other, fromUs, IF_NODE_FAILS);
             } else if (other.state == State.ACKED) {
                 other.doubtful = true;
             }
         }
     }
 
-    /** @param fromUs when it may come again, which may be sooner than it was said before */
+    /** @param fromUs when it may come again, by what is known now */
     void returnApplied(Held held, long fromUs) {
-        held.backUs = Math.min(held.backUs, fromUs);
+        if (!held.recalled) {
+            back(held, patience.isQuietSince(held.backUs) ? Math.min(held.backUs, fromUs) : fromUs, Grace.NONE);
+        }
     }
 
     /** It remains unknown whether the ack was applied. */
@@ -308,7 +309,7 @@ final class Custody {
     void gone(Hand hand, long nowUs, Grace grace) {
         hand.gone = true;
         hand.grace = grace;
-        if (!grace.equals(Grace.NONE)) {
+        if (grace.ms > 0) {
             lostUs.put(hand.seat.source(), nowUs);
         }
         for (Held held : List.copyOf(hand.holds)) {
@@ -317,9 +318,8 @@ final class Custody {
                 drop(held, nowUs);
             } else if (held.state == State.OUT) {
                 back(held, nowUs, grace);
-            } else if (held.backUs > hand.lastDeliveryUs - LAST_SECOND_US) {
-                // Returned just before the consumer was last heard of.
-                held.grace = grace;
+            } else if (held.grace.equals(IF_NODE_FAILS)) {
+                held.grace = held.grace.orLonger(grace);
             }
         }
     }

@@ -131,6 +131,7 @@ final class Faults {
         for (int node = 0; node < cluster.size(); node++) {
             stop(node);
             cluster.start(node);
+            admin.awaitReady();
             Thread.sleep(2_000);
         }
         return "all nodes";

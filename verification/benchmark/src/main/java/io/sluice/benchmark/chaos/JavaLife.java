@@ -7,7 +7,9 @@ import io.sluice.client.Delivery;
 import io.sluice.client.SluiceClient;
 import io.vertx.core.Vertx;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** A consumer that uses the Java client, which goes on by itself when its connection is lost. */
 final class JavaLife implements Life {
@@ -20,6 +22,8 @@ final class JavaLife implements Life {
     private final Decisions decisions;
     private final SluiceClient client;
     private final Consumer consumer;
+    /** Those since the last ack. Settlements are applied in order, so the next ack confirms them. */
+    private final AtomicReference<CompletableFuture<Void>> returns = new AtomicReference<>(new CompletableFuture<>());
 
     JavaLife(Stage stage, Feeder.Where where, Decisions decisions) {
         this.decisions = decisions;
@@ -35,7 +39,13 @@ final class JavaLife implements Life {
         }
     }
 
-    private record OfClient(Delivery delivery) implements Taken {
+    private final class OfClient implements Taken {
+        private final Delivery delivery;
+
+        OfClient(Delivery delivery) {
+            this.delivery = delivery;
+        }
+
         @Override
         public Turnout.Role taker() {
             return Turnout.Role.JAVA_CONSUMER;
@@ -58,13 +68,14 @@ final class JavaLife implements Life {
 
         @Override
         public CompletableFuture<Void> ack() {
-            return delivery.ackConfirmed();
+            CompletableFuture<Void> earlier = Objects.requireNonNull(returns.getAndSet(new CompletableFuture<>()));
+            return delivery.ackConfirmed().thenRun(() -> earlier.complete(null));
         }
 
         @Override
         public CompletableFuture<Void> giveBack(int delayMs) {
             delivery.nack(true, delayMs);
-            return CompletableFuture.completedFuture(null);
+            return Objects.requireNonNull(returns.get());
         }
 
         @Override
@@ -87,7 +98,7 @@ final class JavaLife implements Life {
     @Override
     public void end() {
         client.close();
-        decisions.end(Grace.NONE);
+        decisions.end(Custody.IF_NODE_FAILS);
         vertx.close();
     }
 }

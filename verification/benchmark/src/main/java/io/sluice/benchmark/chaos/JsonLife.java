@@ -12,6 +12,8 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /** A consumer that speaks JSON over a WebSocket and ends with its connection. */
 final class JsonLife implements Life {
@@ -27,6 +29,8 @@ final class JsonLife implements Life {
     private final boolean ordered;
     /** By key, the number of the last nack that returned a message of it. */
     private final Map<String, Integer> returned = new HashMap<>();
+    /** Nacks by their numbers, until a delivery says that they are applied. */
+    private final ConcurrentNavigableMap<Integer, CompletableFuture<Void>> unapplied = new ConcurrentSkipListMap<>();
 
     private int settlements;
     private volatile boolean ended;
@@ -51,6 +55,9 @@ final class JsonLife implements Life {
     private void received(JsonObject message) {
         switch (message.getString("op")) {
             case "deliver" -> {
+                Map<Integer, CompletableFuture<Void>> applied = unapplied.headMap(message.getInteger("settled"), true);
+                applied.values().forEach(nack -> nack.complete(null));
+                applied.clear();
                 if (!wentBack(message)) {
                     decisions.take(new OfJson(message));
                 }
@@ -71,11 +78,12 @@ final class JsonLife implements Life {
         settlements++;
     }
 
-    private synchronized void giveBack(JsonObject settlement, String key) {
+    private synchronized CompletableFuture<Void> giveBack(JsonObject settlement, String key) {
         settle(settlement);
         if (ordered && !key.isEmpty()) {
             returned.put(key, settlements);
         }
+        return unapplied.computeIfAbsent(settlements, number -> new CompletableFuture<>());
     }
 
     private final class OfJson implements Taken {
@@ -121,8 +129,8 @@ final class JsonLife implements Life {
 
         @Override
         public CompletableFuture<Void> giveBack(int delayMs) {
-            JsonLife.this.giveBack(settlement("nack").put("requeue", true).put("delayMs", delayMs), key());
-            return CompletableFuture.completedFuture(null);
+            return JsonLife.this.giveBack(
+                    settlement("nack").put("requeue", true).put("delayMs", delayMs), key());
         }
 
         @Override
@@ -145,7 +153,7 @@ final class JsonLife implements Life {
     @Override
     public void end() {
         line.send(new JsonObject().put("op", "close"));
-        decisions.end(Grace.NONE);
+        decisions.end(Custody.IF_NODE_FAILS);
         line.close();
         vertx.close();
     }

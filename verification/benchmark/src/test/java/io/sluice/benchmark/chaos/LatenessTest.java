@@ -17,6 +17,7 @@ final class LatenessTest extends PlantedHistory {
     /** What a client said of a message without a connection of its own may get lost: it returns by itself later. */
     @Test
     void expectsAReturnedMessageSoonerOnceTheServerHasAppliedThat() {
+        clockUs.addAndGet(QUIET_US);
         publish(plain, 2);
         Held said = take(plainHand, plain, 0, 1);
         judge.returned(said, 100);
@@ -57,6 +58,7 @@ final class LatenessTest extends PlantedHistory {
 
     @Test
     void findsWhatCameAgainTooLate() {
+        clockUs.addAndGet(QUIET_US);
         publish(plain, 3);
         Hand heir = hand("heir", "red", "plain/q");
         take(plainHand, plain, 0, 1);
@@ -72,12 +74,23 @@ final class LatenessTest extends PlantedHistory {
     }
 
     @Test
-    void onlyAReturnInTheLastSecondOfALostConsumerGetsItsGrace() {
+    void onlyAReturnThatIsNotKnownToBeAppliedGetsTheGraceOfItsLostConsumer() {
+        clockUs.addAndGet(QUIET_US);
+        onlyTheAppliedReturnIsLate(() -> judge.gone(plainHand, GRACE));
+    }
+
+    @Test
+    void onlyAReturnThatIsNotKnownToBeAppliedMayGoWithAFailingNode() {
+        onlyTheAppliedReturnIsLate(() -> {});
+    }
+
+    private void onlyTheAppliedReturnIsLate(Runnable afterTheReturns) {
         publish(plain, 2);
-        judge.returned(take(plainHand, plain, 0, 1), 0);
-        clockUs.addAndGet(1_000_000);
+        Held applied = take(plainHand, plain, 0, 1);
+        judge.returned(applied, 0);
+        judge.returnApplied(applied, 0);
         judge.returned(take(plainHand, plain, 1, 1), 0);
-        judge.gone(plainHand, new Grace(2_000, 2_000));
+        afterTheReturns.run();
         clockUs.addAndGet(1_000_000);
         Hand heir = hand("heir", "red", "plain/q");
         finish(heir, plain, 1, 2);
