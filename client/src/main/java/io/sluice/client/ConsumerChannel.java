@@ -113,7 +113,13 @@ final class ConsumerChannel implements Channel {
                 on,
                 new PendingRequest(frame -> resumed(on, (Subscribed) frame), refusal -> notResumed(on, refusal)),
                 id -> new ResumeConsumer(
-                        id, consumerId, lastTag, stopped ? 1 : prefetchCount.value(), prefetchBytes, queue));
+                        id,
+                        consumerId,
+                        lastTag,
+                        stopped ? 1 : prefetchCount.value(),
+                        prefetchBytes,
+                        queue,
+                        ordersByKey ? settlements.lastRepeatedReturn() : 0));
     }
 
     private void resumed(Link on, Subscribed frame) {

@@ -173,6 +173,17 @@ final class Settlements {
         return decisions.stream().map(decision -> keep(decision).frame(handle)).toList();
     }
 
+    /** Number that the last return gets when the frames are sent again after a resume; 0 if there is none. */
+    synchronized int lastRepeatedReturn() {
+        int number = 0;
+        int last = 0;
+        for (Decision decision : kept) {
+            number++;
+            last = decision.outcome() == null ? last : number;
+        }
+        return last;
+    }
+
     /** Number of the last frame drained, over all handles. */
     synchronized long lastFrame() {
         return earlierFrames + keptFrom - 1 + kept.size();

@@ -174,6 +174,18 @@ class ConsumerIT {
     }
 
     @Test
+    void takesNothingByKeyUntilItsRepeatedReturnIsApplied() throws Exception {
+        server.ordersByKey = true;
+        consume();
+        server.await(Subscribe.class);
+        deliver(1, "a");
+        next().nack(true, 0);
+        server.await(Nack.class);
+        server.lastPeer().drop();
+        assertThat(server.await(ResumeConsumer.class).repeatedFrames()).isEqualTo(1);
+    }
+
+    @Test
     void triesAgainToResumeWhileTheShardHasNoLeaderOrTheQuotaCountsTheLostNode() throws Exception {
         consume();
         server.await(Subscribe.class);

@@ -118,6 +118,19 @@ class SettlementsTest {
     }
 
     @Test
+    void knowsUpToWhichRepeatedFrameAReturnIsOpen() {
+        settlements.ack(0, 1, 1);
+        settlements.drain(1);
+        assertThat(settlements.lastRepeatedReturn()).isZero();
+        settlements.nack(0, 2, 2, Outcome.REQUEUE, 0);
+        settlements.ack(0, 3, 3);
+        settlements.drain(1);
+        assertThat(settlements.lastRepeatedReturn()).isEqualTo(2);
+        settlements.settled(2);
+        assertThat(settlements.lastRepeatedReturn()).isZero();
+    }
+
+    @Test
     void forgetsDecisionsOfAnOlderSubscription() {
         settlements.ack(0, 1, 1);
         assertThat(settlements.restarted()).isEqualTo(1);

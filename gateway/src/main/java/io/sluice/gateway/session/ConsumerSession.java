@@ -13,6 +13,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.ConsumerClosed;
 import io.sluice.protocol.frame.Ranges;
+import io.sluice.protocol.frame.ResumeConsumer;
 import io.sluice.protocol.frame.Settled;
 import io.sluice.protocol.frame.Subscribed;
 import io.sluice.queuegroups.api.ConsumerAsk;
@@ -84,11 +85,11 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         commands.subscribe(prefetch.current(), subscription, scope.principal.keyName());
     }
 
-    /** Another connection had it, on any node. @param oldSender its number there @param lastTag last one received */
-    void takeOver(long oldOrigin, long oldSender, long lastTag) {
+    /** Another connection had it, on any node. @param oldSender its number there */
+    void takeOver(long oldOrigin, long oldSender, ResumeConsumer resume) {
         resumed = true;
-        deliveries.startAfter(lastTag);
-        commands.attach(oldOrigin, oldSender, lastTag);
+        missing.resume(resume.lastTag(), resume.repeatedFrames());
+        commands.attach(oldOrigin, oldSender, resume.lastTag());
     }
 
     int prefetchBytes() {
@@ -216,6 +217,9 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         }
         backoff.succeeded();
         timer.answered();
+        if (state == State.ACTIVE && missing.applied(settled.epoch(), settles.appliedFrames())) {
+            timer.requested();
+        }
         if (handle != 0 && scope.wantsSettled()) {
             scope.link.send(new Settled(handle, settles.appliedFrames()));
         }

@@ -24,6 +24,8 @@ final class MissingDeliveries {
     private final Waiter readOn = this::tryToReadOn;
     private boolean asked;
     private boolean doubted;
+    private long repeatedFrames;
+    private boolean awaitsRepeated;
     private int epoch;
     private long upToTag;
     /** What was received when the shard last said that there is more; -1 while there is not. */
@@ -42,6 +44,27 @@ final class MissingDeliveries {
 
     Deliveries deliveries() {
         return deliveries;
+    }
+
+    /**
+     * Goes on after a tag, once the frames that the client sends again are applied. A NACK among them may or may not
+     * have been applied before, so the client could not tell whether an earlier delivery went back with it.
+     */
+    void resume(long lastTag, int repeatedCount) {
+        deliveries.startAfter(lastTag);
+        repeatedFrames = repeatedCount;
+        awaitsRepeated = repeatedCount > 0;
+    }
+
+    /** So many of the client's frames are applied. Answers whether the shard was asked for what was held back. */
+    boolean applied(int ofEpoch, long frameCount) {
+        if (!awaitsRepeated || frameCount < repeatedFrames) {
+            return false;
+        }
+        awaitsRepeated = false;
+        epoch = ofEpoch;
+        ask(ConsumerAsk.NO_TAG);
+        return true;
     }
 
     /** Whether a question has no answer yet. */
@@ -67,6 +90,9 @@ final class MissingDeliveries {
      */
     boolean take(Delivered delivered) {
         epoch = delivered.epoch();
+        if (delivered.settledFrames() < repeatedFrames) {
+            return true;
+        }
         if (doubted || delivered.previousTag() > deliveries.receivedTag()) {
             // A repeated delivery leaves no gap behind it.
             doubted &= lastTag(delivered) <= deliveries.receivedTag();

@@ -167,7 +167,7 @@ final class Session {
             long sender = scope.consumerIds.sender(earlierOrigin, queue, resume.consumerId());
             ConsumerSession consumer = new ConsumerSession(scope, consumers, resume.requestId(), queue, prefetch);
             consumers.opening(consumer);
-            consumer.takeOver(earlierOrigin, sender, resume.lastTag());
+            consumer.takeOver(earlierOrigin, sender, resume);
         }
     }
 

@@ -324,6 +324,23 @@ final class LostMessagesTest {
         assertThat(back.link.all(Deliver.class)).extracting(Deliver::firstTag).containsExactly(3L, 4L);
     }
 
+    @Test
+    void aResumedConsumerGetsNothingUntilTheFramesThatItRepeatsAreApplied() {
+        consumerWithFour(4);
+        byte[] token = client.link.last(Connected.class).resumeToken();
+        long id = client.link.last(Subscribed.class).consumerId();
+        client.connection.closed();
+        Client back =
+                harness.new Client(new FakeLink("10.0.0.2")).send(TestClient.connect("acme", "key-of-acme", token));
+        back.send(new ResumeConsumer(7, id, 2, 10, 0, "orders/created", 1));
+        assertThat(back.link.all(Deliver.class)).isEmpty();
+        back.send(new Ack(back.link.last(Subscribed.class).handle(), Ranges.of(1, 1)));
+        assertThat(back.link.all(Deliver.class)).extracting(Deliver::firstTag).containsExactly(3L, 4L);
+        assertThat(back.link.all(Deliver.class))
+                .extracting(Deliver::settledFrames)
+                .containsOnly(1L);
+    }
+
     // When nothing is lost
 
     @Test

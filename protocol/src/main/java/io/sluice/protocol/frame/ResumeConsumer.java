@@ -13,10 +13,23 @@ import io.netty.buffer.ByteBuf;
  *     it can't resume
  * @param prefetchBytes as in {@link Subscribe}
  * @param queue that the consumer reads, as {@code group/queue}
+ * @param repeatedFrames nothing is delivered until so many ACK and NACK frames are applied under the new handle
  */
 public record ResumeConsumer(
-        int requestId, long consumerId, long lastTag, int prefetchCount, int prefetchBytes, String queue)
+        int requestId,
+        long consumerId,
+        long lastTag,
+        int prefetchCount,
+        int prefetchBytes,
+        String queue,
+        int repeatedFrames)
         implements Frame {
+    /** For a client that takes deliveries at once. */
+    public ResumeConsumer(
+            int requestId, long consumerId, long lastTag, int prefetchCount, int prefetchBytes, String queue) {
+        this(requestId, consumerId, lastTag, prefetchCount, prefetchBytes, queue, 0);
+    }
+
     static Frame read(BodyReader in) {
         int requestId = in.u32("requestId");
         long consumerId = in.i64("consumerId");
@@ -30,7 +43,8 @@ public record ResumeConsumer(
                         lastTag,
                         in.u32("prefetchCount"),
                         in.u32("prefetchBytes"),
-                        in.string("queue"));
+                        in.string("queue"),
+                        in.atEnd() ? 0 : in.u32("repeatedFrames"));
     }
 
     @Override
@@ -43,5 +57,6 @@ public record ResumeConsumer(
         out.writeInt(requestId).writeLong(consumerId).writeLong(lastTag);
         out.writeInt(prefetchCount).writeInt(prefetchBytes);
         BodyWriter.string(out, queue);
+        out.writeInt(repeatedFrames);
     }
 }

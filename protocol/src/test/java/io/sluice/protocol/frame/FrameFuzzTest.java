@@ -85,7 +85,7 @@ class FrameFuzzTest {
     /** Without the fields that were added at the end since. */
     private static boolean isOfAnOlderPeer(Frame frame, int bodyBytes, int wholeBytes) {
         return switch (frame.type()) {
-            case RESUME_CONSUMER -> bodyBytes == RESUME_WITHOUT_QUEUE_BYTES;
+            case RESUME_CONSUMER -> bodyBytes == RESUME_WITHOUT_QUEUE_BYTES || bodyBytes == wholeBytes - 4;
             case PRODUCER_OPENED -> bodyBytes == wholeBytes - 1;
             case THROTTLED -> bodyBytes == wholeBytes - 8;
             default -> false;

@@ -38,7 +38,7 @@ final class SampleFrames {
             case CLOSE_PRODUCER -> new CloseProducer(u31(), random.nextBoolean());
             case SUBSCRIBE ->
                 new Subscribe(u31(), u31(), u31(), text(), new SubscriptionSpec(text(), text(), random.nextBoolean()));
-            case RESUME_CONSUMER -> new ResumeConsumer(u31(), random.nextLong(), u63(), u31(), u31(), text());
+            case RESUME_CONSUMER -> new ResumeConsumer(u31(), random.nextLong(), u63(), u31(), u31(), text(), u31());
             case SET_PREFETCH -> new SetPrefetch(u31(), u31(), u31());
             case ACK -> new Ack(u31(), ranges());
             case NACK -> new Nack(u31(), Nack.Outcome.values()[random.nextInt(3)], random.nextInt(9) - 1, ranges());
