@@ -22,7 +22,7 @@ final class JavaLife implements Life {
     private final Decisions decisions;
     private final SluiceClient client;
     private final Consumer consumer;
-    /** Those since the last ack. Settlements are applied in order, so the next ack confirms them. */
+    /** Done when the returns since the last ack are applied. The next ack shows that: settlements keep their order. */
     private final AtomicReference<CompletableFuture<Void>> returns = new AtomicReference<>(new CompletableFuture<>());
 
     JavaLife(Stage stage, Feeder.Where where, Decisions decisions) {
@@ -69,7 +69,10 @@ final class JavaLife implements Life {
         @Override
         public CompletableFuture<Void> ack() {
             CompletableFuture<Void> earlier = Objects.requireNonNull(returns.getAndSet(new CompletableFuture<>()));
-            return delivery.ackConfirmed().thenRun(() -> earlier.complete(null));
+            CompletableFuture<Void> applied = delivery.ackConfirmed();
+            var unused = applied.thenRun(() -> earlier.complete(null));
+            // A dependent future would wrap the failure, whose code the judge needs.
+            return applied;
         }
 
         @Override
