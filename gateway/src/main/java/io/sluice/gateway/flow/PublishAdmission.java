@@ -62,6 +62,7 @@ public final class PublishAdmission {
             // The limits were changed while it waited.
             return Long.MAX_VALUE;
         }
+        // Two more: the division rounds down, and the last message is worth a credit of 1.
         long usable = mostCredit / PublishCredit.cost(bytesEach, 1) + 2;
         int missing = (int) Math.min(share, usable) - heldMessages;
         if (missing > 0) {

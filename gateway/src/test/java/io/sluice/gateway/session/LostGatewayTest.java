@@ -2,7 +2,6 @@ package io.sluice.gateway.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sluice.gateway.session.Harness.Client;
 import io.sluice.gateway.testkit.TestClient;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.Ack;
@@ -15,36 +14,10 @@ import io.sluice.protocol.frame.Ranges;
 import io.sluice.protocol.frame.Reject;
 import io.sluice.protocol.frame.Subscribe;
 import io.sluice.queuegroups.api.ShardEvent;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The shard takes this gateway for lost, or may have. */
-final class LostGatewayTest {
-    private static final int SHARD = 0;
-
-    private final Harness harness = new Harness();
-    private final Client client = harness.connected("acme");
-
-    /** Lets time pass with the client alive and the shard's leader saying twice a second where the log stands. */
-    private void pass(int ms) {
-        for (int at = 0; at < ms; at += 500) {
-            client.connection.received(1);
-            harness.shards.tellStates();
-            harness.time.pass(500);
-        }
-    }
-
-    private List<Long> tags() {
-        return client.link.all(Deliver.class).stream().map(Deliver::firstTag).toList();
-    }
-
-    private int consumerWithFour(int prefetch) {
-        int producer = client.openProducer("");
-        int consumer = client.subscribe(prefetch);
-        client.send(TestClient.publish(producer, 1, "created", "a", "b", "c", "d"));
-        return consumer;
-    }
-
+final class LostGatewayTest extends ClientOfLossyShard {
     @Test
     void deliveriesThatWaitedWhileTheGatewayWasGivenUpDoNotReachTheClient() {
         client.subscribe(4);

@@ -26,36 +26,10 @@ import io.sluice.protocol.frame.Unsubscribe;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardEvent;
 import java.nio.ByteBuffer;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Loses every kind of message between gateway and shard once. The client notices nothing but a delay. */
-final class LostMessagesTest {
-    private static final int SHARD = 0;
-
-    private final Harness harness = new Harness();
-    private final Client client = harness.connected("acme");
-
-    /** Lets time pass with the client alive and the shard's leader saying twice a second where the log stands. */
-    private void pass(int ms) {
-        for (int at = 0; at < ms; at += 500) {
-            client.connection.received(1);
-            harness.shards.tellStates();
-            harness.time.pass(500);
-        }
-    }
-
-    private List<Long> tags() {
-        return client.link.all(Deliver.class).stream().map(Deliver::firstTag).toList();
-    }
-
-    private int consumerWithFour(int prefetch) {
-        int producer = client.openProducer("");
-        int consumer = client.subscribe(prefetch);
-        client.send(TestClient.publish(producer, 1, "created", "a", "b", "c", "d"));
-        return consumer;
-    }
-
+final class LostMessagesTest extends ClientOfLossyShard {
     // Publishes
 
     @Test

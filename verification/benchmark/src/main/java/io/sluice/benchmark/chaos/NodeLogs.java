@@ -19,7 +19,8 @@ final class NodeLogs {
     /**
      * A disk that is full or fails ends the node, which says so. When a node leaves, the grid repeats what it had
      * asked, and logs a second answer as an error. So does Raft for a snapshot whose leader changes while it is copied,
-     * which it then gets from the next one. After a split, the grid refuses and logs calls of former members and masters.
+     * which it then gets from the next one. After a split, the grid logs an error for each call of a former member or
+     * master.
      */
     private static final Pattern EXPECTED = Pattern.compile("No space left on device|made by chaos"
             + "|already responseReceived for callback|CopySession - Fail to copy data|NullPointerException: curCopier"
