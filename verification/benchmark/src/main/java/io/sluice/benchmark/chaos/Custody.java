@@ -14,8 +14,9 @@ import java.util.Set;
  * returned, or held when it died, must come again in time. A key belongs to one consumer at a time, and its messages
  * are finished in order: returning one returns those behind it, and a later ack of these has no effect.
  *
- * <p>Two things may be with a lost consumer without the judge having seen it, and get such a consumer's grace. One is a
- * delivery that was on its way, which shows as a skipped count. The other is a return that is not known to be applied.
+ * <p>Three things may be with a lost consumer without the judge having seen it, and get such a consumer's grace: a
+ * delivery that was on its way, which shows as a skipped count; a delivery to a consumer that a fault kept silent; and
+ * a return that is not known to be applied. A message is not late while older ones of its queue go first.
  *
  * <p><em>Confined to:</em> the lock of its {@link Judge}.
  */
@@ -29,6 +30,7 @@ final class Custody {
     private final Reporter reporter;
     private final Map<Long, Held> latest = new HashMap<>();
     private final Map<String, Key> keys = new HashMap<>();
+    private final Map<String, RecentDeliveries> recent = new HashMap<>();
     /** By queue, when it last lost a consumer. */
     private final Map<String, Long> lostUs = new HashMap<>();
 
@@ -162,8 +164,9 @@ final class Custody {
             judgeKey(held);
         }
         if (before != null) {
-            supersede(before, held);
+            supersede(before, held, nowUs);
         }
+        recent(hand).add(nowUs, hand, lane, number);
         hand.holds.add(held);
         if (lane.byKey()) {
             key(held).held.add(held);
@@ -184,9 +187,9 @@ final class Custody {
     }
 
     /** The message was delivered again. */
-    private void supersede(Held before, Held next) {
+    private void supersede(Held before, Held next, long nowUs) {
         if (before.state == State.BACK) {
-            long lateUs = lateUs(before, next.count > before.count + 1);
+            long lateUs = lateUs(before, next, nowUs);
             if (lateUs > 0) {
                 violation(Kind.LATE, before.lane, before.number, "came again %.1f s too late".formatted(lateUs / 1e6));
             }
@@ -196,15 +199,30 @@ final class Custody {
         remove(before);
     }
 
-    /** @param unseen whether it was delivered meanwhile without any consumer seeing it */
-    private long lateUs(Held held, boolean unseen) {
+    private long lateUs(Held held, Held next, long nowUs) {
         boolean quiet = patience.isQuietSince(held.backUs);
-        Grace grace = unseen && (!quiet || hasLostConsumer(held)) ? UNSEEN : held.grace;
-        long waitedUs = patience.waitedUs(held.backUs) - (quiet ? grace.ms : grace.nodeLostMs) * 1_000;
+        boolean unseen = next.count > held.count + 1 && (!quiet || hasLostConsumer(held));
+        if (lateUs(held, unseen ? UNSEEN : held.grace) <= 0) {
+            return 0;
+        }
+        RecentDeliveries others = recent(held.hand);
+        boolean heldUp = !quiet && others.longestSilenceUs(next.hand, held.backUs, nowUs) > patience.boundUs() / 2;
+        long turnUs = others.servedOlderUntilUs(held.backUs, held.lane, held.number);
+        return Math.min(
+                lateUs(held, unseen || heldUp ? UNSEEN : held.grace), patience.waitedUs(turnUs) - patience.boundUs());
+    }
+
+    private long lateUs(Held held, Grace grace) {
+        long graceMs = patience.isQuietSince(held.backUs) ? grace.ms : grace.nodeLostMs;
+        long waitedUs = patience.waitedUs(held.backUs) - graceMs * 1_000;
         if (held.lane.byKey()) {
             waitedUs = Math.min(waitedUs, patience.waitedUs(key(held).movedUs));
         }
         return waitedUs - patience.boundUs();
+    }
+
+    private RecentDeliveries recent(Hand hand) {
+        return recent.computeIfAbsent(hand.seat.source(), source -> new RecentDeliveries(patience));
     }
 
     /** Whether its queue had a lost consumer to deliver it to. */

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>After its first delivery a message is followed until a consumer is done with it: see {@link Custody}.
  * </ol>
  *
- * <p>A message costs three bytes here; all else is in the journal. Safe for any thread.
+ * <p>A message costs seven bytes here; all else is in the journal. Safe for any thread.
  */
 final class Judge {
     private static final int KEPT_PER_KIND = 20;
@@ -112,8 +112,7 @@ final class Judge {
 
     synchronized void confirmed(ProducerHistory lane, int number) {
         write(Event.CONFIRMED, 0, lane, number, 0);
-        firstOutcome(lane, number, lane.confirm(number));
-        confirmed++;
+        firstOutcome(lane, number, lane.confirm(number, (int) ++confirmed));
         if (!lane.isSeen(number)) {
             confirmedUnseen++;
         }

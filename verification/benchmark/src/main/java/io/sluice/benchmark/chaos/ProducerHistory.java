@@ -4,7 +4,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one producer publishes to one queue, numbered from 0, and what became of each message, in three bytes a message.
+ * What one producer publishes to one queue, numbered from 0, and what became of each message, in seven bytes a message.
  * Each subscription of a topic has a lane of its own with the same messages.
  *
  * <p><em>Confined to:</em> the lock of its {@link Judge}.
@@ -29,6 +29,9 @@ final class ProducerHistory {
     private final int[] highestOfKey = new int[KEYS];
     private byte[] outcomes = new byte[1 << 10];
     private char[] countsSeen = new char[1 << 10];
+    /** How many confirms of all lanes there were up to that of the message; 0 while it has none. */
+    private int[] confirmOrder = new int[1 << 10];
+
     private int published;
     private int publishedWithMajority = Integer.MAX_VALUE;
 
@@ -77,6 +80,7 @@ final class ProducerHistory {
         if (published == outcomes.length) {
             outcomes = Arrays.copyOf(outcomes, 2 * published);
             countsSeen = Arrays.copyOf(countsSeen, 2 * published);
+            confirmOrder = Arrays.copyOf(confirmOrder, 2 * published);
         }
         return published++;
     }
@@ -99,7 +103,8 @@ final class ProducerHistory {
     }
 
     /** @return whether it is the first outcome */
-    boolean confirm(int number) {
+    boolean confirm(int number, int order) {
+        confirmOrder[number] = order;
         return outcome(number, CONFIRMED);
     }
 
@@ -119,6 +124,10 @@ final class ProducerHistory {
 
     boolean isConfirmed(int number) {
         return (outcomes[number] & CONFIRMED) != 0;
+    }
+
+    boolean isConfirmedBefore(int number, ProducerHistory other, int otherNumber) {
+        return isConfirmed(number) && confirmOrder[number] < other.confirmOrder[otherNumber];
     }
 
     boolean isRefused(int number) {

@@ -7,6 +7,7 @@ import io.sluice.benchmark.chaos.Custody.Hand;
 import io.sluice.benchmark.chaos.Custody.Held;
 import io.sluice.benchmark.chaos.Violation.Kind;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** By when a message has to come again. */
@@ -96,6 +97,43 @@ final class LatenessTest extends PlantedHistory {
         finish(heir, plain, 1, 2);
         assertThat(judge.isClean()).as("%s", judge.violations()).isTrue();
         finish(heir, plain, 0, 2);
+        hasOnly(Kind.LATE, 1);
+    }
+
+    @Test
+    void aMessageMayWaitBehindOlderOnesButNotBehindNewerOnes() {
+        clockUs.addAndGet(QUIET_US);
+        publish(plain, 7);
+        List<Held> taken = IntStream.range(0, 7)
+                .mapToObj(number -> take(plainHand, plain, number, 1))
+                .toList();
+        taken.forEach(held -> judge.returned(held, 0));
+
+        for (int number : List.of(0, 1, 2, 6)) {
+            clockUs.addAndGet(BOUND_US * 2 / 3);
+            finish(plainHand, plain, number, 2);
+        }
+        assertThat(judge.isClean()).as("%s", judge.violations()).isTrue();
+        clockUs.addAndGet(BOUND_US * 2 / 3);
+        List.of(3, 4, 5).forEach(number -> finish(plainHand, plain, number, 2));
+
+        hasOnly(Kind.LATE, 3);
+    }
+
+    @Test
+    void aRedeliveryMayWaitAtTheNodeOfAConsumerThatAFaultKeepsSilent() {
+        publish(plain, 2);
+        for (int number = 0; number < 2; number++) {
+            assertThat(judge.isClean()).as("%s", judge.violations()).isTrue();
+            Held held = take(plainHand, plain, number, 1);
+            judge.returned(held, 0);
+            judge.returnApplied(held, 0);
+            clockUs.addAndGet(2 * BOUND_US);
+            finish(plainHand, plain, number, 2);
+            // The second time there is no fault.
+            clockUs.addAndGet(QUIET_US);
+        }
+
         hasOnly(Kind.LATE, 1);
     }
 
