@@ -3,7 +3,6 @@ package io.sluice.gateway.link;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.ssl.SslHandler;
 import io.sluice.gateway.api.Channels;
@@ -58,12 +57,32 @@ public final class TlsAnswers extends ChannelDuplexHandler {
         return answerCount > MOST_AT_ONCE;
     }
 
-    /** TLS encrypts and writes the application's data when it is flushed. */
-    private final class DataFlushes extends ChannelOutboundHandlerAdapter {
+    /**
+     * TLS encrypts and writes the application's data when it is flushed. It also does so when it reads the next record,
+     * so nothing may be left by then.
+     */
+    private final class DataFlushes extends ChannelDuplexHandler {
+        private boolean unflushed;
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object data) {
+            context.fireChannelRead(data);
+            if (unflushed) {
+                flush(context);
+            }
+        }
+
+        @Override
+        public void write(ChannelHandlerContext context, Object data, ChannelPromise written) {
+            unflushed = true;
+            var unused = context.write(data, written);
+        }
+
         @Override
         public void flush(ChannelHandlerContext context) {
             boolean before = sendsData;
             sendsData = true;
+            unflushed = false;
             try {
                 context.flush();
             } finally {

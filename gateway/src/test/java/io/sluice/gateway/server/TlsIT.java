@@ -1,5 +1,6 @@
 package io.sluice.gateway.server;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,8 +17,11 @@ import io.sluice.protocol.frame.ProducerOpened;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.ProvidedBy;
 import io.vertx.junit5.VertxTest;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -26,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.util.Base64;
+import java.util.Scanner;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
@@ -144,6 +149,49 @@ final class TlsIT {
                 assertThatThrownBy(() -> ask(client, 50, socket::startHandshake))
                         .isInstanceOfAny(IOException.class, AssertionError.class);
             }
+        }
+    }
+
+    @Test
+    void answersToRequestsThatArriveTogetherAreNotTakenForKeyUpdates() throws Exception {
+        KeyStore store = makeKeyStore();
+        try (TestGateway node = new TestGateway(vertx, TestSettings.tls(certOf(store), keyOf(store)), 1);
+                CorkedSocket plain = new CorkedSocket(node.gateway.httpPort());
+                SSLSocket socket = (SSLSocket)
+                        trusting(store).getSocketFactory().createSocket(plain, "127.0.0.1", plain.getPort(), true)) {
+            socket.startHandshake();
+            Scanner answers = new Scanner(socket.getInputStream(), US_ASCII);
+            for (int round = 0; round < 30; round++) {
+                for (int i = 0; i < 5; i++) {
+                    plain.corked = i < 4;
+                    socket.getOutputStream().write("GET /v1/x HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(US_ASCII));
+                }
+                for (int i = 0; i < 5; i++) {
+                    assertThat(answers.findWithinHorizon("routes /v", 0)).isNotNull();
+                }
+            }
+        }
+    }
+
+    /** Sends several TLS records in one packet. */
+    private static final class CorkedSocket extends Socket {
+        private boolean corked;
+
+        CorkedSocket(int port) throws IOException {
+            super("127.0.0.1", port);
+            setSoTimeout(30_000);
+        }
+
+        @Override
+        public OutputStream getOutputStream() throws IOException {
+            return new BufferedOutputStream(super.getOutputStream()) {
+                @Override
+                public synchronized void flush() throws IOException {
+                    if (!corked) {
+                        super.flush();
+                    }
+                }
+            };
         }
     }
 
