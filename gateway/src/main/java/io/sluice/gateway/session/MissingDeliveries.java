@@ -93,9 +93,10 @@ final class MissingDeliveries {
         if (delivered.settledFrames() < repeatedFrames) {
             return true;
         }
-        if (doubted || delivered.previousTag() > deliveries.receivedTag()) {
-            // A repeated delivery leaves no gap behind it.
-            doubted &= lastTag(delivered) <= deliveries.receivedTag();
+        boolean afterGap = delivered.previousTag() > deliveries.receivedTag();
+        if (doubted || afterGap) {
+            // A repeated delivery leaves no gap behind it, and an old answer may still come to close this one.
+            doubted &= lastTag(delivered) <= deliveries.receivedTag() || (afterGap && asked);
             return follows(delivered);
         }
         if (!deliveries.take(delivered)) {
@@ -181,6 +182,10 @@ final class MissingDeliveries {
     }
 
     private void ask(long lastTag) {
+        if (awaitsRepeated) {
+            // The answer would be dropped, and asked for again without end.
+            return;
+        }
         asked = true;
         upToTag = lastTag;
         commands.ask(epoch, deliveries.receivedTag(), lastTag);

@@ -307,6 +307,12 @@ final class LostMessagesTest extends ClientOfLossyShard {
         Client back =
                 harness.new Client(new FakeLink("10.0.0.2")).send(TestClient.connect("acme", "key-of-acme", token));
         back.send(new ResumeConsumer(7, id, 2, 10, 0, "orders/created", 1));
+        int asks = harness.shards.asks();
+        for (int i = 0; i < 10; i++) {
+            harness.shards.tellStates();
+            harness.time.pass(300);
+        }
+        assertThat(harness.shards.asks()).as("bodies that were read in vain").isEqualTo(asks);
         assertThat(back.link.all(Deliver.class)).isEmpty();
         back.send(new Ack(back.link.last(Subscribed.class).handle(), Ranges.of(1, 1)));
         assertThat(back.link.all(Deliver.class)).extracting(Deliver::firstTag).containsExactly(3L, 4L);
