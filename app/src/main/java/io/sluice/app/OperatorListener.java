@@ -6,8 +6,11 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,31 +21,60 @@ final class OperatorListener {
     /** They use file descriptors of the reserve for the log. */
     private static final int MOST_CONNECTIONS = 64;
 
-    private final AtomicInteger connectionCount = new AtomicInteger();
+    /** Those that have shown no valid token, the oldest first. */
+    private final Set<HttpConnection> strangers = new LinkedHashSet<>();
 
-    private OperatorListener() {}
+    private final Set<HttpConnection> members = new HashSet<>();
+    private final OperatorRoutes routes;
+
+    private OperatorListener(OperatorRoutes routes) {
+        this.routes = routes;
+    }
 
     /** Does nothing unless {@code admin.host} is set. */
     static void start(Vertx vertx, SluiceConfig.AdminSettings admin, OperatorRoutes routes) throws IOException {
         if (admin.host().isEmpty()) {
             return;
         }
+        OperatorListener listener = new OperatorListener(routes);
         HttpServer server = vertx.createHttpServer(new HttpServerOptions()
                         .setHost(admin.host())
                         .setPort(admin.port())
                         .setIdleTimeout(IDLE_SECONDS)
                         .setHttp2ClearTextEnabled(false))
-                .connectionHandler(new OperatorListener()::accept)
-                .requestHandler(routes::all);
+                .connectionHandler(listener::accept)
+                .requestHandler(listener::serve);
         StartStep.await("binding admin.host " + admin.host() + ", admin.port " + admin.port(), server.listen());
         LOG.info("the operator's paths are at http://{}:{}", admin.host(), server.actualPort());
     }
 
-    private void accept(HttpConnection connection) {
+    /** At the limit the oldest stranger goes, so that strangers cannot lock the operator out. */
+    private synchronized void accept(HttpConnection connection) {
         HttpIntake.install(connection);
-        connection.closeHandler(closed -> connectionCount.decrementAndGet());
-        if (connectionCount.incrementAndGet() > MOST_CONNECTIONS) {
-            connection.close();
+        connection.closeHandler(closed -> forget(connection));
+        strangers.add(connection);
+        if (strangers.size() + members.size() > MOST_CONNECTIONS) {
+            HttpConnection oldest = strangers.iterator().next();
+            strangers.remove(oldest);
+            oldest.close();
         }
+    }
+
+    private synchronized void forget(HttpConnection connection) {
+        strangers.remove(connection);
+        members.remove(connection);
+    }
+
+    private synchronized void trust(HttpConnection connection) {
+        if (strangers.remove(connection)) {
+            members.add(connection);
+        }
+    }
+
+    private void serve(HttpServerRequest request) {
+        if (routes.isAdmitted(request)) {
+            trust(request.connection());
+        }
+        routes.all(request);
     }
 }

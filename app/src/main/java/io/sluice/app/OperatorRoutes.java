@@ -54,13 +54,18 @@ final class OperatorRoutes {
         this.admin = admin;
     }
 
+    boolean isAdmitted(HttpServerRequest request) {
+        String given = request.getHeader(HttpHeaders.AUTHORIZATION);
+        return given != null && admits.test(given);
+    }
+
     /** Every path. A wrong token is answered like a wrong key: later, the more of them come from its address. */
     void all(HttpServerRequest request) {
-        String given = request.getHeader(HttpHeaders.AUTHORIZATION);
-        if (given != null && admits.test(given)) {
+        if (isAdmitted(request)) {
             serve(request);
             return;
         }
+        String given = request.getHeader(HttpHeaders.AUTHORIZATION);
         boolean unread = leaveBodyUnread(request);
         long delayMs =
                 given == null ? 0 : wrongTokens.delayMs(request.remoteAddress().hostAddress(), System.nanoTime());

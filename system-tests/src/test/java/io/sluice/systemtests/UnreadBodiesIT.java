@@ -53,14 +53,15 @@ class UnreadBodiesIT {
     }
 
     @Test
-    void theOperatorsListenerTakesFewConnections() throws Exception {
+    void theOperatorsListenerClosesTheOldestStrangersForNewClients() throws Exception {
         List<Socket> silent = new ArrayList<>();
         try {
             for (int i = 0; i < 100; i++) {
                 silent.add(new Socket(operator().getHost(), operator().getPort()));
             }
-            silent.get(99).setSoTimeout(30_000);
-            assertThat(silent.get(99).getInputStream().read()).isEqualTo(-1);
+            silent.get(0).setSoTimeout(30_000);
+            assertThat(silent.get(0).getInputStream().read()).isEqualTo(-1);
+            assertThat(operator().resolve("/healthz").toURL().openStream()).hasContent("{\"status\":\"up\"}");
         } finally {
             for (Socket socket : silent) {
                 socket.close();
