@@ -55,6 +55,17 @@ class LauncherTest {
     }
 
     @Test
+    void givesANodeOneCollectorThatItsJavaHas() throws Exception {
+        String prints = "echo \"$@\"";
+        String lacksShenandoah = "case \"$*\" in *Shenandoah*) exit 1 ;; esac; " + prints;
+        assertThat(run(prints, "sh ./sluice up")).contains("+UseShenandoahGC").doesNotContain("G1");
+        assertThat(run(lacksShenandoah, "sh ./sluice up")).contains("+UseG1GC");
+        assertThat(run(prints, "SLUICE_JAVA_OPTS='-XX:+UseZGC -Da=b' sh ./sluice up"))
+                .contains("+UseZGC")
+                .doesNotContain("Shenandoah", "G1");
+    }
+
+    @Test
     void helpFindsTheCommandsOfTheNodeToo() throws Exception {
         String java = "for word; do last=\"$before $word\" before=$word; done; echo \"$last\"";
         assertThat(run(java, "sh ./sluice help up")).isEqualTo("up --help\n");

@@ -4,6 +4,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * How to start a {@link LocalNode}. Immutable.
@@ -19,7 +22,8 @@ import java.util.List;
 public record LocalNodeSpec(
         String classPath, String heap, Path data, List<String> jvmFlags, List<String> flags, List<String> prefix) {
     private static final int NATIVE_ACCESS_FLAGS_SINCE = 24;
-    private static final int GENERATIONAL_ZGC_SINCE = 23;
+    private static final Predicate<String> COLLECTOR =
+            Pattern.compile("-XX:\\+Use\\w+GC").asMatchPredicate();
 
     public LocalNodeSpec {
         jvmFlags = List.copyOf(jvmFlags);
@@ -69,16 +73,20 @@ public record LocalNodeSpec(
             command.add("--sun-misc-unsafe-memory-access=allow");
             command.add("--enable-native-access=ALL-UNNAMED");
         }
-        // As the launcher does: short pauses count for more than the last bit of throughput.
-        if (jvmFlags.stream().noneMatch(flag -> flag.matches("-XX:\\+Use\\w+GC"))) {
-            command.add(
-                    Runtime.version().feature() >= GENERATIONAL_ZGC_SINCE ? "-XX:+UseZGC" : "-XX:MaxGCPauseMillis=10");
-        }
+        command.addAll(launcherOptions());
         command.addAll(sharedClasses());
         command.addAll(jvmFlags);
         command.addAll(List.of("-cp", classPath, "io.sluice.app.Main", "up", "--data", data.toString()));
         command.addAll(flags);
         return command;
+    }
+
+    /** What the launcher gives a node. A JVM refuses two collectors, so one in the flags replaces the launcher's. */
+    private List<String> launcherOptions() {
+        boolean ownCollector = jvmFlags.stream().anyMatch(COLLECTOR);
+        return Stream.of(System.getProperty("sluice.node.options", "").split(" "))
+                .filter(option -> !option.isEmpty() && !(ownCollector && COLLECTOR.test(option)))
+                .toList();
     }
 
     /**

@@ -50,7 +50,7 @@ final class ChaosCluster implements AutoCloseable {
         LocalNodeSpec node = new LocalNodeSpec(
                 classPath + File.pathSeparator + ownClasses(), options.heap(), folder, List.of(), List.of());
         LocalCluster.Spec spec = new LocalCluster.Spec(node, options.nodes(), 0)
-                .withJvmFlags(List.of("-XX:-UseZGC", "-XX:+UseSerialGC"))
+                .withJvmFlags(List.of("-XX:+UseSerialGC"))
                 // Nodes that live for a minute gain nothing from the optimising compiler.
                 .withJvmFlags(options.runMs() == 0 ? List.of("-XX:TieredStopAtLevel=1") : List.of())
                 .withJvmFlags(List.of("-Dsluice.fileLayer=" + FaultyFiles.class.getName()))
