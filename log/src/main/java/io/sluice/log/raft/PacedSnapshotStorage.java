@@ -76,6 +76,13 @@ final class PacedSnapshotStorage extends LocalSnapshotStorage {
                 return Set.copyOf(super.listFiles());
             }
         };
+        try {
+            // The copier links the segments that this replica has into it, but does not make it.
+            Files.createDirectories(temporary.resolve(PinnedSegments.FOLDER));
+        } catch (IOException e) {
+            LOG.error("cannot make the folder for a snapshot, {}", temporary, e);
+            return null;
+        }
         return writer.init(null) ? writer : null;
     }
 

@@ -8,12 +8,29 @@ import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class PacedSnapshotStorageTest {
     @TempDir
-    static Path folder;
+    private Path folder;
+
+    private PacedSnapshotStorage storage;
+
+    @BeforeEach
+    void open() {
+        storage = new PacedSnapshotStorage(
+                folder.toString(), new RaftOptions(), new SnapshotPace(1 << 20, System::nanoTime));
+        assertThat(storage.init(null)).isTrue();
+    }
+
+    /** Without it, JRaft's copier logs an error for each segment that the replica has, and fetches it again. */
+    @Test
+    void aCopyBeginsWithTheFolderIntoWhichSegmentsAreLinked() {
+        assertThat(Path.of(storage.create(false).getPath(), PinnedSegments.FOLDER))
+                .isDirectory();
+    }
 
     /**
      * As JRaft's copier does with what an interrupted copy left: with its own set of names it failed, and the replica
@@ -21,9 +38,6 @@ final class PacedSnapshotStorageTest {
      */
     @Test
     void filesOfABrokenOffCopyCanBeTakenAwayWhileTheyAreWalkedThrough() throws IOException {
-        PacedSnapshotStorage storage = new PacedSnapshotStorage(
-                folder.toString(), new RaftOptions(), new SnapshotPace(1 << 20, System::nanoTime));
-        assertThat(storage.init(null)).isTrue();
         LocalSnapshotWriter brokenOff = (LocalSnapshotWriter) storage.create(true);
         for (String name : new String[] {"a", "b", "c"}) {
             Files.createFile(folder.resolve("temp").resolve(name));
