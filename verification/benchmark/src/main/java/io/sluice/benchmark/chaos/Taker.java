@@ -14,11 +14,16 @@ final class Taker {
     private final Judge.Seat seat;
     private final SplittableRandom random;
     private final ScheduledExecutorService later;
+    private final boolean stays;
     private int lives;
     private @Nullable Life life;
 
-    /** @param number tells consumers apart, and with which client each begins */
-    Taker(Stage stage, Feeder.Where where, int number, ScheduledExecutorService later, long seed) {
+    /**
+     * @param number tells consumers apart, and with which client each begins
+     * @param stays whether it is always a Java client, which finds another node by itself, and is never made to crash
+     */
+    Taker(Stage stage, Feeder.Where where, int number, boolean stays, ScheduledExecutorService later, long seed) {
+        this.stays = stays;
         this.stage = stage;
         this.where = where;
         this.later = later;
@@ -32,11 +37,15 @@ final class Taker {
     void begin(int node) {
         Feeder.Where there = where.at(node);
         Decisions decisions = new Decisions(stage, seat, there, random.split(), later);
-        life = switch (lives++ % 4) {
+        life = switch (stays ? 1 : lives++ % 4) {
             case 0 -> new JsonLife(stage, there, decisions);
             case 2 -> where.isTopic() ? new JavaLife(stage, there, decisions) : new PullLife(stage, there, decisions);
             default -> new JavaLife(stage, there, decisions);
         };
+    }
+
+    boolean stays() {
+        return stays;
     }
 
     boolean isAlive() {

@@ -58,9 +58,7 @@ final class Workload implements AutoCloseable {
                 Where json = new Where(producers.size(), tenant, key, group, random.nextInt(nodes));
                 producers.add(new JsonFeeder(stage, producing, json, each));
                 for (String subscription : json.isTopic() ? Admin.SUBSCRIPTIONS : List.of("")) {
-                    for (int i = 0; i < TAKERS_PER_QUEUE; i++) {
-                        take(json.with(subscription));
-                    }
+                    consume(json.with(subscription));
                 }
             }
             take(new Where(producers.size(), tenant, key, Admin.PLAIN, Admin.DONE, "", 0));
@@ -80,8 +78,22 @@ final class Workload implements AutoCloseable {
         feeding.forEach(Thread::start);
     }
 
+    private void consume(Where where) {
+        for (int i = 0; i < TAKERS_PER_QUEUE; i++) {
+            take(where);
+        }
+        if (where.isSteady()) {
+            // Its pauses are judged, so it must never be without a consumer.
+            take(where, true);
+        }
+    }
+
     private void take(Where where) {
-        takers.add(new Taker(stage, where, takers.size(), later, random.nextLong()));
+        take(where, false);
+    }
+
+    private void take(Where where, boolean stays) {
+        takers.add(new Taker(stage, where, takers.size(), stays, later, random.nextLong()));
     }
 
     /** Some producers reconnect, each to its own node if possible. */
@@ -104,8 +116,9 @@ final class Workload implements AutoCloseable {
             } catch (InterruptedException e) {
                 return;
             }
-            if (!calm) {
-                takers.get(random.nextInt(takers.size())).die(random.nextBoolean());
+            Taker chosen = takers.get(random.nextInt(takers.size()));
+            if (!calm && !chosen.stays()) {
+                chosen.die(random.nextBoolean());
             }
         }
         takers.forEach(taker -> taker.die(false));
