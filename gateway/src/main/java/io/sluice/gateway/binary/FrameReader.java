@@ -3,6 +3,7 @@ package io.sluice.gateway.binary;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.sluice.gateway.spi.Backlog;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.Inflow;
@@ -79,7 +80,7 @@ final class FrameReader implements WireReceiver {
     private void serve(ByteBuf bytes) {
         frameCount = 0;
         int from = bytes.readerIndex();
-        BadFrame bad = decoder.decode(bytes, this::accept);
+        BadFrame bad = decoder.decodeCopies(bytes, this::accept);
         share.served(frameCount, bytes.readerIndex() - from);
         if (bad != null) {
             if (bad.offset() == 0 && HttpByMistake.isRequest(bytes, from)) {
@@ -121,7 +122,7 @@ final class FrameReader implements WireReceiver {
             goesOnLater = true;
             share.goOnLater(goOn);
         }
-        waiting.addLast(bytes);
+        waiting.addLast(Unpooled.copiedBuffer(bytes));
         waitingBytes += bytes.readableBytes();
         if (!inflow.postpone(bytes.readableBytes(), waitingBytes)) {
             drop();

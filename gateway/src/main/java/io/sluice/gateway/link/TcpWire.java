@@ -3,6 +3,7 @@ package io.sluice.gateway.link;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.util.ReferenceCountUtil;
 import io.sluice.config.SluiceConfig.GatewaySettings;
 import io.sluice.gateway.api.Channels;
 import io.sluice.gateway.memory.ConnectionMemory;
@@ -12,7 +13,6 @@ import io.sluice.gateway.spi.Outflow;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.gateway.spi.WireReceiver;
 import io.vertx.core.Future;
-import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
 import java.util.function.LongSupplier;
@@ -48,7 +48,14 @@ public final class TcpWire implements Wire {
     public void open(ClientConnection connection, WireReceiver receiver) {
         outflow.whenWritable(connection::writable);
         ReadSizes.bound(channel(), inflow::mostReadBytes);
-        socket.handler(bytes -> Guard.serve(this, () -> receiver.read(((BufferInternal) bytes).getByteBuf())));
+        // The plain handler would get a copy on the heap. The socket is never paused, so Vert.x queues none of these.
+        socket.messageHandler(bytes -> {
+            try {
+                Guard.serve(this, () -> receiver.read((ByteBuf) bytes));
+            } finally {
+                ReferenceCountUtil.release(bytes);
+            }
+        });
         socket.closeHandler(end -> {
             inflow.close();
             receiver.closed();

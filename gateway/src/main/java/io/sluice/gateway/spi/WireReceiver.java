@@ -8,7 +8,7 @@ import io.netty.buffer.ByteBuf;
  * <p><em>Confined to:</em> the connection's event loop.
  */
 public interface WireReceiver {
-    /** The next bytes of the client; of a WebSocket without the bounds of messages. Takes the buffer over. */
+    /** The next bytes of the client; of a WebSocket without the bounds of messages. Valid only during the call. */
     default void read(ByteBuf bytes) {
         throw new IllegalStateException("the protocol declared no endpoint for bytes");
     }

@@ -60,6 +60,8 @@ final class FrameReaderTest {
             ByteBuf bytes = Unpooled.buffer();
             IntStream.range(first, first + count).forEach(i -> FrameEncoder.encode(new SetPrefetch(1, i, 0), bytes));
             reader.read(bytes);
+            // As the pool does that lent it.
+            bytes.setZero(0, bytes.writerIndex());
             return this;
         }
 

@@ -1,6 +1,7 @@
 package io.sluice.protocol.frame;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.sluice.protocol.frame.FrameType.Sender;
 import java.util.function.Consumer;
@@ -11,8 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It neither retains nor releases what it is fed. Messages in a frame are views of the fed buffer or, when a frame
  * came in pieces, of a heap buffer of its own that is used for no other frame. So with unpooled buffers (as Vert.x
- * hands them out) frames stay valid as long as they are reachable. With pooled ones they must be used or copied before
- * the buffer is released.
+ * hands them out) frames stay valid as long as they are reachable. Pooled ones need {@link #decodeCopies}.
  *
  * <p><em>Invariants:</em> never throws for what a peer sent; holds at most one incomplete frame and at most twice the
  * bytes received of it, whatever length was announced, unless {@link #expectWhole} allows more; after a {@link
@@ -98,13 +98,25 @@ public final class FrameDecoder {
      *     nothing
      */
     public @Nullable BadFrame decode(ByteBuf in, Consumer<Frame> frames) {
+        return decode(in, frames, false);
+    }
+
+    /** As {@link #decode}, but no frame refers to {@code in}. */
+    public @Nullable BadFrame decodeCopies(ByteBuf in, Consumer<Frame> frames) {
+        return decode(in, frames, true);
+    }
+
+    private @Nullable BadFrame decode(ByteBuf in, Consumer<Frame> frames, boolean copy) {
         paused = false;
         while (in.isReadable() && broken == null && !paused) {
             if (partial != null) {
                 continuePartial(partial, in, frames);
             } else if (wholeFrame(in)) {
                 int length = in.getInt(in.readerIndex());
-                decodeWhole(in, in.readerIndex(), length, frames);
+                ByteBuf frame = copy
+                        ? Unpooled.wrappedBuffer(ByteBufUtil.getBytes(in, in.readerIndex(), LENGTH_BYTES + length))
+                        : in;
+                decodeWhole(frame, frame.readerIndex(), length, frames);
                 in.skipBytes(Math.min(LENGTH_BYTES + length, in.readableBytes()));
             } else if (broken == null) {
                 partial = Unpooled.buffer(Math.max(LENGTH_BYTES, in.readableBytes()));

@@ -51,6 +51,20 @@ class FrameCodecTest {
     }
 
     @Test
+    void copiesStayValidWhenTheBufferIsUsedAgain() {
+        ByteBuf stream = encodeAll(framesOf(Sender.CLIENT, 42));
+        ByteBuf pooled = Unpooled.buffer();
+        List<Frame> got = new ArrayList<>();
+        FrameDecoder decoder = new FrameDecoder(Sender.CLIENT, MAX_BYTES);
+        for (ByteBuf rest = stream.duplicate(); rest.isReadable(); ) {
+            pooled.clear().writeBytes(rest, Math.min(1_000, rest.readableBytes()));
+            assertThat(decoder.decodeCopies(pooled, got::add)).isNull();
+            pooled.setZero(0, pooled.capacity());
+        }
+        assertThat(encodeAll(got)).isEqualTo(stream);
+    }
+
+    @Test
     void yieldsTheSameFramesForEverySplitPoint() {
         for (Sender sender : List.of(Sender.CLIENT, Sender.SERVER)) {
             List<Frame> frames = framesOf(sender, 42);
