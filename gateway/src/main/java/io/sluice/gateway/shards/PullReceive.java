@@ -36,6 +36,8 @@ public final class PullReceive implements RetransmissionTimer.Requester {
     private boolean sent;
     private boolean repeated;
     private int repeats;
+    /** The next answer may have waited in a frozen node until its leases ended. The shard repeats no such answer. */
+    private boolean doubted;
 
     /** What a client asks for; see {@link io.sluice.protocol.frame.Receive}. */
     public record Wish(long queueId, String subscription, int maxMessages, int maxBytes, int waitMs, int leaseMs) {}
@@ -144,7 +146,10 @@ public final class PullReceive implements RetransmissionTimer.Requester {
     }
 
     private void received(Received received) {
-        if (!received.parts().isEmpty()) {
+        if (!received.parts().isEmpty() && doubted) {
+            doubted = false;
+            repeat();
+        } else if (!received.parts().isEmpty()) {
             answer = client == null ? null : received;
             complete();
         } else if (client != null && repeated) {
@@ -241,6 +246,8 @@ public final class PullReceive implements RetransmissionTimer.Requester {
 
     @Override
     public void leaderChanged() {
+        doubted = sent;
+        answer = null;
         repeat();
     }
 

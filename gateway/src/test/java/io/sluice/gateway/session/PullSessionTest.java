@@ -242,6 +242,20 @@ class PullSessionTest {
         assertThat(client.link.all(Received.class)).hasSize(2);
     }
 
+    @Test
+    void anAnswerAfterASilenceReachesTheClientOnlyWhenTheShardRepeatsIt() {
+        client.send(receive(1, 1, 1_000));
+        harness.shards.announce(new ShardEvent.ContactRegained(0));
+        harness.time.run();
+        harness.shards.drop(CommandType.RECEIVE, 1);
+        publish("a");
+        assertThat(client.link.all(Received.class)).isEmpty();
+
+        pass(3_000);
+
+        assertThat(bodies(client.link.last(Received.class))).containsExactly("a");
+    }
+
     /** It is sent anew in the same turn, and before the other one. */
     @Test
     void aRequestBesideOneThatIsAskedAnewIsServed() {
