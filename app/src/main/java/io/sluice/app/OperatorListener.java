@@ -21,7 +21,7 @@ final class OperatorListener {
     /** They use file descriptors of the reserve for the log. */
     private static final int MOST_CONNECTIONS = 64;
 
-    /** Those that have shown no valid token, the oldest first. */
+    /** Those that have not shown the admin token, the oldest first. */
     private final Set<HttpConnection> strangers = new LinkedHashSet<>();
 
     private final Set<HttpConnection> members = new HashSet<>();
@@ -56,7 +56,8 @@ final class OperatorListener {
         if (strangers.size() + members.size() > MOST_CONNECTIONS) {
             HttpConnection oldest = strangers.iterator().next();
             strangers.remove(oldest);
-            oldest.close();
+            // Closing it in order would wait for it to read its answers.
+            HttpIntake.abort(oldest);
         }
     }
 
@@ -72,7 +73,7 @@ final class OperatorListener {
     }
 
     private void serve(HttpServerRequest request) {
-        if (routes.isAdmitted(request)) {
+        if (routes.isFromOperator(request)) {
             trust(request.connection());
         }
         routes.all(request);

@@ -54,18 +54,17 @@ final class OperatorRoutes {
         this.admin = admin;
     }
 
-    boolean isAdmitted(HttpServerRequest request) {
-        String given = request.getHeader(HttpHeaders.AUTHORIZATION);
-        return given != null && admits.test(given);
+    boolean isFromOperator(HttpServerRequest request) {
+        return token.authorizes(request.getHeader(HttpHeaders.AUTHORIZATION));
     }
 
     /** Every path. A wrong token is answered like a wrong key: later, the more of them come from its address. */
     void all(HttpServerRequest request) {
-        if (isAdmitted(request)) {
+        String given = request.getHeader(HttpHeaders.AUTHORIZATION);
+        if (given != null && admits.test(given)) {
             serve(request);
             return;
         }
-        String given = request.getHeader(HttpHeaders.AUTHORIZATION);
         boolean unread = leaveBodyUnread(request);
         long delayMs =
                 given == null ? 0 : wrongTokens.delayMs(request.remoteAddress().hostAddress(), System.nanoTime());
@@ -143,7 +142,7 @@ final class OperatorRoutes {
     }
 
     private void metrics(HttpServerRequest request) {
-        if (!token.authorizes(request.getHeader(HttpHeaders.AUTHORIZATION))) {
+        if (!isFromOperator(request)) {
             request.response().putHeader("WWW-Authenticate", "Bearer");
             problem(request, 401, "Unauthenticated", "/metrics needs Authorization: Bearer <admin token>");
             return;

@@ -48,6 +48,11 @@ public final class HttpIntake extends ChannelDuplexHandler {
         install(((ConnectionBase) connection).channelHandlerContext());
     }
 
+    /** Closes at once, whatever is still unsent. */
+    public static void abort(HttpConnection connection) {
+        Channels.abort(((ConnectionBase) connection).channel());
+    }
+
     static void install(ChannelHandlerContext vertx) {
         HttpIntake intake = new HttpIntake(vertx);
         String decoder = vertx.pipeline().context(HttpRequestDecoder.class).name();
