@@ -63,6 +63,9 @@ class LauncherTest {
         assertThat(run(prints, "SLUICE_JAVA_OPTS='-XX:+UseZGC -Da=b' sh ./sluice up"))
                 .contains("+UseZGC")
                 .doesNotContain("Shenandoah", "G1");
+        assertThat(run(prints, "JAVA_TOOL_OPTIONS=-XX:+UseZGC sh ./sluice up")).doesNotContain("Shenandoah", "G1");
+        assertThat(run(prints, "SLUICE_JAVA_OPTS='-XX:+UseNUMA -XX:+DisableExplicitGC' sh ./sluice up"))
+                .contains("+UseShenandoahGC");
     }
 
     @Test
