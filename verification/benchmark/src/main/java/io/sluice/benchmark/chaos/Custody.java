@@ -14,9 +14,9 @@ import java.util.Set;
  * returned, or held when it died, must come again in time. A key belongs to one consumer at a time, and its messages
  * are finished in order: returning one returns those behind it, and a later ack of these has no effect.
  *
- * <p>Three things may be with a lost consumer without the judge having seen it, and get such a consumer's grace: a
- * delivery that was on its way, which shows as a skipped count; a delivery to a consumer that a fault kept silent; and
- * a return that is not known to be applied. A message is not late while older ones of its queue go first.
+ * <p>Two things may be with a lost consumer without the judge having seen it, and get such a consumer's grace. One is a
+ * delivery that was on its way, which shows as a skipped count. The other is a return that is not known to be applied.
+ * A message is not late while older ones of its queue go first, or while a fault keeps its next consumer alone silent.
  *
  * <p><em>Confined to:</em> the lock of its {@link Judge}.
  */
@@ -164,7 +164,7 @@ final class Custody {
             judgeKey(held);
         }
         if (before != null) {
-            supersede(before, held, nowUs);
+            supersede(before, held);
         }
         recent(hand).add(nowUs, hand, lane, number);
         hand.holds.add(held);
@@ -187,9 +187,9 @@ final class Custody {
     }
 
     /** The message was delivered again. */
-    private void supersede(Held before, Held next, long nowUs) {
+    private void supersede(Held before, Held next) {
         if (before.state == State.BACK) {
-            long lateUs = lateUs(before, next, nowUs);
+            long lateUs = lateUs(before, next);
             if (lateUs > 0) {
                 violation(Kind.LATE, before.lane, before.number, "came again %.1f s too late".formatted(lateUs / 1e6));
             }
@@ -199,17 +199,17 @@ final class Custody {
         remove(before);
     }
 
-    private long lateUs(Held held, Held next, long nowUs) {
+    private long lateUs(Held held, Held next) {
         boolean quiet = patience.isQuietSince(held.backUs);
         boolean unseen = next.count > held.count + 1 && (!quiet || hasLostConsumer(held));
-        if (lateUs(held, unseen ? UNSEEN : held.grace) <= 0) {
+        long lateUs = lateUs(held, unseen ? UNSEEN : held.grace);
+        if (lateUs <= 0) {
             return 0;
         }
         RecentDeliveries others = recent(held.hand);
-        boolean heldUp = !quiet && others.longestSilenceUs(next.hand, held.backUs, nowUs) > patience.boundUs() / 2;
+        long heldUpUs = quiet ? 0 : Math.min(UNSEEN.nodeLostMs * 1_000, others.passedOverUs(next.hand, held.backUs));
         long turnUs = others.servedOlderUntilUs(held.backUs, held.lane, held.number);
-        return Math.min(
-                lateUs(held, unseen || heldUp ? UNSEEN : held.grace), patience.waitedUs(turnUs) - patience.boundUs());
+        return Math.min(lateUs - heldUpUs, patience.waitedUs(turnUs) - patience.boundUs());
     }
 
     private long lateUs(Held held, Grace grace) {

@@ -47,6 +47,7 @@ final class Judge {
     private long refused;
     private long unknown;
     private long confirmedUnseen;
+    private int storeOrder;
 
     /** One who consumes, over all its connections. Confined to the judge's lock. */
     static final class Seat {
@@ -112,7 +113,9 @@ final class Judge {
 
     synchronized void confirmed(ProducerHistory lane, int number) {
         write(Event.CONFIRMED, 0, lane, number, 0);
-        firstOutcome(lane, number, lane.confirm(number, (int) ++confirmed));
+        firstOutcome(lane, number, lane.confirm(number));
+        confirmed++;
+        lane.stored(number, ++storeOrder);
         if (!lane.isSeen(number)) {
             confirmedUnseen++;
         }
@@ -166,6 +169,7 @@ final class Judge {
         ProducerHistory lane = lanes.get(laneId).consumedFrom(seat.tenant, seat.queue);
         write(Event.DELIVERED, seat.actor, lane, number, deliveryCount);
         judgeContent(seat, lane, body, key);
+        lane.stored(number, ++storeOrder);
         boolean seenBefore = lane.isSeen(number);
         if (!lane.see(number, deliveryCount)) {
             violation(Kind.DOUBLED, lane, number, "under count " + deliveryCount);

@@ -29,8 +29,8 @@ final class ProducerHistory {
     private final int[] highestOfKey = new int[KEYS];
     private byte[] outcomes = new byte[1 << 10];
     private char[] countsSeen = new char[1 << 10];
-    /** How many confirms of all lanes there were up to that of the message; 0 while it has none. */
-    private int[] confirmOrder = new int[1 << 10];
+    /** Among the messages of all lanes, by confirm or first delivery, whichever came first; 0 before both. */
+    private int[] storeOrder = new int[1 << 10];
 
     private int published;
     private int publishedWithMajority = Integer.MAX_VALUE;
@@ -80,7 +80,7 @@ final class ProducerHistory {
         if (published == outcomes.length) {
             outcomes = Arrays.copyOf(outcomes, 2 * published);
             countsSeen = Arrays.copyOf(countsSeen, 2 * published);
-            confirmOrder = Arrays.copyOf(confirmOrder, 2 * published);
+            storeOrder = Arrays.copyOf(storeOrder, 2 * published);
         }
         return published++;
     }
@@ -103,8 +103,7 @@ final class ProducerHistory {
     }
 
     /** @return whether it is the first outcome */
-    boolean confirm(int number, int order) {
-        confirmOrder[number] = order;
+    boolean confirm(int number) {
         return outcome(number, CONFIRMED);
     }
 
@@ -126,8 +125,13 @@ final class ProducerHistory {
         return (outcomes[number] & CONFIRMED) != 0;
     }
 
-    boolean isConfirmedBefore(int number, ProducerHistory other, int otherNumber) {
-        return isConfirmed(number) && confirmOrder[number] < other.confirmOrder[otherNumber];
+    /** The message is known to be stored. @param order grows with each call, over all lanes */
+    void stored(int number, int order) {
+        storeOrder[number] = storeOrder[number] == 0 ? order : storeOrder[number];
+    }
+
+    boolean isStoredBefore(int number, ProducerHistory other, int otherNumber) {
+        return storeOrder[number] < other.storeOrder[otherNumber];
     }
 
     boolean isRefused(int number) {

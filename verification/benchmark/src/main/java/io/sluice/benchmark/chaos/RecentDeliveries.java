@@ -29,7 +29,7 @@ final class RecentDeliveries {
     }
 
     /**
-     * Until when the queue, from {@code sinceUs} on, delivered nothing but messages that were confirmed before this
+     * Until when the queue, from {@code sinceUs} on, delivered nothing but messages that were stored before this
      * one, and did not pause for longer than it may.
      */
     long servedOlderUntilUs(long sinceUs, ProducerHistory lane, int number) {
@@ -37,7 +37,7 @@ final class RecentDeliveries {
         for (Delivery each : deliveries) {
             if (each.atUs > sinceUs) {
                 long pauseUs = patience.waitedUs(untilUs) - patience.waitedUs(each.atUs);
-                if (pauseUs > patience.boundUs() || !each.lane.isConfirmedBefore(each.number, lane, number)) {
+                if (pauseUs > patience.boundUs() || !each.lane.isStoredBefore(each.number, lane, number)) {
                     break;
                 }
                 untilUs = each.atUs;
@@ -46,16 +46,20 @@ final class RecentDeliveries {
         return untilUs;
     }
 
-    /** The longest time since {@code sinceUs} between two deliveries to this consumer, with one that comes now. */
-    long longestSilenceUs(Hand hand, long sinceUs, long nowUs) {
+    /** For how long, since {@code sinceUs}, others were served while this consumer got nothing after a delivery. */
+    long passedOverUs(Hand hand, long sinceUs) {
         long longestUs = 0;
-        long lastUs = nowUs;
+        long firstUs = -1;
+        boolean served = false;
         for (Delivery each : deliveries) {
             if (each.hand == hand) {
-                longestUs = Math.max(longestUs, each.atUs - Math.max(lastUs, sinceUs));
-                lastUs = each.atUs;
+                served = true;
+                firstUs = -1;
+            } else if (served && each.atUs > sinceUs) {
+                firstUs = firstUs < 0 ? each.atUs : firstUs;
+                longestUs = Math.max(longestUs, patience.waitedUs(firstUs) - patience.waitedUs(each.atUs));
             }
         }
-        return Math.max(longestUs, nowUs - Math.max(lastUs, sinceUs));
+        return longestUs;
     }
 }

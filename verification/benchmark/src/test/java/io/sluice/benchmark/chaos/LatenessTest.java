@@ -9,6 +9,8 @@ import io.sluice.benchmark.chaos.Violation.Kind;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** By when a message has to come again. */
 final class LatenessTest extends PlantedHistory {
@@ -120,21 +122,24 @@ final class LatenessTest extends PlantedHistory {
         hasOnly(Kind.LATE, 3);
     }
 
-    @Test
-    void aRedeliveryMayWaitAtTheNodeOfAConsumerThatAFaultKeepsSilent() {
-        publish(plain, 2);
-        for (int number = 0; number < 2; number++) {
-            assertThat(judge.isClean()).as("%s", judge.violations()).isTrue();
-            Held held = take(plainHand, plain, number, 1);
-            judge.returned(held, 0);
-            judge.returnApplied(held, 0);
-            clockUs.addAndGet(2 * BOUND_US);
-            finish(plainHand, plain, number, 2);
-            // The second time there is no fault.
-            clockUs.addAndGet(QUIET_US);
+    @ParameterizedTest
+    @CsvSource({"true, true, 0", "true, false, 1", "false, true, 1"})
+    void aRedeliveryMayWaitForAConsumerThatAFaultKeepsSilentWhileOthersAreServed(
+            boolean fault, boolean othersServed, int lateCount) {
+        clockUs.addAndGet(fault ? 0 : QUIET_US);
+        publish(plain, 4);
+        Held held = take(plainHand, plain, 0, 1);
+        judge.returned(held, 0);
+        judge.returnApplied(held, 0);
+        Hand other = hand("other", "red", "plain/q");
+        for (int number = 1; number < 4; number++) {
+            clockUs.addAndGet(BOUND_US * 2 / 3);
+            finish(othersServed ? other : plainHand, plain, number, 1);
         }
 
-        hasOnly(Kind.LATE, 1);
+        finish(plainHand, plain, 0, 2);
+
+        hasOnly(Kind.LATE, lateCount);
     }
 
     @Test
