@@ -101,6 +101,11 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.sluice</groupId>
+      <artifactId>sluice-local</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-pkitesting</artifactId>
       <scope>test</scope>
@@ -133,6 +138,7 @@
                     <include>io.sluice:sluice-gateway</include>
                     <include>io.sluice:sluice-gateway-sqs</include>
                     <include>io.sluice:sluice-console</include>
+                    <include>io.sluice:sluice-local:*:jar:test</include>
                   </includes>
                 </bannedDependencies>
               </rules>

@@ -6,13 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sluice.config.ConfigLoader;
 import io.sluice.config.Resources;
 import io.sluice.config.SluiceConfig;
+import io.sluice.local.FreePorts;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,14 +32,7 @@ final class BusDirectoryIT {
 
     @BeforeEach
     void start() throws Exception {
-        List<ServerSocket> sockets = new ArrayList<>();
-        for (int i = 0; i < 2 * NODES + 1; i++) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getByName(HOST)));
-        }
-        List<Integer> ports = sockets.stream().map(ServerSocket::getLocalPort).toList();
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
+        List<Integer> ports = FreePorts.choose(2 * NODES + 1);
         for (int i = 0; i < NODES; i++) {
             nodes.add(get(Grid.join(config(i, ports))));
             Grid.directory(nodes.get(i)).numbered(number -> "n" + (number - 40));

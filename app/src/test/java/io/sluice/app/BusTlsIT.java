@@ -7,12 +7,11 @@ import io.sluice.config.ConfigLoader;
 import io.sluice.config.Resources;
 import io.sluice.config.SluiceConfig;
 import io.sluice.config.SluiceConfig.ClusterTlsSettings;
+import io.sluice.local.FreePorts;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,22 +44,10 @@ final class BusTlsIT {
 
     @BeforeEach
     void findPorts() throws Exception {
-        List<Integer> free = freePorts(2 * MEMBERS);
+        List<Integer> free = FreePorts.choose(2 * MEMBERS);
         busPorts = free.subList(0, MEMBERS);
         gridPorts = free.subList(MEMBERS, 2 * MEMBERS);
         ours = TestCertificates.authority(folder.resolve("ours"));
-    }
-
-    private static List<Integer> freePorts(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getByName(HOST)));
-        }
-        List<Integer> ports = sockets.stream().map(ServerSocket::getLocalPort).toList();
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
-        return ports;
     }
 
     @AfterEach

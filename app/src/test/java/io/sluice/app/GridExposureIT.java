@@ -9,10 +9,9 @@ import com.hazelcast.core.HazelcastInstance;
 import io.sluice.config.ConfigLoader;
 import io.sluice.config.Resources;
 import io.sluice.config.SluiceConfig;
+import io.sluice.local.FreePorts;
 import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,12 +26,6 @@ final class GridExposureIT {
     private static final String HOST = "127.0.0.1";
     private static final String HOST_IN_KERNEL = "0100007F";
 
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(HOST))) {
-            return socket.getLocalPort();
-        }
-    }
-
     private static SluiceConfig config(int busPort, int gridPort) throws Exception {
         return new ConfigLoader()
                 .load(
@@ -46,8 +39,9 @@ final class GridExposureIT {
     @Test
     void twoSocketsOnTheConfiguredAddressAndNoOthers() throws Exception {
         assumeTrue(OwnSockets.areKnown(), "skipped: no /proc/self/net on this system");
-        int busPort = freePort();
-        int gridPort = freePort();
+        List<Integer> ports = FreePorts.choose(2);
+        int busPort = ports.get(0);
+        int gridPort = ports.get(1);
         SluiceConfig config = config(busPort, gridPort);
         LogOutput.apply(config.logging());
         Set<String> before = OwnSockets.listening();
@@ -87,7 +81,7 @@ final class GridExposureIT {
 
     @Test
     void garbageAtTheGridPortDoesNotDisturbIt() throws Exception {
-        int gridPort = freePort();
+        int gridPort = FreePorts.choose(1).get(0);
         HazelcastInstance member = Hazelcast.newHazelcastInstance(
                 Grid.hazelcast(config(0, gridPort).cluster()));
         List<Socket> sockets = new ArrayList<>();

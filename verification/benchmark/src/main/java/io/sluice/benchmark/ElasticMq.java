@@ -1,8 +1,8 @@
 package io.sluice.benchmark;
 
+import io.sluice.local.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
@@ -28,10 +28,7 @@ final class ElasticMq implements AutoCloseable {
             throw new IOException(jars + " is no folder: ./mvnw -f verification/benchmark/peers/elasticmq.xml makes"
                     + " target/elasticmq");
         }
-        int port;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = socket.getLocalPort();
-        }
+        int port = FreePorts.choose(1).get(0);
         Process process = new ProcessBuilder(List.of(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xms" + options.heap(),

@@ -3,6 +3,7 @@ package io.sluice.benchmark;
 import io.sluice.client.ClientOptions;
 import io.sluice.client.SluiceClient;
 import io.sluice.client.VertxSluice;
+import io.sluice.local.FreePorts;
 import io.sluice.local.LocalNode;
 import io.sluice.local.LocalNodeSpec;
 import io.vertx.core.Vertx;
@@ -11,8 +12,6 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,14 +46,8 @@ final class Server implements Bed {
 
     /** On ports that stay the same over restarts, so that clients find the node again by themselves. */
     static Server startOnFixedPorts(Options options) throws IOException {
-        return start(
-                options, List.of("--tcp-port", String.valueOf(freePort()), "--http-port", String.valueOf(freePort())));
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
+        List<Integer> ports = FreePorts.choose(2);
+        return start(options, List.of("--tcp-port", "" + ports.get(0), "--http-port", "" + ports.get(1)));
     }
 
     static Server start(Options options, List<String> flags) throws IOException {
