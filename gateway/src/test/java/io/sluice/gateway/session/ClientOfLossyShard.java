@@ -1,7 +1,9 @@
 package io.sluice.gateway.session;
 
 import io.sluice.gateway.session.Harness.Client;
+import io.sluice.gateway.testkit.FakeLink;
 import io.sluice.gateway.testkit.TestClient;
+import io.sluice.protocol.frame.Connected;
 import io.sluice.protocol.frame.Deliver;
 import java.util.List;
 
@@ -19,6 +21,14 @@ abstract class ClientOfLossyShard {
             harness.shards.tellStates();
             harness.time.pass(500);
         }
+    }
+
+    /** Closes the client's connection, and opens another with its resume token. */
+    Client reconnect() {
+        byte[] token = client.link.last(Connected.class).resumeToken();
+        client.connection.closed();
+        harness.time.run();
+        return harness.new Client(new FakeLink("10.0.0.2")).send(TestClient.connect("acme", "key-of-acme", token));
     }
 
     List<Long> tags() {

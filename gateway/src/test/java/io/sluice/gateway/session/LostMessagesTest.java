@@ -3,13 +3,11 @@ package io.sluice.gateway.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.gateway.session.Harness.Client;
-import io.sluice.gateway.testkit.FakeLink;
 import io.sluice.gateway.testkit.TestClient;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.Ack;
 import io.sluice.protocol.frame.CloseProducer;
 import io.sluice.protocol.frame.Confirm;
-import io.sluice.protocol.frame.Connected;
 import io.sluice.protocol.frame.ConsumerClosed;
 import io.sluice.protocol.frame.Deliver;
 import io.sluice.protocol.frame.OpenProducer;
@@ -282,12 +280,8 @@ final class LostMessagesTest extends ClientOfLossyShard {
     @Test
     void resumingIsAskedForAgainWhicheverWayGotLost() {
         consumerWithFour(4);
-        byte[] token = client.link.last(Connected.class).resumeToken();
         long id = client.link.last(Subscribed.class).consumerId();
-        client.connection.closed();
-        harness.time.run();
-        Client back =
-                harness.new Client(new FakeLink("10.0.0.2")).send(TestClient.connect("acme", "key-of-acme", token));
+        Client back = reconnect();
         harness.shards.drop(ShardEvent.Subscribed.class, 1);
         back.send(new ResumeConsumer(7, id, 2, 10, 0, "orders/created"));
         harness.time.pass(4_000);
@@ -301,11 +295,8 @@ final class LostMessagesTest extends ClientOfLossyShard {
     @Test
     void aResumedConsumerGetsNothingUntilTheFramesThatItRepeatsAreApplied() {
         consumerWithFour(4);
-        byte[] token = client.link.last(Connected.class).resumeToken();
         long id = client.link.last(Subscribed.class).consumerId();
-        client.connection.closed();
-        Client back =
-                harness.new Client(new FakeLink("10.0.0.2")).send(TestClient.connect("acme", "key-of-acme", token));
+        Client back = reconnect();
         back.send(new ResumeConsumer(7, id, 2, 10, 0, "orders/created", 1));
         int asks = harness.shards.asks();
         for (int i = 0; i < 10; i++) {

@@ -77,7 +77,7 @@ final class PacedSnapshotStorage extends LocalSnapshotStorage {
             }
         };
         try {
-            // The copier links the segments that this replica has into it, but does not make it.
+            // JRaft's copier expects this folder to exist: it links the segments that this replica already has there.
             Files.createDirectories(temporary.resolve(PinnedSegments.FOLDER));
         } catch (IOException e) {
             LOG.error("cannot make the folder for a snapshot, {}", temporary, e);

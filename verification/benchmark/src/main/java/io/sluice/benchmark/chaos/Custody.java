@@ -189,7 +189,7 @@ final class Custody {
     /** The message was delivered again. */
     private void supersede(Held before, Held next) {
         if (before.state == State.BACK) {
-            long lateUs = lateUs(before, next);
+            long lateUs = unexcusedDelayUs(before, next);
             if (lateUs > 0) {
                 violation(Kind.LATE, before.lane, before.number, "came again %.1f s too late".formatted(lateUs / 1e6));
             }
@@ -199,10 +199,10 @@ final class Custody {
         remove(before);
     }
 
-    private long lateUs(Held held, Held next) {
+    private long unexcusedDelayUs(Held held, Held next) {
         boolean quiet = patience.isQuietSince(held.backUs);
         boolean unseen = next.count > held.count + 1 && (!quiet || hasLostConsumer(held));
-        long lateUs = lateUs(held, unseen ? UNSEEN : held.grace);
+        long lateUs = delayBeyondGraceUs(held, unseen ? UNSEEN : held.grace);
         if (lateUs <= 0) {
             return 0;
         }
@@ -212,7 +212,7 @@ final class Custody {
         return Math.min(lateUs - heldUpUs, patience.waitedUs(turnUs) - patience.boundUs());
     }
 
-    private long lateUs(Held held, Grace grace) {
+    private long delayBeyondGraceUs(Held held, Grace grace) {
         long graceMs = patience.isQuietSince(held.backUs) ? grace.ms : grace.nodeLostMs;
         long waitedUs = patience.waitedUs(held.backUs) - graceMs * 1_000;
         if (held.lane.byKey()) {

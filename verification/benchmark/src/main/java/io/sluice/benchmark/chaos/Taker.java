@@ -37,7 +37,11 @@ final class Taker {
     void begin(int node) {
         Feeder.Where there = where.at(node);
         Decisions decisions = new Decisions(stage, seat, there, random.split(), later);
-        life = switch (stays ? 1 : lives++ % 4) {
+        if (stays) {
+            life = new JavaLife(stage, there, decisions);
+            return;
+        }
+        life = switch (lives++ % 4) {
             case 0 -> new JsonLife(stage, there, decisions);
             case 2 -> where.isTopic() ? new JavaLife(stage, there, decisions) : new PullLife(stage, there, decisions);
             default -> new JavaLife(stage, there, decisions);
