@@ -141,7 +141,7 @@ final class Snapshots implements AutoCloseable {
         truncated();
     }
 
-    /** The range's start may have moved. Any thread. */
+    /** The range's start may have moved. Any thread, also the one that appends: it does not wait for deletions. */
     void truncated() {
         Covered installed = covered;
         if (installed != null) {
@@ -156,8 +156,7 @@ final class Snapshots implements AutoCloseable {
             }
             waiting = null;
         }
-        store.awaitMaintenance();
-        done.future().complete(null);
+        store.afterMaintenance(() -> done.future().complete(null));
     }
 
     /** A saved snapshot that is complete once the range starts after the one before it. */

@@ -6,6 +6,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,6 +15,10 @@ import org.slf4j.LoggerFactory;
 final class Maintenance implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
     private static final int CLOSE_TIMEOUT_S = 30;
+    private static final int PAUSE_PER_WORK = 2;
+    private static final long LONGEST_PAUSE_NS = 20_000_000;
+    /** Shorter steps hardly delay an append. With pauses, small segments could be written faster than released. */
+    private static final long LONG_STEP_NS = 2_000_000;
 
     private final Path directory;
     private final Consumer<Throwable> onFailure;
@@ -50,13 +55,29 @@ final class Maintenance implements AutoCloseable {
         }
     }
 
-    void await() {
+    /** Runs steps later, until none is left or it is closed. Pauses between them leave the disk to the appends. */
+    void repeat(Step step) {
+        run(() -> {
+            long beganNs = System.nanoTime();
+            while (step.run() && !thread.isShutdown()) {
+                pauseAfter(System.nanoTime() - beganNs);
+                beganNs = System.nanoTime();
+            }
+        });
+    }
+
+    private static void pauseAfter(long stepNs) {
+        if (stepNs >= LONG_STEP_NS) {
+            LockSupport.parkNanos(Math.min(LONGEST_PAUSE_NS, PAUSE_PER_WORK * stepNs));
+        }
+    }
+
+    /** Runs a task after the work handed over so far; after {@link #close}, at once. */
+    void after(Runnable task) {
         try {
-            thread.submit(() -> {}).get();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (java.util.concurrent.ExecutionException | RejectedExecutionException e) {
-            throw new IllegalStateException("maintenance of " + directory + " is closed", e);
+            thread.execute(task);
+        } catch (RejectedExecutionException closed) {
+            task.run();
         }
     }
 
@@ -75,5 +96,11 @@ final class Maintenance implements AutoCloseable {
     /** Work on files. */
     interface Work {
         void run() throws IOException;
+    }
+
+    /** A part of longer work on files. */
+    interface Step {
+        /** Returns whether there may be more to do. */
+        boolean run() throws IOException;
     }
 }

@@ -7,6 +7,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Files for segments to come: recycled ones first, new ones of set length (sparse) made ahead of need.
@@ -14,11 +16,13 @@ import java.util.List;
  * <p>New files are not filled with zeros: forcing 32 MB of them made the log's own force wait for up to 29 ms, which
  * everybody who published meanwhile felt (docs/adr/0008 has the figures).
  *
- * <p>*Confined to:* any thread (synchronized around the list of spares; the slow write is outside).
+ * <p>*Confined to:* any thread (synchronized around the list of spares; work on files is outside).
  */
 final class SegmentPool {
     static final String SPARE_SUFFIX = ".spare";
     static final String TEMPORARY_SUFFIX = ".tmp";
+
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentPool.class);
 
     private final FileLayer files;
     private final Path directory;
@@ -74,24 +78,19 @@ final class SegmentPool {
         return makeFile();
     }
 
-    /** Has one spare ready. */
-    void prepare() throws IOException {
-        synchronized (this) {
-            if (!spares.isEmpty()) {
-                return;
+    /** Has one spare ready. If that fails, the append that needs one will say so. */
+    void prepare() {
+        try {
+            if (count() == 0) {
+                add(makeFile());
             }
-        }
-        Path file = makeFile();
-        synchronized (this) {
-            spares.add(file);
+        } catch (IOException e) {
+            LOG.warn("{}", e.getMessage(), e);
         }
     }
 
     private Path makeFile() throws IOException {
-        Path spare;
-        synchronized (this) {
-            spare = directory.resolve(nextName++ + SPARE_SUFFIX);
-        }
+        Path spare = nextSpare();
         Path temporary = directory.resolve(spare.getFileName() + TEMPORARY_SUFFIX);
         try (LogFile file = files.create(temporary)) {
             file.write(ByteBuffer.allocate(1), segmentBytes - 1L);
@@ -107,15 +106,25 @@ final class SegmentPool {
     }
 
     /** Takes back the file of a segment that nothing needs any more. */
-    synchronized void give(Path segment) throws IOException {
-        if (spares.size() < maxSpares && files.sizeBytes(segment) == segmentBytes) {
-            Path spare = directory.resolve(nextName++ + SPARE_SUFFIX);
+    void give(Path segment) throws IOException {
+        if (count() < maxSpares && files.sizeBytes(segment) == segmentBytes) {
+            Path spare = nextSpare();
             files.rename(segment, spare);
-            spares.add(spare);
+            // Before it is written again: after a crash it must not be found under its old name with a new header.
+            files.forceDirectory(directory);
+            add(spare);
         } else {
             files.delete(segment);
+            files.forceDirectory(directory);
         }
-        files.forceDirectory(directory);
+    }
+
+    private synchronized Path nextSpare() {
+        return directory.resolve(nextName++ + SPARE_SUFFIX);
+    }
+
+    private synchronized void add(Path spare) {
+        spares.add(spare);
     }
 
     synchronized int count() {

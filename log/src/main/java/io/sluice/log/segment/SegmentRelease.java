@@ -3,18 +3,18 @@ package io.sluice.log.segment;
 import io.sluice.log.spi.FileLayer;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Releases segments that nothing needs: sealed, dead, and below the range's start as it is on disk.
  *
  * <p>A file goes back to the pool when nothing else has a name for it, else only its name goes
- * ({@link SnapshotSegments} says why). *Confined to:* any thread (synchronized).
+ * ({@link SnapshotSegments} says why). *Confined to:* {@link #releaseOne} on the maintenance thread, the rest on any.
  */
 final class SegmentRelease {
     private final FileLayer files;
@@ -43,33 +43,43 @@ final class SegmentRelease {
         this.shared = shared;
     }
 
-    synchronized void run() throws IOException {
+    /**
+     * Releases the oldest segment that nothing needs, and returns whether there was one. Deleting
+     * a file takes milliseconds, so the pool gets it outside the lock.
+     */
+    boolean releaseOne() throws IOException {
         range.save();
-        List<Segment> unused = unused(range.savedFirst());
-        if (!unused.isEmpty()) {
-            shared.forceSnapshotNames();
+        Segment segment;
+        boolean recyclable;
+        synchronized (this) {
+            segment = firstUnused(range.savedFirst());
+            if (segment == null) {
+                countLeft();
+                return false;
+            }
+            recyclable = retire(segment);
         }
-        for (Segment segment : unused) {
-            segment.retire();
-            release(segment);
+        if (recyclable) {
+            pool.give(segment.path);
         }
-        countLeft();
+        return true;
     }
 
-    private void release(Segment segment) throws IOException {
-        boolean installed = segment.isInstalled();
+    /** Returns whether its file may be written again. Otherwise only its name is deleted. */
+    private boolean retire(Segment segment) throws IOException {
+        shared.forceSnapshotNames();
+        segment.retire();
         boolean linked = shared.areLinked(segment.header.generation());
-        boolean shares = linked || installed || shared.isInstalledToo(segment);
+        boolean shares = linked || segment.isInstalled() || shared.isInstalledToo(segment);
         segments.remove(segment::equals);
-        if (!shares) {
-            pool.give(segment.path);
-            return;
+        if (shares) {
+            files.delete(segment.path);
+            files.forceDirectory(directory);
         }
-        files.delete(segment.path);
-        files.forceDirectory(directory);
         if (linked) {
             leftToSnapshots.put(segment.header.generation(), segment.header.sizeBytes());
         }
+        return !shares;
     }
 
     private void countLeft() throws IOException {
@@ -128,22 +138,21 @@ final class SegmentRelease {
      * An empty segment may still say that something in an earlier one was cut off: it goes only when there is no
      * earlier one.
      */
-    private List<Segment> unused(long firstNeeded) {
-        List<Segment> unused = new ArrayList<>();
+    private @Nullable Segment firstUnused(long firstNeeded) {
         boolean earlierKept = false;
         for (Segment segment : segments.all()) {
             boolean empty = segment.offsets().isEmpty();
             boolean past = segment.isDead() && segment.offsets().last() < firstNeeded;
             if (segment.isInstalled()) {
                 if (past) {
-                    unused.add(segment);
+                    return segment;
                 }
             } else if (segment.isSealed() && (empty ? !earlierKept : past)) {
-                unused.add(segment);
+                return segment;
             } else {
                 earlierKept = true;
             }
         }
-        return unused;
+        return null;
     }
 }

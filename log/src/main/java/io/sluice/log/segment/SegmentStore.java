@@ -15,8 +15,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A log's entries in segment files, found by index.
@@ -29,7 +27,6 @@ import org.slf4j.LoggerFactory;
  * fails. *Confined to:* changes from one thread at a time (synchronized), reads from any.
  */
 public final class SegmentStore implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(SegmentStore.class);
     private static final int STAGING_BYTES = 1 << 20;
     private static final int FORWARD_READ_BYTES = 1 << 20;
     private static final int RANDOM_READ_BYTES = OffsetIndex.STRIDE_BYTES + RecordCodec.HEADER_BYTES;
@@ -100,7 +97,7 @@ public final class SegmentStore implements AutoCloseable {
         writer = recovery.run();
         nextSequence = recovery.nextSequence();
         range.recover(segments, recovery.resetTo());
-        maintenance.run(this::prepareSpare);
+        maintenance.run(pool::prepare);
     }
 
     public long firstIndex() {
@@ -146,7 +143,7 @@ public final class SegmentStore implements AutoCloseable {
             current.seal();
         }
         writer = startSegment();
-        maintenance.run(this::prepareSpare);
+        maintenance.run(pool::prepare);
         return writer;
     }
 
@@ -183,15 +180,17 @@ public final class SegmentStore implements AutoCloseable {
         if (firstKept <= range.first()) {
             return;
         }
-        boolean emptied = firstKept > range.last();
-        range.setFirst(firstKept);
-        if (emptied) {
+        if (firstKept > range.last()) {
             change(() -> {
+                // First: a release that is under way may save the new start at any time.
                 sealActive();
+                range.setFirst(firstKept);
                 range.save();
             });
+        } else {
+            range.setFirst(firstKept);
         }
-        maintenance.run(release::run);
+        maintenance.repeat(release::releaseOne);
     }
 
     /**
@@ -316,27 +315,18 @@ public final class SegmentStore implements AutoCloseable {
     /** No durable state refers to these segments, now or ever again. They are released once the range is past them. */
     public void markDead(Collection<String> names) {
         release.markDead(Set.copyOf(names));
-        maintenance.run(release::run);
+        maintenance.repeat(release::releaseOne);
     }
 
     /** Of the sealed segments up to this index only these, a durable snapshot's, are valid; others may differ. */
     public void keepOnly(List<LinkedSegment> linked, long index) {
         release.keepOnly(linked, index);
-        maintenance.run(release::run);
+        maintenance.repeat(release::releaseOne);
     }
 
-    /** Not being able to have a spare ready is no failure yet: the append that needs one will say so. */
-    private void prepareSpare() {
-        try {
-            pool.prepare();
-        } catch (IOException e) {
-            LOG.warn("{}", e.getMessage(), e);
-        }
-    }
-
-    /** Completes when the background work handed over so far is done. */
-    public void awaitMaintenance() {
-        maintenance.await();
+    /** Runs a task when the background work handed over so far is done, or the store is closed. */
+    public void afterMaintenance(Runnable task) {
+        maintenance.after(task);
     }
 
     /** Bytes appended since the store was opened. */

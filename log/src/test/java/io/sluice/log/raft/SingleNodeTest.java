@@ -10,6 +10,7 @@ import io.sluice.log.api.LogNode;
 import io.sluice.log.api.LogNodeOptions;
 import io.sluice.log.api.LogUnavailableException;
 import io.sluice.log.api.ReplicatedLog;
+import io.sluice.log.spi.FileLayer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -49,7 +50,12 @@ final class SingleNodeTest {
     }
 
     private void open() throws Exception {
-        LogNodeOptions options = LogNodeOptions.of("n1", "test", "127.0.0.1", 0, folder, settings(256 << 10));
+        open(FileLayer.disk());
+    }
+
+    private void open(FileLayer files) throws Exception {
+        LogNodeOptions options = LogNodeOptions.of("n1", "test", "127.0.0.1", 0, folder, settings(256 << 10))
+                .withFiles(files);
         node = LogNodes.start(options, new NoMeters(), (name, cause) -> fatal.add(cause));
         machine = new ListMachine();
         log = node.open("shard-0", machine);
@@ -140,9 +146,7 @@ final class SingleNodeTest {
     void releasesSegmentsThatNothingPinsAndKeepsPinnedBodiesReadable() throws Exception {
         open();
         long pin = append("pin me", 1000);
-        for (int i = 0; i < 40; i++) {
-            append("filler " + i, 60_000);
-        }
+        fillSegments();
         int before = log.status().segmentCount();
         log.snapshot().toCompletableFuture().get(60, SECONDS);
         append("more");
@@ -163,6 +167,35 @@ final class SingleNodeTest {
         append("free " + pin);
         log.snapshot().toCompletableFuture().get(60, SECONDS);
         assertThatThrownBy(() -> log.reader().read(pin)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void appendsGoOnWhileSegmentsAreDeleted() throws Exception {
+        open();
+        fillSegments();
+        log.snapshot().toCompletableFuture().get(60, SECONDS);
+        node.close();
+        CompletableFuture<Boolean> deleting = new CompletableFuture<>();
+        CompletableFuture<Boolean> appended = new CompletableFuture<>();
+        open(SlowDisk.deletingAfter(() -> deleting.complete(true) && appended.get()));
+        append("more");
+        CompletableFuture<Void> snapshot = log.snapshot().toCompletableFuture();
+        try {
+            deleting.get(60, SECONDS);
+            fillSegments();
+            assertThat(log.status().segmentCount()).isGreaterThan(10);
+            assertThat(snapshot).isNotDone();
+        } finally {
+            appended.complete(true);
+        }
+        snapshot.get(60, SECONDS);
+        assertThat(fatal).isEmpty();
+    }
+
+    private void fillSegments() throws Exception {
+        for (int i = 0; i < 40; i++) {
+            append("filler " + i, 60_000);
+        }
     }
 
     private static String text(ByteBuffer bytes) {

@@ -5,9 +5,10 @@ import io.sluice.log.spi.FileLayer.LogFile;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
 
-/** The real disk, on which each force of a file takes longer. */
+/** The real disk, on which some work takes longer. */
 final class SlowDisk {
     private SlowDisk() {}
 
@@ -16,6 +17,17 @@ final class SlowDisk {
         return wrap(FileLayer.class, (proxy, method, args) -> {
             Object result = invoke(method, disk, args);
             return result instanceof LogFile file ? slow(file, delayMs) : result;
+        });
+    }
+
+    /** The real disk, on which a segment is deleted only after a task has run. */
+    static FileLayer deletingAfter(Callable<?> task) {
+        FileLayer disk = FileLayer.disk();
+        return wrap(FileLayer.class, (proxy, method, args) -> {
+            if (method.getName().equals("delete") && args[0].toString().endsWith(".seg")) {
+                task.call();
+            }
+            return invoke(method, disk, args);
         });
     }
 
