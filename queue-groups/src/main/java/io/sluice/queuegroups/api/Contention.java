@@ -64,6 +64,17 @@ public final class Contention {
         return now - light.atNs < RECENT_NS ? last.levelAt(now) : 0;
     }
 
+    /** Whether work should be done in smaller parts, so that light tenants wait for less. */
+    public boolean isHigh() {
+        return level() >= 1;
+    }
+
+    /** Whether it is high, and a light tenant other than this one would notice. */
+    public boolean isHighBeside(long tenantId) {
+        Seen other = light.tenantId == tenantId ? lightBefore : light;
+        return nowNs() - other.atNs < RECENT_NS && isHigh();
+    }
+
     /** A turn of an event loop, or the work for a log entry, took so long. */
     public void stepTook(long durationNs) {
         if (durationNs >= SLOW_STEP_NS) {

@@ -4,6 +4,7 @@ import io.sluice.config.LogSettings;
 import io.sluice.log.api.LogClock;
 import io.sluice.log.api.ReplicatedLog;
 import io.sluice.protocol.FormatVersion;
+import io.sluice.queuegroups.api.Contention;
 import io.sluice.queuegroups.api.HeavyTenants;
 import io.sluice.queuegroups.api.QueueGroupsEnvironment;
 import io.sluice.queuegroups.api.ShardCommand;
@@ -77,14 +78,12 @@ final class ShardParts {
         NodeFigures figures = node.figures();
         String name = ShardReplica.name(shard);
         BodyFailures failures = new BodyFailures(name, env.fatal(), this::propose);
+        Contention contention = node.router().contention();
         Lanes lanes = new Lanes(
                 () -> new DispatchLane(
-                        outbox(),
-                        new Bodies(log.reader(), node.threads().bodies(), LANE_CACHE_BYTES),
-                        env.clocks().steadyNs()),
+                        outbox(), new Bodies(log.reader(), node.threads().bodies(), LANE_CACHE_BYTES), contention),
                 failures);
-        this.queue = new FairQueue(
-                QUANTUM_BYTES, this::weight, new HeavyTenants(node.router().contention()));
+        this.queue = new FairQueue(QUANTUM_BYTES, this::weight, new HeavyTenants(contention));
         this.verticles = new GroupVerticles(
                 deployer,
                 (groupId, tenantId) -> new QueueGroupVerticle(

@@ -134,12 +134,8 @@ public final class Proposer {
         }
     }
 
-    private boolean isContended() {
-        return contention.level() >= 1;
-    }
-
     private int inFlightEntries() {
-        return queue.servesBelowShare() || (lastWasHeavy && isContended()) ? 1 : limits.inFlightEntries();
+        return queue.servesBelowShare() || (lastWasHeavy && contention.isHigh()) ? 1 : limits.inFlightEntries();
     }
 
     private int batchBytes() {
@@ -154,7 +150,7 @@ public final class Proposer {
     private Gathered gather() {
         List<Pending> commands = new ArrayList<>();
         int room = batchBytes() - ShardEntry.HEADER_BYTES;
-        int mostHeavyBytes = isContended() ? SMALL_BATCH_BYTES : Integer.MAX_VALUE;
+        int mostHeavyBytes = contention.isHigh() ? SMALL_BATCH_BYTES : Integer.MAX_VALUE;
         int heavyBytes = 0;
         Pending next = queue.poll(Integer.MAX_VALUE);
         while (next != null) {

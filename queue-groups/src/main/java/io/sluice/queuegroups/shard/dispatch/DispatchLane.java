@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.shard.dispatch;
 
+import io.sluice.queuegroups.api.Contention;
 import io.vertx.core.Context;
 import io.vertx.core.internal.ContextInternal;
 import java.util.HashMap;
@@ -7,7 +8,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongSupplier;
 
 /**
  * Runs the group verticles of one shard that live on one event loop: one task on the loop serves all of them, a bounded
@@ -32,15 +32,15 @@ public final class DispatchLane {
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final EventOutbox outbox;
     private final Bodies bodies;
-    private final LongSupplier nowNs;
+    private final Contention contention;
     private int windowsAtNextSweep = FEW_WINDOWS;
 
     private record WindowKey(long origin, long tenantId) {}
 
-    public DispatchLane(EventOutbox outbox, Bodies bodies, LongSupplier nowNs) {
+    public DispatchLane(EventOutbox outbox, Bodies bodies, Contention contention) {
         this.outbox = outbox;
         this.bodies = bodies;
-        this.nowNs = nowNs;
+        this.contention = contention;
     }
 
     EventOutbox outbox() {
@@ -59,7 +59,8 @@ public final class DispatchLane {
         }
         return windows.computeIfAbsent(
                 new WindowKey(origin, tenantId),
-                key -> new DeliveryWindow(taken -> outbox.whenTaken(key.origin, taken)));
+                key -> new DeliveryWindow(
+                        () -> contention.isHighBeside(key.tenantId), taken -> outbox.whenTaken(key.origin, taken)));
     }
 
     /** The verticle has mail and was not in the ring; {@code context} is its context, on this lane's loop. */
@@ -80,13 +81,13 @@ public final class DispatchLane {
     }
 
     private void turn(Context context) {
-        long beganNs = nowNs.getAsLong();
+        long beganNs = contention.nowNs();
         for (QueueGroupVerticle verticle = ready.poll(); verticle != null; verticle = ready.poll()) {
             verticle.perform(GROUP_BUDGET);
             if (verticle.staysReady()) {
                 ready.add(verticle);
             }
-            if (nowNs.getAsLong() - beganNs >= TURN_NS) {
+            if (contention.nowNs() - beganNs >= TURN_NS) {
                 break;
             }
         }

@@ -62,6 +62,9 @@ class QueueGroupVerticleTest {
     private final List<ShardCommand> proposed = new CopyOnWriteArrayList<>();
     private final BlockingQueue<ShardEvent> events = new LinkedBlockingQueue<>();
     private final BlockingQueue<Message<?>> receipts = new LinkedBlockingQueue<>();
+    /** Each delivery takes a microsecond. */
+    private final Contention contention = new Contention(() -> disk.lookups.get() * 1_000L);
+
     private final Lanes lanes = lanes();
     private QueueGroupVerticle group;
 
@@ -71,8 +74,7 @@ class QueueGroupVerticleTest {
                 () -> new DispatchLane(
                         new EventOutbox(vertx.eventBus(), 0, () -> 1, () -> 1, () -> Sharing.UNKNOWN),
                         new Bodies(disk, readers, 1 << 20),
-                        // Each delivery takes a microsecond.
-                        () -> disk.lookups.get() * 1_000L),
+                        contention),
                 failures);
     }
 
@@ -153,6 +155,31 @@ class QueueGroupVerticleTest {
         for (long tag = 5; tag <= 40; tag++) {
             assertThat(takeNext().firstTag()).isEqualTo(tag);
         }
+    }
+
+    @Test
+    void underContentionTheWindowIsSmaller() throws Exception {
+        contention.requested(99);
+        contention.stepTook(8 * Contention.SLOW_STEP_NS);
+        disk.messageBytes = DeliveryWindow.CONTENDED_BYTES / 20;
+        postToMany(40, consumer -> 9);
+        post(new ShardEvent.Confirmed(1, 1, 1));
+        assertThat(tags(2)).containsExactly(1L, 2L);
+        assertThat(next()).isInstanceOf(ShardEvent.Confirmed.class);
+        for (long tag = 3; tag <= 40; tag++) {
+            assertThat(takeNext().firstTag()).isEqualTo(tag);
+        }
+    }
+
+    @Test
+    void contentionThatNoOtherTenantNoticesLeavesTheWindowAsItIs() throws Exception {
+        contention.requested(group.tenantId());
+        contention.stepTook(8 * Contention.SLOW_STEP_NS);
+        disk.messageBytes = LARGE_BYTES;
+        postToMany(40, consumer -> 9);
+        post(new ShardEvent.Confirmed(1, 1, 1));
+        assertThat(tags(4)).containsExactly(1L, 2L, 3L, 4L);
+        assertThat(next()).isInstanceOf(ShardEvent.Confirmed.class);
     }
 
     @Test
