@@ -114,6 +114,7 @@ public final class Main {
         LogOutput.apply(loaded.config().logging());
         Node node = Node.start(loaded, lost);
         Shutdown.onSignal(node);
+        ThreadPriorities.apply();
         out.println(node.readyLine());
         out.flush();
         return DONE;
