@@ -47,7 +47,7 @@ final class Judge {
     private long refused;
     private long unknown;
     private long confirmedUnseen;
-    private int storeOrder;
+    private int eventOrder;
 
     /** One who consumes, over all its connections. Confined to the judge's lock. */
     static final class Seat {
@@ -103,7 +103,7 @@ final class Judge {
 
     /** @return the number of the message that is handed to the client next */
     synchronized int published(ProducerHistory lane) {
-        int number = lane.publish();
+        int number = lane.publish(++eventOrder);
         write(Event.PUBLISHED, 0, lane, number, 0);
         if (lane.copy() != null) {
             published(lane.copy());
@@ -115,7 +115,7 @@ final class Judge {
         write(Event.CONFIRMED, 0, lane, number, 0);
         firstOutcome(lane, number, lane.confirm(number));
         confirmed++;
-        lane.stored(number, ++storeOrder);
+        lane.stored(number, ++eventOrder);
         if (!lane.isSeen(number)) {
             confirmedUnseen++;
         }
@@ -169,7 +169,7 @@ final class Judge {
         ProducerHistory lane = lanes.get(laneId).consumedFrom(seat.tenant, seat.queue);
         write(Event.DELIVERED, seat.actor, lane, number, deliveryCount);
         judgeContent(seat, lane, body, key);
-        lane.stored(number, ++storeOrder);
+        lane.stored(number, ++eventOrder);
         boolean seenBefore = lane.isSeen(number);
         if (!lane.see(number, deliveryCount)) {
             violation(Kind.DOUBLED, lane, number, "under count " + deliveryCount);

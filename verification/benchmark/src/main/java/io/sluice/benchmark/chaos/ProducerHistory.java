@@ -29,7 +29,9 @@ final class ProducerHistory {
     private final int[] highestOfKey = new int[KEYS];
     private byte[] outcomes = new byte[1 << 10];
     private char[] countsSeen = new char[1 << 10];
-    /** Among the messages of all lanes, by confirm or first delivery, whichever came first; 0 before both. */
+    /** Among the publishes, confirms and deliveries of all lanes. */
+    private int[] publishOrder = new int[1 << 10];
+    /** The same for its confirm or first delivery, whichever came first; 0 before both. */
     private int[] storeOrder = new int[1 << 10];
 
     private int published;
@@ -76,12 +78,15 @@ final class ProducerHistory {
         return published;
     }
 
-    int publish() {
+    /** @param order grows with each call of this and of {@link #stored}, over all lanes */
+    int publish(int order) {
         if (published == outcomes.length) {
             outcomes = Arrays.copyOf(outcomes, 2 * published);
             countsSeen = Arrays.copyOf(countsSeen, 2 * published);
             storeOrder = Arrays.copyOf(storeOrder, 2 * published);
+            publishOrder = Arrays.copyOf(publishOrder, 2 * published);
         }
+        publishOrder[published] = order;
         return published++;
     }
 
@@ -125,13 +130,14 @@ final class ProducerHistory {
         return (outcomes[number] & CONFIRMED) != 0;
     }
 
-    /** The message is known to be stored. @param order grows with each call, over all lanes */
+    /** The message is known to be stored. */
     void stored(int number, int order) {
         storeOrder[number] = storeOrder[number] == 0 ? order : storeOrder[number];
     }
 
-    boolean isStoredBefore(int number, ProducerHistory other, int otherNumber) {
-        return storeOrder[number] < other.storeOrder[otherNumber];
+    /** Confirms of different producers may arrive in any order, so they alone do not tell. */
+    boolean isSurelyStoredAfter(int number, ProducerHistory other, int otherNumber) {
+        return this == other ? number > otherNumber : publishOrder[number] > other.storeOrder[otherNumber];
     }
 
     boolean isRefused(int number) {

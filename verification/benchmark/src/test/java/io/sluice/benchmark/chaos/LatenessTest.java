@@ -123,6 +123,43 @@ final class LatenessTest extends PlantedHistory {
     }
 
     @ParameterizedTest
+    @CsvSource({"true, 0", "false, 1"})
+    void aMessageOfAnotherProducerIsNewerOnlyIfItWasPublishedAfterTheConfirm(boolean together, int lateCount) {
+        clockUs.addAndGet(QUIET_US);
+        ProducerHistory other = judge.lane("red", List.of("plain/q"), false);
+        judge.published(plain);
+        if (together) {
+            judge.published(other);
+        }
+        judge.confirmed(plain, 0);
+        judge.confirmed(other, together ? 0 : judge.published(other));
+        judge.returned(take(plainHand, plain, 0, 1), 0);
+
+        clockUs.addAndGet(BOUND_US * 2 / 3);
+        finish(plainHand, other, 0, 1);
+        clockUs.addAndGet(BOUND_US * 2 / 3);
+        finish(plainHand, plain, 0, 2);
+
+        hasOnly(Kind.LATE, lateCount);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"16, 0", "2, 1"})
+    void aMessageMayWaitWhileTheRestOfAnOlderKeyIsDelivered(int newer, int lateCount) {
+        clockUs.addAndGet(QUIET_US);
+        publish(keyed, ProducerHistory.KEYS + 1);
+        judge.returned(take(keyedHand, keyed, 1, 1), 0);
+        finish(keyedHand, keyed, 0, 1);
+
+        clockUs.addAndGet(BOUND_US * 2 / 3);
+        finish(keyedHand, keyed, newer, 1);
+        clockUs.addAndGet(BOUND_US * 2 / 3);
+        finish(keyedHand, keyed, 1, 2);
+
+        assertThat(judge.count(Kind.LATE)).isEqualTo(lateCount);
+    }
+
+    @ParameterizedTest
     @CsvSource({"true, true, 0", "true, false, 1", "false, true, 1"})
     void aRedeliveryMayWaitForAConsumerThatAFaultKeepsSilentWhileOthersAreServed(
             boolean fault, boolean othersServed, int lateCount) {
