@@ -54,6 +54,11 @@
       <artifactId>vertx-junit5</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
+      <artifactId>sluice-local</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -87,6 +92,7 @@
                   <includes>
                     <include>io.sluice:sluice-config</include>
                     <include>io.sluice:sluice-metrics</include>
+                    <include>io.sluice:sluice-local:*:jar:test</include>
                   </includes>
                 </bannedDependencies>
               </rules>

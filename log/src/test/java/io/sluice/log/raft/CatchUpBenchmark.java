@@ -52,7 +52,7 @@ final class CatchUpBenchmark {
     private String measure(int messagesPerEntry, boolean bySnapshot) throws Exception {
         Path data = folder.resolve(messagesPerEntry + "-" + bySnapshot);
         peers.clear();
-        peers.addAll(LoopbackPorts.peers(3));
+        peers.addAll(LoopbackNodes.freePeers(3));
         // A log is formed while all are there.
         List<CompletableFuture<Void>> starting = new ArrayList<>();
         for (String id : List.of("n1", "n2", "n3")) {

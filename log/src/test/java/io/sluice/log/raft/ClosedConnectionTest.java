@@ -3,6 +3,7 @@ package io.sluice.log.raft;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.local.FreePorts;
 import io.sluice.log.LogNodes;
 import io.sluice.log.api.LogNode;
 import io.sluice.log.api.LogNodeOptions;
@@ -70,7 +71,7 @@ final class ClosedConnectionTest {
     void start(Vertx vertx) throws Exception {
         Map<String, Integer> ports = new LinkedHashMap<>();
         for (String id : List.of("n1", "n2", "n3")) {
-            ports.put(id, LoopbackPorts.next());
+            ports.put(id, FreePorts.choose(1).get(0));
             relays.put(id, new Relay(vertx, ports.get(id)));
         }
         List<String> peers = relays.entrySet().stream()

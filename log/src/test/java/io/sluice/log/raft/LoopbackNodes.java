@@ -2,6 +2,7 @@ package io.sluice.log.raft;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.sluice.local.FreePorts;
 import io.sluice.log.LogNodes;
 import io.sluice.log.api.LogMembers;
 import io.sluice.log.api.LogNode;
@@ -43,7 +44,7 @@ final class LoopbackNodes implements AutoCloseable {
     LoopbackNodes(Path folder, int count, LogMembers members) throws IOException {
         this.folder = folder;
         this.members = members;
-        peers.addAll(LoopbackPorts.peers(count));
+        peers.addAll(freePeers(count));
     }
 
     /** Opens in a thread of its own: a log that is not formed yet waits for its peers. */
@@ -170,5 +171,14 @@ final class LoopbackNodes implements AutoCloseable {
     @Override
     public void close() {
         List.copyOf(nodes.keySet()).forEach(this::stop);
+    }
+
+    /** Nodes {@code n1}, {@code n2} … on free ports, as the setting {@code cluster.nodes} lists them. */
+    static List<String> freePeers(int count) throws IOException {
+        List<String> peers = new ArrayList<>();
+        for (int port : FreePorts.choose(count)) {
+            peers.add("n" + (peers.size() + 1) + "=127.0.0.1:" + port);
+        }
+        return peers;
     }
 }

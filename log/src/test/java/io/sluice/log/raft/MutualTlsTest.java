@@ -44,7 +44,7 @@ final class MutualTlsTest {
     @BeforeEach
     void start() throws Exception {
         tls = TestTls.authority();
-        peers.addAll(LoopbackPorts.peers(3));
+        peers.addAll(LoopbackNodes.freePeers(3));
         // A log is formed while all are there.
         List<CompletableFuture<ReplicatedLog>> opening = new ArrayList<>();
         for (String id : List.of("n1", "n2", "n3")) {

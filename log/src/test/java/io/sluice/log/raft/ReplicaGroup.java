@@ -40,7 +40,7 @@ final class ReplicaGroup implements AutoCloseable {
     ReplicaGroup(Path folder, LogSettings settings) throws IOException {
         this.folder = folder;
         this.settings = settings;
-        peers.addAll(LoopbackPorts.peers(3));
+        peers.addAll(LoopbackNodes.freePeers(3));
         // A log is formed while all are there.
         List<CompletableFuture<Void>> starting = new ArrayList<>();
         for (String id : List.of("n1", "n2", "n3")) {

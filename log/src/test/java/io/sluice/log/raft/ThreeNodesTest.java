@@ -42,7 +42,7 @@ final class ThreeNodesTest {
 
     @BeforeEach
     void start() throws Exception {
-        peers.addAll(LoopbackPorts.peers(3));
+        peers.addAll(LoopbackNodes.freePeers(3));
         // A log is formed while all are there, and the common pool may have fewer threads than that.
         List<CompletableFuture<Void>> starting = new ArrayList<>();
         for (int i = 1; i <= 3; i++) {

@@ -3,43 +3,70 @@ package io.sluice.local;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 
-/** Ports without a listener. */
+/**
+ * Free ports for nodes that will bind them later.
+ *
+ * <p>Tests that run side by side must not choose the same port meanwhile. So each process claims a block of ports by
+ * binding its first one, and gives out the others in turn. Safe for any thread.
+ */
 public final class FreePorts {
-    /**
-     * Below those that the system gives to outgoing connections: one of these must not sit on a node's port while it is
-     * started again.
-     */
+    /** Below those of outgoing connections, which could otherwise take a node's port while it restarts. */
     private static final int FIRST = 16_000;
 
-    private static final int RANGE = 16_000;
+    private static final int COUNT = 16_000;
+    private static final int BLOCK_SIZE = 250;
+
+    private static @Nullable Socket claim;
+
+    /** Counted from {@link #FIRST}. */
+    private static int next = BLOCK_SIZE * ThreadLocalRandom.current().nextInt(COUNT / BLOCK_SIZE);
 
     private FreePorts() {}
 
-    /** Ports that differ from each other. */
-    public static List<Integer> choose(int count) throws IOException {
-        Random random = new Random();
-        List<ServerSocket> sockets = new ArrayList<>();
-        try {
-            for (int tries = 0; sockets.size() < count; tries++) {
-                try {
-                    int port = FIRST + random.nextInt(RANGE);
-                    sockets.add(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
-                } catch (BindException taken) {
-                    if (tries > RANGE) {
-                        throw taken;
-                    }
-                }
+    /** Ports that differ from each other, and from those of earlier calls until all were used. */
+    public static synchronized List<Integer> choose(int count) throws IOException {
+        List<Integer> ports = new ArrayList<>();
+        for (int tries = 0; ports.size() < count; tries++) {
+            if (tries == COUNT) {
+                throw new BindException("fewer than %d ports from %d to %d are free; end processes that hold them"
+                        .formatted(count, FIRST, FIRST + COUNT - 1));
             }
-            return sockets.stream().map(ServerSocket::getLocalPort).toList();
-        } finally {
-            for (ServerSocket socket : sockets) {
+            int port = FIRST + next;
+            boolean beginsBlock = next % BLOCK_SIZE == 0;
+            Socket socket = tryToBind(port);
+            next = (next + (beginsBlock && socket == null ? BLOCK_SIZE : 1)) % COUNT;
+            if (socket != null && beginsBlock) {
+                replaceClaim(socket);
+            } else if (socket != null) {
                 socket.close();
+                ports.add(port);
             }
+        }
+        return ports;
+    }
+
+    private static void replaceClaim(Socket socket) throws IOException {
+        if (claim != null) {
+            claim.close();
+        }
+        claim = socket;
+    }
+
+    private static @Nullable Socket tryToBind(int port) throws IOException {
+        Socket socket = new Socket();
+        try {
+            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+            return socket;
+        } catch (BindException taken) {
+            socket.close();
+            return null;
         }
     }
 }
