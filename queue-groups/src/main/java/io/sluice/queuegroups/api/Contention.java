@@ -70,7 +70,7 @@ public final class Contention {
     }
 
     /** Whether it is high, and a light tenant other than this one would notice. */
-    public boolean isHighBeside(long tenantId) {
+    public boolean delaysOthersThan(long tenantId) {
         Seen other = light.tenantId == tenantId ? lightBefore : light;
         return nowNs() - other.atNs < RECENT_NS && isHigh();
     }

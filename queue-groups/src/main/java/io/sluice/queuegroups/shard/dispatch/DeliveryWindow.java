@@ -9,7 +9,8 @@ import java.util.function.Consumer;
  * Bounds the bodies that are on their way to one gateway loop for one tenant. The event bus has no back-pressure: they
  * would pile up in memory, ahead of the confirms and deliveries of other tenants.
  *
- * <p>Both event loops may handle a whole window in one turn. So it is smaller under {@link Contention}.
+ * <p>The event loops of the shard and of the gateway may each handle a whole window in one turn. So it is smaller under
+ * {@link Contention}.
  *
  * <p><em>Invariants:</em> a full window has asked for a receipt, or waits for a read; both end, so it opens again.
  * <em>Confined to:</em> one event loop.

@@ -60,7 +60,7 @@ public final class DispatchLane {
         return windows.computeIfAbsent(
                 new WindowKey(origin, tenantId),
                 key -> new DeliveryWindow(
-                        () -> contention.isHighBeside(key.tenantId), taken -> outbox.whenTaken(key.origin, taken)));
+                        () -> contention.delaysOthersThan(key.tenantId), taken -> outbox.whenTaken(key.origin, taken)));
     }
 
     /** The verticle has mail and was not in the ring; {@code context} is its context, on this lane's loop. */

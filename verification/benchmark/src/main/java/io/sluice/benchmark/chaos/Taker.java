@@ -37,15 +37,14 @@ final class Taker {
     void begin(int node) {
         Feeder.Where there = where.at(node);
         Decisions decisions = new Decisions(stage, seat, there, random.split(), later);
-        if (stays) {
+        int kind = lives++ % 4;
+        if (!stays && kind == 0) {
+            life = new JsonLife(stage, there, decisions);
+        } else if (!stays && kind == 2 && !where.isTopic()) {
+            life = new PullLife(stage, there, decisions);
+        } else {
             life = new JavaLife(stage, there, decisions);
-            return;
         }
-        life = switch (lives++ % 4) {
-            case 0 -> new JsonLife(stage, there, decisions);
-            case 2 -> where.isTopic() ? new JavaLife(stage, there, decisions) : new PullLife(stage, there, decisions);
-            default -> new JavaLife(stage, there, decisions);
-        };
     }
 
     boolean stays() {
