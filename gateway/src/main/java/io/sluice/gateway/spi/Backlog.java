@@ -11,14 +11,19 @@ import java.util.function.LongSupplier;
  * <p>A turn is bounded by time, since the same work takes a hundred times as long where the machine is busy and the
  * code was not compiled yet. Clients of {@link HeavyTenants} also wait here during a pause.
  *
+ * <p>A turn that begins late may take a quarter of its delay. So the clients that wait here still get a fifth of a loop
+ * that is kept from them by other work.
+ *
  * <p><em>Confined to:</em> the event loop.
  */
 public final class Backlog {
     /** Of one turn, for what all clients sent. After that each is served once more at most. */
     public static final long TURN_NS = 1_000_000;
 
-    /** Of one turn, for what one client sent. */
-    public static final long CLIENT_NS = TURN_NS / 4;
+    /** One client has a turn divided by this. */
+    public static final int CLIENTS_PER_TURN = 4;
+
+    public static final long LONGEST_TURN_NS = 20_000_000;
 
     private final Turn turn;
     private final Timers timers;
@@ -28,6 +33,7 @@ public final class Backlog {
     private final Runnable endTurn = this::endTurn;
     private boolean begun;
     private long beganNs;
+    private long turnNs = TURN_NS;
     private long turnNumber = 1;
 
     public Backlog(Turn turn, Timers timers, HeavyTenants heavy) {
@@ -83,7 +89,7 @@ public final class Backlog {
         }
 
         private boolean hasTime(long nowNs) {
-            return nowNs - sinceNs < CLIENT_NS && nowNs - beganNs < TURN_NS;
+            return nowNs - sinceNs < turnNs / CLIENTS_PER_TURN && nowNs - beganNs < turnNs;
         }
 
         /** Also just after a pause, so that it does not overtake the clients that have waited. */
@@ -118,6 +124,7 @@ public final class Backlog {
             heavy.contention().stepTook(timers.nowNs() - beganNs);
         }
         begun = false;
+        turnNs = TURN_NS;
         turnNumber++;
     }
 
@@ -126,6 +133,7 @@ public final class Backlog {
         private final Lines lines = new Lines();
         private final LongSupplier delayMs;
         private boolean armed;
+        private long dueNs;
 
         Waiting(LongSupplier delayMs) {
             this.delayMs = delayMs;
@@ -139,7 +147,9 @@ public final class Backlog {
         private void arm() {
             if (!armed && !lines.isEmpty()) {
                 armed = true;
-                timers.after(delayMs.getAsLong(), this::fire);
+                long ms = delayMs.getAsLong();
+                dueNs = timers.nowNs() + ms * 1_000_000;
+                timers.after(ms, this::fire);
             }
         }
 
@@ -147,6 +157,7 @@ public final class Backlog {
             armed = false;
             endTurn();
             beginTurn(timers.nowNs());
+            turnNs = Math.max(TURN_NS, Math.min((beganNs - dueNs) / 4, LONGEST_TURN_NS));
             // If the pause has grown meanwhile, all are looked at: tenants that have become light go on.
             boolean paused = delayMs.getAsLong() > 0;
             // Those that add themselves again have had their part of this turn.
@@ -157,7 +168,7 @@ public final class Backlog {
         }
 
         private boolean mayGoOn(boolean wasPaused) {
-            return timers.nowNs() - beganNs < TURN_NS && (wasPaused || delayMs.getAsLong() == 0);
+            return timers.nowNs() - beganNs < turnNs && (wasPaused || delayMs.getAsLong() == 0);
         }
     }
 }

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 final class FrameReaderTest {
     private static final int FLOOD = 5_000;
     private static final int FRAME_NS = 1_000;
-    private static final int FRAMES_OF_A_CLIENT = (int) Backlog.CLIENT_NS / FRAME_NS;
     private static final int FRAMES_OF_A_TURN = (int) Backlog.TURN_NS / FRAME_NS;
+    private static final int FRAMES_OF_A_CLIENT = FRAMES_OF_A_TURN / Backlog.CLIENTS_PER_TURN;
 
     private final ManualLoop time = new ManualLoop();
     private final ClientMemory node = ClientMemory.of(64 << 20);
@@ -177,9 +177,13 @@ final class FrameReaderTest {
         time.run();
         served.clear();
         time.pass(0);
+        assertThat(served).as("a quarter of the 49 turns that it is late").hasSize(13);
+        time.pass(0);
+        served.clear();
+        time.pass(0);
         assertThat(served).hasSize(1);
         time.pass(1_000);
-        assertThat(served).hasSize(50 * 9);
+        assertThat(served).hasSize(50 * 9 - 13 - 3);
     }
 
     @Test

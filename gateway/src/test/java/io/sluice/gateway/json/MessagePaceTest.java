@@ -34,7 +34,7 @@ final class MessagePaceTest {
             pace.serve(
                     message -> {
                         served.add(message);
-                        time.take(Backlog.CLIENT_NS / 10);
+                        time.take(Backlog.TURN_NS / Backlog.CLIENTS_PER_TURN / 10);
                     },
                     () -> served.add("end"));
         }
@@ -63,6 +63,23 @@ final class MessagePaceTest {
                                 .mapToObj(i -> "" + i)
                                 .toList()));
         assertThat(node.received().usedBytes()).isZero();
+    }
+
+    /** As on a node that has just started, and shares its cores. */
+    @Test
+    void aTurnThatComesLateServesMore() {
+        Client client = new Client().send(1_000);
+        time.run();
+        time.take(40_000_000);
+        time.pass(0);
+        assertThat(client.served).hasSize(10 + 100);
+
+        time.take(10_000_000_000L);
+        time.pass(0);
+        assertThat(client.served).as("after a freeze").hasSize(10 + 100 + 200);
+
+        time.pass(0);
+        assertThat(client.served).as("on time again").hasSize(10 + 100 + 200 + 10);
     }
 
     @Test
