@@ -17,11 +17,12 @@ import org.jspecify.annotations.Nullable;
  * binding its first one, and gives out the others in turn. Safe for any thread.
  */
 public final class FreePorts {
+    static final int BLOCK_SIZE = 250;
+
     /** Below those of outgoing connections, which could otherwise take a node's port while it restarts. */
     private static final int FIRST = 16_000;
 
     private static final int COUNT = 16_000;
-    private static final int BLOCK_SIZE = 250;
 
     private static @Nullable Socket claim;
 

@@ -1,0 +1,52 @@
+package io.sluice.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThatCode;
+
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class FreePortsTest {
+    @Test
+    void givesNoPortTwiceThoughNoneIsBound() throws IOException {
+        List<Integer> ports = new ArrayList<>();
+        for (int i = 0; i < 1_000; i++) {
+            ports.addAll(FreePorts.choose(1));
+        }
+
+        assertThat(ports).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void anotherProcessCannotClaimTheSameBlock() throws IOException {
+        int port = FreePorts.choose(1).get(0);
+
+        try (ServerSocket claim = new ServerSocket()) {
+            assertThatThrownBy(() -> claim.bind(loopback(port - port % FreePorts.BLOCK_SIZE)))
+                    .isInstanceOf(BindException.class);
+        }
+    }
+
+    @Test
+    void passesOverABlockThatAnotherProcessHasClaimed() throws IOException {
+        int nextBlock = FreePorts.choose(1).get(0) / FreePorts.BLOCK_SIZE + 1;
+
+        try (ServerSocket claim = new ServerSocket()) {
+            assumeThatCode(() -> claim.bind(loopback(nextBlock * FreePorts.BLOCK_SIZE)))
+                    .doesNotThrowAnyException();
+            assertThat(FreePorts.choose(FreePorts.BLOCK_SIZE))
+                    .noneMatch(port -> port / FreePorts.BLOCK_SIZE == nextBlock);
+        }
+    }
+
+    private static InetSocketAddress loopback(int port) {
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+    }
+}
