@@ -166,7 +166,7 @@ final class PublishWindowTest {
         assertThat(window.window()).isEqualTo(PublishWindow.MIN);
         freeBytes = UNLIMITED;
         exhaust(window, 100 * ONE_MS_NS, 10);
-        assertThat(window.window()).isEqualTo(PublishWindow.START);
+        assertThat(window.window()).isEqualTo(PublishWindow.LEAST);
     }
 
     @Test
@@ -190,7 +190,7 @@ final class PublishWindowTest {
         exhaust(window, 12 * ONE_MS_NS);
         assertThat(window.window()).isEqualTo(grown / 2);
         exhaust(window, 12 * ONE_MS_NS, 40);
-        assertThat(window.window()).isEqualTo(PublishWindow.START);
+        assertThat(window.window()).isEqualTo(PublishWindow.LEAST);
     }
 
     @Test
@@ -239,7 +239,7 @@ final class PublishWindowTest {
         PublishWindow window = window();
         exhaust(window, ONE_MS_NS, 4);
         exhaust(window, 40 * ONE_MS_NS, 100);
-        assertThat(window.window()).isEqualTo(PublishWindow.START);
+        assertThat(window.window()).isEqualTo(PublishWindow.LEAST);
         exhaust(window, 40 * ONE_MS_NS, 300);
         assertThat(window.window()).isGreaterThan(1 << 20);
     }

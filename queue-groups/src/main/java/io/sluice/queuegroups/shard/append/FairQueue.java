@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * until its turn comes: a tenant that comes back before that is not new, and gains nothing by emptying its lane. These
  * are the new and old flows of FQ-CoDel (RFC 8290).
  *
+ * <p>Grants in the ring are larger while no tenant {@linkplain #servesBelowShare below its share} waits for them. Each
+ * visit leads to a confirm, a delivery and an ack on the network, whatever its size.
+ *
  * <p>Cost is bytes, and for commands of consumers {@link ExpectedWork}, which fills an entry too.
  *
  * <p>Lanes of {@link HeavyTenants} are passed over while these are paused.
@@ -33,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 public final class FairQueue {
     /** For so long the shard is considerate after it served a tenant that uses less than its share. */
     private static final long RECENT_MS = 1_000;
+
+    private static final int QUANTA_OF_A_LARGE_GRANT = 8;
 
     private final Long2ObjectOpenHashMap<Lane> lanes = new Long2ObjectOpenHashMap<>();
     private final ArrayDeque<Lane> newcomers = new ArrayDeque<>();
@@ -57,8 +62,8 @@ public final class FairQueue {
     /** One tenant's waiting commands and what it may still spend. */
     private static final class Lane {
         final long tenantId;
-        final ArrayDeque<Pending> urgent = new ArrayDeque<>();
-        final ArrayDeque<Pending> others = new ArrayDeque<>();
+        final ArrayDeque<Pending> urgent = new ArrayDeque<>(1);
+        final ArrayDeque<Pending> others = new ArrayDeque<>(1);
         int weight;
         long grant;
         long deficit;
@@ -138,7 +143,7 @@ public final class FairQueue {
                 paused.addLast(line.removeFirst());
                 continue;
             }
-            grant(lane);
+            grant(lane, line);
             Pending first = lane.first();
             if (cost(first.command()) <= lane.deficit) {
                 return entryBytes(first.command()) <= maxBytes ? take(lane, line) : null;
@@ -220,11 +225,12 @@ public final class FairQueue {
         return new Sharing(servesBelowShare(), shares.fairBytes());
     }
 
-    private void grant(Lane lane) {
+    private void grant(Lane lane, ArrayDeque<Lane> line) {
         if (!lane.granted) {
             // Read again at each visit, since the lane of a tenant that floods is never made again.
             lane.weight = Math.max(1, weights.weight(lane.tenantId));
-            lane.grant = (long) quantumBytes * lane.weight;
+            int quanta = line == ring && !servesBelowShare() ? QUANTA_OF_A_LARGE_GRANT : 1;
+            lane.grant = (long) quanta * quantumBytes * lane.weight;
             lane.deficit += lane.grant;
             lane.granted = true;
         }
@@ -241,13 +247,21 @@ public final class FairQueue {
         if (lane.isEmpty()) {
             account(lane);
             if (pendingBytes >= quantumBytes && isBelowShare(lane)) {
-                belowShareMs = steadyMs.getAsLong();
+                servedBelowShare();
             }
             lane.rest();
             ring.addLast(line.removeFirst());
             forgetIfIdle();
         }
         return first;
+    }
+
+    private void servedBelowShare() {
+        if (!servesBelowShare()) {
+            // Its next command must not wait for the rest of a large grant.
+            lanes.values().forEach(lane -> lane.deficit = Math.min(lane.deficit, (long) quantumBytes * lane.weight));
+        }
+        belowShareMs = steadyMs.getAsLong();
     }
 
     /** One of many floods may get little for a moment; that is no reason to slow all of them down. */

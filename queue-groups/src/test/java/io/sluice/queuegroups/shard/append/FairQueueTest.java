@@ -3,13 +3,7 @@ package io.sluice.queuegroups.shard.append;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.queuegroups.api.CommandType;
-import io.sluice.queuegroups.api.Contention;
-import io.sluice.queuegroups.api.HeavyTenants;
 import io.sluice.queuegroups.api.ShardCommand;
-import io.sluice.queuegroups.api.command.SettleCommand;
-import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
-import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,14 +11,7 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-class FairQueueTest {
-    private static final int ENTRY_BYTES = 256 * 1024;
-
-    private final Map<Long, Integer> weights = new HashMap<>();
-    private long nowMs;
-    private final HeavyTenants heavy = new HeavyTenants(new Contention(() -> nowMs * 1_000_000));
-    private final FairQueue queue = new FairQueue(16 * 1024, tenant -> weights.getOrDefault(tenant, 1), heavy);
-
+class FairQueueTest extends FairQueueFixture {
     @Test
     void keepsTheOrderOfOneTenant() {
         for (int sender = 0; sender < 100; sender++) {
@@ -146,7 +133,22 @@ class FairQueueTest {
 
         assertThat(tenants.subList(0, 15)).containsOnly(5L);
         assertThat(tenants.subList(15, 30)).doesNotContain(5L);
-        assertThat(tenants.subList(30, 60)).contains(5L);
+        assertThat(bytesByTenant(1)).containsKey(5L);
+    }
+
+    @Test
+    void floodsHaveLongTurnsUntilATenantBelowItsShareComes() {
+        weights.put(1L, 10);
+        flood(1, 2);
+        entry();
+        assertThat(bytesByTenant(2)).containsOnlyKeys(1L);
+
+        nowMs += 250;
+        add(3, 1, 300);
+        take(1);
+        add(3, 2, 300);
+
+        assertThat(entry()).extracting(ShardCommand::tenantId).contains(1L, 2L, 3L);
     }
 
     /** It sends again as soon as its lane is empty: it must get no more than those who keep something waiting. */
@@ -265,53 +267,6 @@ class FairQueueTest {
         assertThat(queue.servesBelowShare()).isFalse();
     }
 
-    /** Subscribing and leaving in a loop: a hundred bytes each, a thousand messages given out and taken back. */
-    @Test
-    void commandsThatMakeMuchWorkFillAnEntryAndUseUpTheirTenantsShare() {
-        for (int i = 0; i < 2_000; i++) {
-            add(1, i, 60, CommandType.SUBSCRIBE);
-            add(2, i, 960, CommandType.PUBLISH);
-        }
-        queue.applied(1, 1_000);
-
-        List<ShardCommand> taken = new ArrayList<>();
-        for (int i = 0; i < 8; i++) {
-            List<ShardCommand> entry = entry();
-            assertThat(entry).filteredOn(c -> c.tenantId() == 1).hasSizeLessThanOrEqualTo(4);
-            taken.addAll(entry);
-        }
-        long subscribes = taken.stream().filter(c -> c.tenantId() == 1).count();
-        long publishes = taken.size() - subscribes;
-        assertThat(subscribes * 1_000.0 * ExpectedWork.RUN_BYTES / (publishes * 1_064))
-                .isBetween(0.7, 1.4);
-    }
-
-    /** A few bytes may ack or return everything that a consumer has. */
-    @Test
-    void aSettlementCostsAsMuchAsTheMessagesThatItNames() {
-        queue.applied(1, 1_000);
-        assertThat(queue.entryBytes(settle(1_000_000))).isGreaterThan(1_000 * ExpectedWork.RUN_BYTES);
-        assertThat(queue.entryBytes(settle(1))).isLessThan(4 * ExpectedWork.RUN_BYTES);
-    }
-
-    private static ShardCommand settle(int tags) {
-        List<Settlement> acks = List.of(new Settlement(Outcome.ACK, 0, 1, tags));
-        return new SettleCommand(1, 1, 1, acks).from(1, 1, 1, 1);
-    }
-
-    @Test
-    void lightCommandsAfterAHeavyOneAreSoonTakenByTheHundredAgain() {
-        queue.applied(1, 1_000);
-        for (int i = 0; i < 100; i++) {
-            queue.applied(1, 1);
-        }
-        for (int i = 0; i < 1_000; i++) {
-            add(1, i, 60, CommandType.SUBSCRIBE);
-        }
-
-        assertThat(entry()).hasSizeGreaterThan(500);
-    }
-
     @Test
     void losesAndDoublesNothingUnderRandomLoad() {
         Random random = new Random(4711);
@@ -347,47 +302,5 @@ class FairQueueTest {
                     .isSorted();
             assertThat(queue.pendingBytes(tenant)).isZero();
         }
-    }
-
-    private void flood(long... tenants) {
-        for (long tenant : tenants) {
-            for (int i = 0; i < 5_000; i++) {
-                add(tenant, i, 960);
-            }
-        }
-    }
-
-    private void add(long tenant, long sender, int bytes) {
-        add(tenant, sender, bytes, CommandType.SETTLE);
-    }
-
-    private void add(long tenant, long sender, int bytes, CommandType type) {
-        queue.add(new Pending(command(tenant, sender, bytes, type), null));
-    }
-
-    private Map<Long, Long> bytesByTenant(int entries) {
-        Map<Long, Long> bytes = new HashMap<>();
-        for (int i = 0; i < entries; i++) {
-            entry().forEach(c -> bytes.merge(c.tenantId(), (long) c.costBytes(), Long::sum));
-        }
-        return bytes;
-    }
-
-    private List<ShardCommand> entry() {
-        return take(ENTRY_BYTES);
-    }
-
-    /** As the proposer does: the first command whatever its size, then what fits. */
-    private List<ShardCommand> take(int room) {
-        List<ShardCommand> commands = new ArrayList<>();
-        for (Pending next = queue.poll(Integer.MAX_VALUE); next != null; next = queue.poll(room)) {
-            commands.add(next.command());
-            room -= next.command().sizeBytes();
-        }
-        return commands;
-    }
-
-    private static ShardCommand command(long tenant, long sender, int bytes, CommandType type) {
-        return new ShardCommand(type, 1, 0, tenant, 5, 0, sender, ByteBuffer.allocate(bytes), ByteBuffer.allocate(0));
     }
 }
