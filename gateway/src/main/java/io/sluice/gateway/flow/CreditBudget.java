@@ -10,6 +10,11 @@ import java.util.function.IntSupplier;
  * <em>Confined to:</em> one event loop.
  */
 public final class CreditBudget {
+    /** By weight: two of the shard's large grants. With less, frames are small and a message costs much more CPU. */
+    static final int ASSURED_BYTES = 256 << 10;
+
+    private static final int MOST_ASSURED_BYTES = 2 << 20;
+
     private final CreditPool pool;
     private final IntSupplier weight;
     private final long tenantId;
@@ -34,6 +39,11 @@ public final class CreditBudget {
     /** Less than 0 if the tenant has more than its part. */
     long freeBytes() {
         return shareBytes() - usedBytes;
+    }
+
+    /** What is left of the credit that the tenant keeps however long outcomes take; less than 0 if it has more. */
+    long assuredFreeBytes() {
+        return Math.min(MOST_ASSURED_BYTES, (long) ASSURED_BYTES * weight.getAsInt()) - usedBytes;
     }
 
     /** Takes what is left of {@code bytes} and answers how many that are. */

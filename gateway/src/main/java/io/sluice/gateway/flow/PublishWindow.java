@@ -21,10 +21,6 @@ import java.util.function.LongSupplier;
 public final class PublishWindow {
     static final int MIN = 4 * 1024;
     static final int START = 64 * 1024;
-
-    /** Credit comes in steps of a quarter of the window, and frames are no larger. Small frames cost much CPU. */
-    static final int LEAST = 256 * 1024;
-
     static final int LEAST_BELOW_SHARE = 16 * 1024;
     private static final long TARGET_NS = 10_000_000;
     private static final long TARGET_BELOW_SHARE_NS = 5_000_000;
@@ -127,7 +123,7 @@ public final class PublishWindow {
 
     /** However long outcomes take. */
     private long least() {
-        return belowShare.getAsBoolean() ? LEAST_BELOW_SHARE : LEAST;
+        return belowShare.getAsBoolean() ? LEAST_BELOW_SHARE : Math.max(START, window + tenant.assuredFreeBytes());
     }
 
     private boolean isSlow() {

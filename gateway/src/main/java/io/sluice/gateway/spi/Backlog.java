@@ -11,8 +11,8 @@ import java.util.function.LongSupplier;
  * <p>A turn is bounded by time, since the same work takes a hundred times as long where the machine is busy and the
  * code was not compiled yet. Clients of {@link HeavyTenants} also wait here during a pause.
  *
- * <p>A turn that begins late may take a quarter of its delay. So the clients that wait here still get a fifth of a loop
- * that is kept from them by other work.
+ * <p>A turn that begins late may take a quarter of its delay. So the clients that wait here do not starve while other
+ * work keeps the loop busy.
  *
  * <p><em>Confined to:</em> the event loop.
  */

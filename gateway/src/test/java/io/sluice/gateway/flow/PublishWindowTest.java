@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class PublishWindowTest {
@@ -166,7 +167,7 @@ final class PublishWindowTest {
         assertThat(window.window()).isEqualTo(PublishWindow.MIN);
         freeBytes = UNLIMITED;
         exhaust(window, 100 * ONE_MS_NS, 10);
-        assertThat(window.window()).isEqualTo(PublishWindow.LEAST);
+        assertThat(window.window()).isEqualTo(CreditBudget.ASSURED_BYTES);
     }
 
     @Test
@@ -190,7 +191,23 @@ final class PublishWindowTest {
         exhaust(window, 12 * ONE_MS_NS);
         assertThat(window.window()).isEqualTo(grown / 2);
         exhaust(window, 12 * ONE_MS_NS, 40);
-        assertThat(window.window()).isEqualTo(PublishWindow.LEAST);
+        assertThat(window.window()).isEqualTo(CreditBudget.ASSURED_BYTES);
+    }
+
+    @Test
+    void slowOutcomesLeaveATenantCreditByItsWeightAndNotByItsProducers() {
+        PublishWindow heavy = window(budget(4));
+        CreditBudget tenant = budget(1);
+        List<PublishWindow> many =
+                Stream.generate(() -> window(tenant)).limit(8).toList();
+        exhaust(heavy, ONE_MS_NS);
+        many.forEach(each -> exhaust(each, ONE_MS_NS));
+
+        exhaust(heavy, 12 * ONE_MS_NS, 10);
+        many.forEach(each -> exhaust(each, 12 * ONE_MS_NS, 10));
+
+        assertThat(heavy.window()).isEqualTo(4 * CreditBudget.ASSURED_BYTES);
+        assertThat(many).extracting(PublishWindow::window).containsOnly((long) PublishWindow.START);
     }
 
     @Test
@@ -239,7 +256,7 @@ final class PublishWindowTest {
         PublishWindow window = window();
         exhaust(window, ONE_MS_NS, 4);
         exhaust(window, 40 * ONE_MS_NS, 100);
-        assertThat(window.window()).isEqualTo(PublishWindow.LEAST);
+        assertThat(window.window()).isEqualTo(CreditBudget.ASSURED_BYTES);
         exhaust(window, 40 * ONE_MS_NS, 300);
         assertThat(window.window()).isGreaterThan(1 << 20);
     }

@@ -12,15 +12,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Commands that wait for the log, one lane per tenant, taken by weighted deficit round robin, new tenants first.
  *
- * <p>At each visit a tenant is granted {@code quantum × weight} bytes of cost and keeps what it did not use while it
+ * <p>At each visit a tenant is granted bytes of cost by its weight, and keeps what it did not use while it
  * has commands waiting. So over any stretch two busy tenants get shares as their weights, whatever the sizes of their
  * commands. A tenant that had nothing waiting is <em>new</em>: it is visited before all others, once. So a tenant that
  * sends little never waits for those that send much. A lane that runs empty keeps its place at the end of the ring
  * until its turn comes: a tenant that comes back before that is not new, and gains nothing by emptying its lane. These
  * are the new and old flows of FQ-CoDel (RFC 8290).
  *
- * <p>Grants in the ring are larger while no tenant {@linkplain #servesBelowShare below its share} waits for them. Each
- * visit leads to a confirm, a delivery and an ack on the network, whatever its size.
+ * <p>A grant is {@code quantum × weight}. In the ring it is a multiple of that while no tenant
+ * {@linkplain #servesBelowShare below its share} is served: each visit leads to a confirm, a delivery and an ack on the
+ * network, whatever its size.
  *
  * <p>Cost is bytes, and for commands of consumers {@link ExpectedWork}, which fills an entry too.
  *
@@ -37,7 +38,10 @@ public final class FairQueue {
     /** For so long the shard is considerate after it served a tenant that uses less than its share. */
     private static final long RECENT_MS = 1_000;
 
-    private static final int QUANTA_OF_A_LARGE_GRANT = 8;
+    private static final int MOST_QUANTA_OF_A_GRANT = 8;
+
+    /** Larger grants make a round no longer than this. */
+    private static final int QUANTA_OF_A_ROUND = 256;
 
     private final Long2ObjectOpenHashMap<Lane> lanes = new Long2ObjectOpenHashMap<>();
     private final ArrayDeque<Lane> newcomers = new ArrayDeque<>();
@@ -229,11 +233,15 @@ public final class FairQueue {
         if (!lane.granted) {
             // Read again at each visit, since the lane of a tenant that floods is never made again.
             lane.weight = Math.max(1, weights.weight(lane.tenantId));
-            int quanta = line == ring && !servesBelowShare() ? QUANTA_OF_A_LARGE_GRANT : 1;
-            lane.grant = (long) quanta * quantumBytes * lane.weight;
+            long quanta = line == ring && !servesBelowShare() ? quantaOfALargeGrant() : 1;
+            lane.grant = quanta * quantumBytes * lane.weight;
             lane.deficit += lane.grant;
             lane.granted = true;
         }
+    }
+
+    private long quantaOfALargeGrant() {
+        return Math.max(1, Math.min(MOST_QUANTA_OF_A_GRANT, QUANTA_OF_A_ROUND / Math.max(1, shares.weights())));
     }
 
     private Pending take(Lane lane, ArrayDeque<Lane> line) {
@@ -247,21 +255,13 @@ public final class FairQueue {
         if (lane.isEmpty()) {
             account(lane);
             if (pendingBytes >= quantumBytes && isBelowShare(lane)) {
-                servedBelowShare();
+                belowShareMs = steadyMs.getAsLong();
             }
             lane.rest();
             ring.addLast(line.removeFirst());
             forgetIfIdle();
         }
         return first;
-    }
-
-    private void servedBelowShare() {
-        if (!servesBelowShare()) {
-            // Its next command must not wait for the rest of a large grant.
-            lanes.values().forEach(lane -> lane.deficit = Math.min(lane.deficit, (long) quantumBytes * lane.weight));
-        }
-        belowShareMs = steadyMs.getAsLong();
     }
 
     /** One of many floods may get little for a moment; that is no reason to slow all of them down. */

@@ -54,6 +54,11 @@ final class Shares {
         return 2 * taken < before.fairBytes() * weight;
     }
 
+    /** Of the tenants that took anything lately. */
+    long weights() {
+        return Math.max(before.weights, now.weights);
+    }
+
     /** Of a tenant of weight 1 in the last period. Any thread. */
     long fairBytes() {
         return fairBytes;

@@ -138,17 +138,37 @@ class FairQueueTest extends FairQueueFixture {
 
     @Test
     void floodsHaveLongTurnsUntilATenantBelowItsShareComes() {
-        weights.put(1L, 10);
-        flood(1, 2);
+        flood(1, 2, 3, 4);
         entry();
-        assertThat(bytesByTenant(2)).containsOnlyKeys(1L);
+        assertThat(longestTurn()).isBetween(120, 128);
 
         nowMs += 250;
-        add(3, 1, 300);
-        take(1);
-        add(3, 2, 300);
+        add(5, 1, 300);
+        entry();
+        assertThat(longestTurn()).isBetween(15, 16);
+    }
 
-        assertThat(entry()).extracting(ShardCommand::tenantId).contains(1L, 2L, 3L);
+    /** Each has little credit then, and a tenant with many producers would get more than its share. */
+    @Test
+    void hundredsOfFloodsHaveShortTurns() {
+        for (int i = 0; i < 300 * 200; i++) {
+            add(1 + i % 300, i, 960);
+        }
+        bytesByTenant(20);
+
+        assertThat(longestTurn()).isBetween(15, 16);
+    }
+
+    /** In commands of one tenant in a row, within the next entry. */
+    private int longestTurn() {
+        List<ShardCommand> commands = entry();
+        int longest = 1;
+        int turn = 1;
+        for (int i = 1; i < commands.size(); i++) {
+            turn = commands.get(i).tenantId() == commands.get(i - 1).tenantId() ? turn + 1 : 1;
+            longest = Math.max(longest, turn);
+        }
+        return longest;
     }
 
     /** It sends again as soon as its lane is empty: it must get no more than those who keep something waiting. */
