@@ -366,10 +366,11 @@ final class ConsumerChannel implements Channel {
         if (reason == null) {
             ended.complete(null);
         } else {
-            ended.completeExceptionally(reason);
+            // First: whoever waits for the end may close the client, which then tells no more errors.
             if (subscribed.isDone()) {
                 session.callbacks().error(reason);
             }
+            ended.completeExceptionally(reason);
         }
         subscribed.completeExceptionally(
                 reason != null ? reason : new SluiceException(ErrorCode.UNAVAILABLE, "the consumer was closed"));

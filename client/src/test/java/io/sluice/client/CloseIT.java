@@ -116,9 +116,11 @@ class CloseIT {
         server.script = (peer, frame) -> false;
         closed.get(60, TimeUnit.SECONDS);
         client.close();
-        assertThat(server.errors)
-                .filteredOn(error -> String.valueOf(error.getMessage()).contains("may be delivered again"))
-                .hasSize(1);
+        Throwable error;
+        do {
+            error = server.errors.poll(60, TimeUnit.SECONDS);
+            assertThat(error).isNotNull();
+        } while (!String.valueOf(error.getMessage()).contains("may be delivered again"));
     }
 
     @Test
