@@ -366,7 +366,7 @@ final class ConsumerChannel implements Channel {
         if (reason == null) {
             ended.complete(null);
         } else {
-            // First: whoever waits for the end may close the client, which then tells no more errors.
+            // The error goes first: a caller that waits for the end may close the client, which drops later errors.
             if (subscribed.isDone()) {
                 session.callbacks().error(reason);
             }

@@ -11,8 +11,8 @@ import java.util.function.LongSupplier;
  * <p>A turn is bounded by time, since the same work takes a hundred times as long where the machine is busy and the
  * code was not compiled yet. Clients of {@link HeavyTenants} also wait here during a pause.
  *
- * <p>A turn that begins late may take a quarter of its delay. So the clients that wait here do not starve while other
- * work keeps the loop busy.
+ * <p>A turn that begins late may take a quarter of its delay. So the clients of light tenants do not starve while
+ * other work keeps the loop busy.
  *
  * <p><em>Confined to:</em> the event loop.
  */
@@ -20,10 +20,10 @@ public final class Backlog {
     /** Of one turn, for what all clients sent. After that each is served once more at most. */
     public static final long TURN_NS = 1_000_000;
 
-    /** One client has a turn divided by this. */
+    /** So many clients fill a turn if each uses all its time. */
     public static final int CLIENTS_PER_TURN = 4;
 
-    public static final long LONGEST_TURN_NS = 20_000_000;
+    private static final long LONGEST_TURN_NS = 20_000_000;
 
     private final Turn turn;
     private final Timers timers;
@@ -89,7 +89,9 @@ public final class Backlog {
         }
 
         private boolean hasTime(long nowNs) {
-            return nowNs - sinceNs < turnNs / CLIENTS_PER_TURN && nowNs - beganNs < turnNs;
+            // Pauses have a longest length, so heavy tenants would get more than their pace in longer parts.
+            long ownTurnNs = turnNs > TURN_NS && heavy.isHeavy(memory.tenantId()) ? TURN_NS : turnNs;
+            return nowNs - sinceNs < ownTurnNs / CLIENTS_PER_TURN && nowNs - beganNs < ownTurnNs;
         }
 
         /** Also just after a pause, so that it does not overtake the clients that have waited. */

@@ -187,6 +187,18 @@ final class FrameReaderTest {
     }
 
     @Test
+    void aLateTurnIsLongerForLightTenantsOnly() {
+        Client flood = heavyClient().send(0, FLOOD);
+        Client light = new Client().of(2).send(0, 1_000);
+        time.run();
+        served.clear();
+        time.take(40 * Backlog.TURN_NS);
+        time.pass(0);
+        assertThat(served).filteredOn(flood::equals).hasSize(FRAMES_OF_A_CLIENT);
+        assertThat(light.numbers).hasSize(1_000);
+    }
+
+    @Test
     void clientWaitsForOneOtherOfEachTenantAtMost() {
         for (int i = 0; i < 50; i++) {
             Client flood = new Client();

@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Commands that wait for the log, one lane per tenant, taken by weighted deficit round robin, new tenants first.
  *
- * <p>At each visit a tenant is granted bytes of cost by its weight, and keeps what it did not use while it
- * has commands waiting. So over any stretch two busy tenants get shares as their weights, whatever the sizes of their
- * commands. A tenant that had nothing waiting is <em>new</em>: it is visited before all others, once. So a tenant that
- * sends little never waits for those that send much. A lane that runs empty keeps its place at the end of the ring
- * until its turn comes: a tenant that comes back before that is not new, and gains nothing by emptying its lane. These
- * are the new and old flows of FQ-CoDel (RFC 8290).
+ * <p>At each visit a tenant is granted bytes of cost by its weight, and keeps what it did not use while it has commands
+ * waiting. So over any stretch two busy tenants get shares as their weights, whatever the sizes of their commands. A
+ * tenant that had nothing waiting is <em>new</em>: it is visited before all others, once. So a tenant that sends little
+ * never waits for those that send much. A lane that runs empty keeps its place at the end of the ring until its turn
+ * comes: a tenant that comes back before that is not new, and gains nothing by emptying its lane. These are the new and
+ * old flows of FQ-CoDel (RFC 8290).
  *
  * <p>A grant is {@code quantum × weight}. In the ring it is a multiple of that while no tenant
  * {@linkplain #servesBelowShare below its share} is served: each visit leads to a confirm, a delivery and an ack on the
