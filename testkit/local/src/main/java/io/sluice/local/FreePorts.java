@@ -24,15 +24,21 @@ public final class FreePorts {
 
     private static final int COUNT = 16_000;
 
-    private static @Nullable Socket claim;
+    private static final FreePorts OF_THIS_PROCESS = new FreePorts();
+
+    private @Nullable Socket claim;
 
     /** Counted from {@link #FIRST}. */
-    private static int next = BLOCK_SIZE * ThreadLocalRandom.current().nextInt(COUNT / BLOCK_SIZE);
+    private int next = BLOCK_SIZE * ThreadLocalRandom.current().nextInt(COUNT / BLOCK_SIZE);
 
     private FreePorts() {}
 
     /** Ports that differ from each other, and from those of earlier calls until all were used. */
-    public static synchronized List<Integer> choose(int count) throws IOException {
+    public static List<Integer> choose(int count) throws IOException {
+        return OF_THIS_PROCESS.take(count);
+    }
+
+    private synchronized List<Integer> take(int count) throws IOException {
         List<Integer> ports = new ArrayList<>();
         for (int tries = 0; ports.size() < count; tries++) {
             if (tries == COUNT) {
@@ -53,7 +59,7 @@ public final class FreePorts {
         return ports;
     }
 
-    private static void replaceClaim(Socket socket) throws IOException {
+    private void replaceClaim(Socket socket) throws IOException {
         if (claim != null) {
             claim.close();
         }
