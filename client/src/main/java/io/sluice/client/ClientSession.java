@@ -320,7 +320,10 @@ final class ClientSession {
                     }
                     connected(dialed);
                 })
-                .onFailure(failure -> later(backoff.nextMs(), () -> move(from)));
+                .onFailure(failure -> {
+                    from.refusedElsewhere();
+                    later(backoff.nextMs(), () -> move(from));
+                });
     }
 
     /** Without CLOSE, so that the next connection can resume what this one had. */

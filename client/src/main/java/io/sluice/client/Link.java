@@ -7,6 +7,7 @@ import io.sluice.protocol.frame.Carrier;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.FrameDecoder;
 import io.sluice.protocol.frame.FrameEncoder;
+import io.sluice.protocol.frame.FrameType;
 import io.sluice.protocol.frame.FrameType.Sender;
 import io.sluice.protocol.frame.Heartbeat;
 import io.vertx.core.Context;
@@ -38,6 +39,7 @@ final class Link {
     private boolean sentSinceTick;
     private int silentTicks;
     private boolean dismissed;
+    private boolean refusedElsewhere;
     private boolean sentSinceHeard;
     private int unansweredProbes;
 
@@ -129,6 +131,12 @@ final class Link {
     /** The server asked its clients to go elsewhere. */
     void dismissed() {
         dismissed = true;
+        refusedElsewhere = false;
+    }
+
+    /** Another server did not take the client. If this one stores again meanwhile, there is no reason to leave it. */
+    void refusedElsewhere() {
+        refusedElsewhere = true;
     }
 
     /** Whether another server would be better: this one sends its clients away, or does not answer. */
@@ -162,6 +170,9 @@ final class Link {
 
     /** A frame before this one may have ended the connection. */
     private void dispatch(Frame frame) {
+        if (refusedElsewhere && (frame.type() == FrameType.CONFIRM || frame.type() == FrameType.SETTLED)) {
+            dismissed = false;
+        }
         if (!closed) {
             frames.accept(frame);
         }

@@ -260,6 +260,28 @@ class SessionIT {
         }
     }
 
+    /** Or all clients of the last node would leave it for the first one that has started again. */
+    @Test
+    void seeksNoOtherServerOnceItsOwnConfirmsAgain(Vertx vertx) throws Exception {
+        try (FakeServer other = new FakeServer(vertx)) {
+            other.script = (peer, frame) -> true;
+            SluiceClient client = SluiceClient.connect(options(server.address(), other.address())
+                    .connectTimeoutMs(60_000)
+                    .build());
+            Publisher publisher = client.publisher("orders");
+            server.lastPeer().send(new GoAway(ErrorCode.UNAVAILABLE, "cut off", List.of()));
+            other.await(Connect.class);
+            other.lastPeer().drop();
+            other.await(Connect.class);
+
+            publisher.publish("q", Message.of("again")).get(60, TimeUnit.SECONDS);
+            other.lastPeer().drop();
+
+            assertThat(other.received.poll(300, TimeUnit.MILLISECONDS)).isNull();
+            client.close();
+        }
+    }
+
     @Test
     void leavesAServerThatDoesNotAnswerForOneThatDoes(Vertx vertx) throws Exception {
         server.heartbeatMs = 600_000;
