@@ -5,6 +5,7 @@ import io.sluice.protocol.frame.CancelReceive;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Receive;
 import io.sluice.protocol.frame.Received;
+import io.sluice.protocol.frame.Received.Item;
 import io.sluice.protocol.frame.SettleReceipts.Action;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,11 +16,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Pull receives of a client over its connections: what has no answer when one is lost is asked again over the next.
  *
+ * <p>A lease begins at the server, at some time after the request. So an answer that took longer than the lease may
+ * hold messages that others have by now. It is released, and a request waits for half a lease at most.
+ *
  * <p><em>Confined to:</em> the event loop, except where a method says otherwise.
  */
 final class PullChannel implements Channel {
     private static final int RETRY_MS = 50;
     private static final int WATCH_MS = 250;
+    /** An answer may always take so long, or none might be in time for a short lease. */
+    private static final int LEAST_ANSWER_MS = 2_000;
 
     private final ClientSession session;
     private final ReceiptChannel receipts;
@@ -37,6 +43,8 @@ final class PullChannel implements Channel {
         /** Of the request that is under way, 0 if none is. */
         int requestId;
 
+        long sentNs;
+
         Asked(Receive wish, long untilNs) {
             this.wish = wish;
             this.untilNs = untilNs;
@@ -44,6 +52,19 @@ final class PullChannel implements Channel {
 
         long leftMs() {
             return Math.max(0, (untilNs - System.nanoTime() + 999_999) / 1_000_000);
+        }
+
+        /** Only the server knows a queue's default lease. */
+        long answerWithinMs() {
+            return wish.leaseMs() == 0 ? Long.MAX_VALUE : Math.max(wish.leaseMs(), LEAST_ANSWER_MS);
+        }
+
+        int nextWaitMs() {
+            return (int) Math.min(Math.min(Receive.MAX_WAIT_MS, answerWithinMs() / 2), leftMs());
+        }
+
+        boolean isLate() {
+            return (System.nanoTime() - sentNs) / 1_000_000 >= answerWithinMs();
         }
     }
 
@@ -94,11 +115,12 @@ final class PullChannel implements Channel {
                     new PendingRequest(frame -> received(one, (Received) frame), refusal -> refused(one, refusal));
             session.request(on, request, id -> {
                 one.requestId = id;
+                one.sentNs = System.nanoTime();
                 return new Receive(
                         id,
                         one.wish.maxMessages(),
                         one.wish.maxBytes(),
-                        (int) Math.min(Receive.MAX_WAIT_MS, one.leftMs()),
+                        one.nextWaitMs(),
                         one.wish.leaseMs(),
                         one.wish.queue(),
                         one.wish.subscription());
@@ -108,16 +130,16 @@ final class PullChannel implements Channel {
 
     private void received(Asked one, Received frame) {
         one.requestId = 0;
-        if (frame.items().isEmpty() && one.leftMs() > 0 && asked.contains(one)) {
-            // The server waits for a shorter time.
-            send(one);
-            return;
+        List<Item> items = frame.items();
+        if (one.answer.isDone() || one.isLate()) {
+            items.forEach(item -> receipts.giveBack(item.receipt(), Action.RELEASE));
+            items = List.of();
         }
-        asked.remove(one);
-        if (one.answer.isDone()) {
-            frame.items().forEach(item -> receipts.giveBack(item.receipt(), Action.RELEASE));
+        if (items.isEmpty() && one.leftMs() > 0 && asked.contains(one)) {
+            send(one);
         } else {
-            one.answer.complete(messages.of(one.wish.queue(), frame.items()));
+            asked.remove(one);
+            one.answer.complete(messages.of(one.wish.queue(), items));
         }
     }
 

@@ -25,7 +25,10 @@ public final class Receiver {
         this.leaseMs = leaseMs;
     }
 
-    /** The same with another lease; 30 s are usual, 12 hours the most. */
+    /**
+     * The same with another lease; 30 s are usual, 12 hours the most. With one of 2 s or more, you get no message whose
+     * lease ended on its way, as when a node stalls.
+     */
     public Receiver withLeaseMs(int value) {
         if (value < 1) {
             throw new IllegalArgumentException("leaseMs: must be at least 1, is " + value);

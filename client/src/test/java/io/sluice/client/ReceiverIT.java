@@ -70,9 +70,9 @@ class ReceiverIT {
     @Test
     void receivesAndSettles() throws Exception {
         CompletableFuture<List<ReceivedMessage>> received =
-                receiver.withLeaseMs(9).receiveAsync(3, 50_000);
+                receiver.withLeaseMs(90_000).receiveAsync(3, 50_000);
         Receive asked = server.await(Receive.class);
-        assertThat(asked.queue() + asked.maxMessages() + asked.leaseMs()).isEqualTo("orders/created39");
+        assertThat(asked.queue() + asked.maxMessages() + asked.leaseMs()).isEqualTo("orders/created390000");
         assertThat(asked.waitMs()).isBetween(1, 50_000);
         answer(asked.requestId(), item(Message.of("a").withKey("k").withHeader("h", "v")));
         ReceivedMessage message = received.get(10, TimeUnit.SECONDS).get(0);
@@ -123,6 +123,21 @@ class ReceiverIT {
         settleAll(State.DONE);
         answer(asked.requestId(), item(Message.of("a")));
         assertThat(server.await(SettleReceipts.class).action()).isEqualTo(Action.RELEASE);
+    }
+
+    @Test
+    void releasesWhatComesAfterItsLeaseAndAsksAgain() throws Exception {
+        settleAll(State.DONE);
+        CompletableFuture<List<ReceivedMessage>> received =
+                receiver.withLeaseMs(2_000).receiveAsync(1, 500_000);
+        Receive asked = server.await(Receive.class);
+        assertThat(asked.waitMs()).isEqualTo(1_000);
+        Thread.sleep(asked.leaseMs());
+        answer(asked.requestId(), item(Message.of("late")));
+
+        assertThat(server.await(Receive.class).requestId()).isGreaterThan(asked.requestId());
+        assertThat(server.await(SettleReceipts.class).action()).isEqualTo(Action.RELEASE);
+        assertThat(received).isNotDone();
     }
 
     @Test

@@ -45,6 +45,7 @@ final class PullLife implements Life {
     private final Map<Long, CompletableFuture<Void>> open = new ConcurrentHashMap<>();
 
     private final @Nullable Results results;
+    private volatile long askedNs;
     private volatile boolean ended;
 
     PullLife(Stage stage, Feeder.Where where, Decisions decisions) {
@@ -64,6 +65,7 @@ final class PullLife implements Life {
     }
 
     private void ask() {
+        askedNs = System.nanoTime();
         asking.send(new JsonObject()
                 .put("op", "receive")
                 .put("id", lastId.incrementAndGet())
@@ -76,7 +78,10 @@ final class PullLife implements Life {
     private void received(JsonObject message) {
         switch (message.getString("op")) {
             case "received" -> {
-                takeAll(message.getJsonArray("messages"));
+                // As PROTOCOL.md says, a later answer may hold messages that others have by now.
+                if (System.nanoTime() - askedNs < LEASE_MS * 1_000_000L) {
+                    takeAll(message.getJsonArray("messages"));
+                }
                 ask();
             }
             case "receiptsSettled" ->
