@@ -23,7 +23,7 @@ final class ReceiptChannel implements Channel {
     private static final int RETRY_MS = 50;
 
     private final ClientSession session;
-    private final Set<PublishBatch> open = new LinkedHashSet<>();
+    private final Set<Batch> open = new LinkedHashSet<>();
     private final List<CompletableFuture<Void>> awaitingEnd = new ArrayList<>();
     private List<Decision> gathered = new ArrayList<>();
     private @Nullable Link link;
@@ -36,7 +36,7 @@ final class ReceiptChannel implements Channel {
     }
 
     /** Equal decisions in one frame. */
-    private static final class PublishBatch {
+    private static final class Batch {
         final List<Decision> decisions = new ArrayList<>();
         boolean underWay;
 
@@ -96,10 +96,10 @@ final class ReceiptChannel implements Channel {
     private void flush() {
         List<Decision> all = gathered;
         gathered = new ArrayList<>();
-        PublishBatch batch = null;
+        Batch batch = null;
         for (Decision decision : all) {
             if (batch == null || !batch.takes(decision)) {
-                batch = new PublishBatch();
+                batch = new Batch();
                 open.add(batch);
             }
             batch.decisions.add(decision);
@@ -107,7 +107,7 @@ final class ReceiptChannel implements Channel {
         List.copyOf(open).forEach(this::send);
     }
 
-    private void send(PublishBatch batch) {
+    private void send(Batch batch) {
         if (link != null && !batch.underWay && open.contains(batch)) {
             batch.underWay = true;
             Decision first = batch.decisions.get(0);
@@ -121,7 +121,7 @@ final class ReceiptChannel implements Channel {
         }
     }
 
-    private void answered(PublishBatch batch, ReceiptsSettled frame) {
+    private void answered(Batch batch, ReceiptsSettled frame) {
         open.remove(batch);
         for (int i = 0; i < batch.decisions.size(); i++) {
             batch.decisions.get(i).outcome().complete(frame.states().get(i));
@@ -129,7 +129,7 @@ final class ReceiptChannel implements Channel {
         tellIfIdle();
     }
 
-    private void refused(PublishBatch batch, Failure refusal) {
+    private void refused(Batch batch, Failure refusal) {
         batch.underWay = false;
         if (refusal.code().retryable()) {
             session.later(Math.max(RETRY_MS, refusal.retryAfterMs()), () -> send(batch));

@@ -105,8 +105,7 @@ class CloseIT {
         assertThat(server.await(Ack.class).tags()).isEqualTo(Ranges.of(1, 1));
         server.await(Unsubscribe.class);
         closed.get(60, TimeUnit.SECONDS);
-        assertThat(server.errors)
-                .noneMatch(error -> String.valueOf(error.getMessage()).contains("delivered again"));
+        assertThat(server.errors).noneMatch(CloseIT::warnsOfRedelivery);
     }
 
     @Test
@@ -120,7 +119,12 @@ class CloseIT {
         do {
             error = server.errors.poll(60, TimeUnit.SECONDS);
             assertThat(error).isNotNull();
-        } while (!String.valueOf(error.getMessage()).contains("may be delivered again"));
+        } while (!warnsOfRedelivery(error));
+        assertThat(server.errors).noneMatch(CloseIT::warnsOfRedelivery);
+    }
+
+    private static boolean warnsOfRedelivery(Throwable error) {
+        return String.valueOf(error.getMessage()).contains("may be delivered again");
     }
 
     @Test

@@ -14,6 +14,8 @@ import java.util.function.LongSupplier;
  * by more than a target ({@link OutcomeTime}), or while memory is short. The target and the least window are smaller
  * while a tenant that uses less than its share of the shard would notice what waits in line. That tenant's own windows
  * do not shrink for it: its messages wait for those of others, and with less credit they would only wait at the client.
+ * While there is no such tenant, slow outcomes do not shrink a tenant's windows below its assured credit
+ * ({@link CreditBudget}).
  *
  * <p><em>Invariants:</em> {@code resolved <= sent}; the limit never falls; a window never falls below {@link #MIN}.
  * <em>Confined to:</em> one event loop.

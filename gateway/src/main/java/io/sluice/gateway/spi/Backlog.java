@@ -24,6 +24,7 @@ public final class Backlog {
     public static final int CLIENTS_PER_TURN = 4;
 
     private static final long LONGEST_TURN_NS = 20_000_000;
+    private static final int DELAY_PER_TURN_TIME = 4;
 
     private final Turn turn;
     private final Timers timers;
@@ -89,7 +90,7 @@ public final class Backlog {
         }
 
         private boolean hasTime(long nowNs) {
-            // Pauses have a longest length, so heavy tenants would get more than their pace in longer parts.
+            // Heavy tenants get no longer turn: the pause that follows is capped, and would not make up for it.
             long ownTurnNs = turnNs > TURN_NS && heavy.isHeavy(memory.tenantId()) ? TURN_NS : turnNs;
             return nowNs - sinceNs < ownTurnNs / CLIENTS_PER_TURN && nowNs - beganNs < ownTurnNs;
         }
@@ -159,7 +160,7 @@ public final class Backlog {
             armed = false;
             endTurn();
             beginTurn(timers.nowNs());
-            turnNs = Math.max(TURN_NS, Math.min((beganNs - dueNs) / 4, LONGEST_TURN_NS));
+            turnNs = Math.max(TURN_NS, Math.min((beganNs - dueNs) / DELAY_PER_TURN_TIME, LONGEST_TURN_NS));
             // If the pause has grown meanwhile, all are looked at: tenants that have become light go on.
             boolean paused = delayMs.getAsLong() > 0;
             // Those that add themselves again have had their part of this turn.

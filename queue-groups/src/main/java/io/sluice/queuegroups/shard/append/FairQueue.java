@@ -147,7 +147,7 @@ public final class FairQueue {
                 paused.addLast(line.removeFirst());
                 continue;
             }
-            grant(lane, line);
+            grant(lane, line == newcomers);
             Pending first = lane.first();
             if (cost(first.command()) <= lane.deficit) {
                 return entryBytes(first.command()) <= maxBytes ? take(lane, line) : null;
@@ -229,11 +229,11 @@ public final class FairQueue {
         return new Sharing(servesBelowShare(), shares.fairBytes());
     }
 
-    private void grant(Lane lane, ArrayDeque<Lane> line) {
+    private void grant(Lane lane, boolean isNew) {
         if (!lane.granted) {
             // Read again at each visit, since the lane of a tenant that floods is never made again.
             lane.weight = Math.max(1, weights.weight(lane.tenantId));
-            long quanta = line == ring && !servesBelowShare() ? quantaOfALargeGrant() : 1;
+            long quanta = isNew || servesBelowShare() ? 1 : quantaOfALargeGrant();
             lane.grant = quanta * quantumBytes * lane.weight;
             lane.deficit += lane.grant;
             lane.granted = true;

@@ -12,7 +12,7 @@ import java.util.Map;
 
 /** A fair queue, and ways to fill it and take entries from it. */
 abstract class FairQueueFixture {
-    private static final int ENTRY_BYTES = 256 * 1024;
+    static final int ENTRY_BYTES = 256 * 1024;
 
     final Map<Long, Integer> weights = new HashMap<>();
     long nowMs;

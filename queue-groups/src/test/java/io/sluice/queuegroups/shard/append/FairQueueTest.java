@@ -129,11 +129,13 @@ class FairQueueTest extends FairQueueFixture {
         entry();
         flood(5);
 
-        List<Long> tenants = entry().stream().map(ShardCommand::tenantId).toList();
+        List<Long> tenants =
+                take(2 * ENTRY_BYTES).stream().map(ShardCommand::tenantId).toList();
 
         assertThat(tenants.subList(0, 15)).containsOnly(5L);
-        assertThat(tenants.subList(15, 30)).doesNotContain(5L);
-        assertThat(bytesByTenant(1)).containsKey(5L);
+        assertThat(tenants.subList(16, tenants.size()).indexOf(5L))
+                .as("after one turn of each flood")
+                .isBetween(128, 2 * 128);
     }
 
     @Test
