@@ -20,7 +20,10 @@ public final class IsolationRun {
     private static final Victim.Load LOAD = new Victim.Load(500, 256);
     private static final int WARMUP_FACTOR = 4;
     private static final int HOSTILE_TENANTS = 4;
-    private static final long PREPARATION_NS = TimeUnit.SECONDS.toNanos(120);
+    private static final int PREPARATION_S = 120;
+    /** Backlogs are filled for several times as long as they must last. */
+    private static final int PREPARATION_PER_SECOND = 10;
+
     private static final int RISE_MS = 1_000;
     /** How long late messages are waited for. */
     static final int LATE_MS = 10_000;
@@ -109,11 +112,12 @@ public final class IsolationRun {
                 ground.hostile(HOSTILE_TENANTS, labels),
                 options.seconds());
         AttackerProcess attackers = new AttackerProcess(order, core, ground.attackerLog());
-        long deadlineNs = System.nanoTime() + PREPARATION_NS;
+        long mostS = PREPARATION_S + (long) PREPARATION_PER_SECOND * options.seconds();
+        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(mostS);
         while (!attackers.awaitReady(100) && ground.serves()) {
             if (System.nanoTime() > deadlineNs) {
-                progress.accept("  not prepared after " + TimeUnit.NANOSECONDS.toSeconds(PREPARATION_NS) + " s");
-                break;
+                attackers.close();
+                throw new IOException("the attacks were not prepared after " + mostS + " s: is the machine busy?");
             }
         }
         if (!attackers.alive()) {
