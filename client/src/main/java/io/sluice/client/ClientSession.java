@@ -296,7 +296,7 @@ final class ClientSession {
         endpoints.prefer(frame.endpoints());
         Link from = link;
         if (from != null) {
-            from.dismissed();
+            from.dismissed(endpoints.count() - 1);
             leave(from, "the server sends its clients away: " + frame.message());
         }
     }
@@ -311,6 +311,7 @@ final class ClientSession {
         }
         if (!from.isToBeLeft()) {
             leaving = null;
+            backoff.reset();
             return;
         }
         dialer.dial(endpoints.nextBut(endpoint), key, resumeToken)

@@ -39,7 +39,9 @@ final class Link {
     private boolean sentSinceTick;
     private int silentTicks;
     private boolean dismissed;
-    private boolean refusedElsewhere;
+    /** Other servers that have to refuse a dismissed client before it may stay. */
+    private int untriedCount;
+
     private boolean sentSinceHeard;
     private int unansweredProbes;
 
@@ -128,15 +130,15 @@ final class Link {
         }
     }
 
-    /** The server asked its clients to go elsewhere. */
-    void dismissed() {
+    /** The server asked its clients to go elsewhere. @param otherCount servers that are known besides */
+    void dismissed(int otherCount) {
         dismissed = true;
-        refusedElsewhere = false;
+        untriedCount = Math.max(1, otherCount);
     }
 
-    /** Another server did not take the client. If this one stores again meanwhile, there is no reason to leave it. */
+    /** Another server did not take the client. If none does and this one confirms again, the client stays. */
     void refusedElsewhere() {
-        refusedElsewhere = true;
+        untriedCount--;
     }
 
     /** Whether another server would be better: this one sends its clients away, or does not answer. */
@@ -170,7 +172,7 @@ final class Link {
 
     /** A frame before this one may have ended the connection. */
     private void dispatch(Frame frame) {
-        if (refusedElsewhere && (frame.type() == FrameType.CONFIRM || frame.type() == FrameType.SETTLED)) {
+        if (untriedCount <= 0 && (frame.type() == FrameType.CONFIRM || frame.type() == FrameType.SETTLED)) {
             dismissed = false;
         }
         if (!closed) {

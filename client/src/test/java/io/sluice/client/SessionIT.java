@@ -282,6 +282,32 @@ class SessionIT {
         }
     }
 
+    /** A server that shuts down confirms to the last. */
+    @Test
+    void triesAllOtherServersBeforeItStays(Vertx vertx) throws Exception {
+        try (FakeServer down = new FakeServer(vertx);
+                FakeServer slow = new FakeServer(vertx);
+                FakeServer up = new FakeServer(vertx)) {
+            down.script = (peer, frame) -> true;
+            slow.script = (peer, frame) -> true;
+            SluiceClient client =
+                    SluiceClient.connect(options(server.address(), down.address(), slow.address(), up.address())
+                            .connectTimeoutMs(60_000)
+                            .build());
+            Publisher publisher = client.publisher("orders");
+            server.lastPeer().send(new GoAway(ErrorCode.UNAVAILABLE, "stopping", List.of()));
+            down.await(Connect.class);
+            down.lastPeer().drop();
+            slow.await(Connect.class);
+
+            publisher.publish("q", Message.of("meanwhile")).get(60, TimeUnit.SECONDS);
+            slow.lastPeer().drop();
+
+            up.await(OpenProducer.class);
+            client.close();
+        }
+    }
+
     @Test
     void leavesAServerThatDoesNotAnswerForOneThatDoes(Vertx vertx) throws Exception {
         server.heartbeatMs = 600_000;
