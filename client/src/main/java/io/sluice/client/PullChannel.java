@@ -5,7 +5,6 @@ import io.sluice.protocol.frame.CancelReceive;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Receive;
 import io.sluice.protocol.frame.Received;
-import io.sluice.protocol.frame.Received.Item;
 import io.sluice.protocol.frame.SettleReceipts.Action;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Pull receives of a client over its connections: what has no answer when one is lost is asked again over the next.
  *
  * <p>A lease begins at the server, at some time after the request. So an answer that took longer than the lease may
- * hold messages that others have by now. It is released, and a request waits for half a lease at most.
+ * hold messages that others have by now. It is released, and a request waits for three quarters of a lease at most.
  *
  * <p><em>Confined to:</em> the event loop, except where a method says otherwise.
  */
@@ -54,13 +53,12 @@ final class PullChannel implements Channel {
             return Math.max(0, (untilNs - System.nanoTime() + 999_999) / 1_000_000);
         }
 
-        /** Only the server knows a queue's default lease. */
         long answerWithinMs() {
-            return wish.leaseMs() == 0 ? Long.MAX_VALUE : Math.max(wish.leaseMs(), LEAST_ANSWER_MS);
+            return Math.max(wish.leaseMs(), LEAST_ANSWER_MS);
         }
 
         int nextWaitMs() {
-            return (int) Math.min(Math.min(Receive.MAX_WAIT_MS, answerWithinMs() / 2), leftMs());
+            return (int) Math.min(Math.min(Receive.MAX_WAIT_MS, answerWithinMs() * 3 / 4), leftMs());
         }
 
         boolean isLate() {
@@ -130,17 +128,23 @@ final class PullChannel implements Channel {
 
     private void received(Asked one, Received frame) {
         one.requestId = 0;
-        List<Item> items = frame.items();
-        if (one.answer.isDone() || one.isLate()) {
-            items.forEach(item -> receipts.giveBack(item.receipt(), Action.RELEASE));
-            items = List.of();
-        }
-        if (items.isEmpty() && one.leftMs() > 0 && asked.contains(one)) {
+        if (one.answer.isDone()) {
+            asked.remove(one);
+            release(frame);
+        } else if (!frame.items().isEmpty() && one.isLate()) {
+            release(frame);
+            refused(one, new Failure(0, ErrorCode.UNAVAILABLE, "the answer took longer than the lease lasts; retry"));
+        } else if (frame.items().isEmpty() && one.leftMs() > 0) {
+            // The server waits for a shorter time.
             send(one);
         } else {
             asked.remove(one);
-            one.answer.complete(messages.of(one.wish.queue(), items));
+            one.answer.complete(messages.of(one.wish.queue(), frame.items()));
         }
+    }
+
+    private void release(Received frame) {
+        frame.items().forEach(item -> receipts.giveBack(item.receipt(), Action.RELEASE));
     }
 
     private void refused(Asked one, Failure refusal) {

@@ -26,8 +26,8 @@ public final class Receiver {
     }
 
     /**
-     * The same with another lease; 30 s are usual, 12 hours the most. With one of 2 s or more, you get no message whose
-     * lease ended on its way, as when a node stalls.
+     * The same with another lease; 30 s are usual, 12 hours the most. With less than 2 s, you may get a message whose
+     * lease ended on its way.
      */
     public Receiver withLeaseMs(int value) {
         if (value < 1) {
@@ -50,7 +50,7 @@ public final class Receiver {
      *
      * @param waitMs 0 for an answer at once
      * @return none if nothing came in time
-     * @throws SluiceException if the server refuses, or there is no connection to it
+     * @throws SluiceException if the server refuses, answers later than the lease lasts, or cannot be reached
      */
     public List<ReceivedMessage> receive(int maxMessages, long waitMs) {
         if (channel.isLoop()) {

@@ -106,7 +106,8 @@ class ReceiverIT {
 
     @Test
     void waitsLongerThanTheServerDoes() throws Exception {
-        CompletableFuture<List<ReceivedMessage>> received = receiver.receiveAsync(1, 100_000);
+        CompletableFuture<List<ReceivedMessage>> received =
+                receiver.withLeaseMs(100_000).receiveAsync(1, 100_000);
         Receive first = server.await(Receive.class);
         assertThat(first.waitMs()).isEqualTo(Receive.MAX_WAIT_MS);
         answer(first.requestId());
@@ -126,18 +127,34 @@ class ReceiverIT {
     }
 
     @Test
+    void asksNoMoreForAResultThatTheApplicationCompleted() throws Exception {
+        settleAll(State.DONE);
+        receiver.receiveAsync(1, 500_000).complete(List.of());
+        answer(server.await(Receive.class).requestId(), item(Message.of("a")));
+
+        Thread.sleep(200);
+        assertThat(server.received).noneMatch(Receive.class::isInstance);
+        assertThat(server.await(SettleReceipts.class).action()).isEqualTo(Action.RELEASE);
+    }
+
+    @Test
     void releasesWhatComesAfterItsLeaseAndAsksAgain() throws Exception {
         settleAll(State.DONE);
         CompletableFuture<List<ReceivedMessage>> received =
                 receiver.withLeaseMs(2_000).receiveAsync(1, 500_000);
         Receive asked = server.await(Receive.class);
-        assertThat(asked.waitMs()).isEqualTo(1_000);
+        assertThat(asked.waitMs()).isEqualTo(1_500);
+        CompletableFuture<List<ReceivedMessage>> impatient =
+                receiver.withLeaseMs(2_000).receiveAsync(1, 0);
+        int impatientId = server.await(Receive.class).requestId();
         Thread.sleep(asked.leaseMs());
+        answer(impatientId, item(Message.of("late")));
         answer(asked.requestId(), item(Message.of("late")));
 
-        assertThat(server.await(Receive.class).requestId()).isGreaterThan(asked.requestId());
         assertThat(server.await(SettleReceipts.class).action()).isEqualTo(Action.RELEASE);
         assertThat(received).isNotDone();
+        assertThatThrownBy(() -> impatient.get(10, TimeUnit.SECONDS)).hasMessageContaining("longer than the lease");
+        server.await(Receive.class);
     }
 
     @Test

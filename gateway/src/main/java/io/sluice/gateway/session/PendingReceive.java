@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 /** One RECEIVE of a client, until it is answered. <em>Confined to:</em> the connection's event loop. */
 final class PendingReceive implements PullReceive.Client {
     private static final int MOST_BYTES = 1 << 20;
-    private static final int DEFAULT_LEASE_MS = 30_000;
 
     private final SessionScope scope;
     private final Receipts receipts;
@@ -71,7 +70,7 @@ final class PendingReceive implements PullReceive.Client {
                 Math.min(wanted.maxMessages(), Receive.MAX_MESSAGES),
                 wanted.maxBytes() == 0 ? MOST_BYTES : Math.min(wanted.maxBytes(), MOST_BYTES),
                 Math.min(wanted.waitMs(), Receive.MAX_WAIT_MS),
-                wanted.leaseMs() == 0 ? DEFAULT_LEASE_MS : Math.min(wanted.leaseMs(), Receive.MAX_LEASE_MS));
+                wanted.leaseMs() == 0 ? Receive.DEFAULT_LEASE_MS : Math.min(wanted.leaseMs(), Receive.MAX_LEASE_MS));
     }
 
     void cancel() {

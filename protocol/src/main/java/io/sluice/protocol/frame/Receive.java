@@ -9,7 +9,7 @@ import io.netty.buffer.ByteBuf;
  * @param maxBytes 0 for what the server allows; one message is given even if it is larger
  * @param waitMs how long to wait for the first message, at most {@link #MAX_WAIT_MS}; 0 for an answer at once
  * @param leaseMs how long the messages stay with the client unless it settles or extends them, at most
- *     {@link #MAX_LEASE_MS}; 0 for the queue's default
+ *     {@link #MAX_LEASE_MS}; 0 for {@link #DEFAULT_LEASE_MS}
  * @param queue as {@code group/queue}
  * @param subscription a durable one of a topic; empty for a work queue
  */
@@ -19,6 +19,8 @@ public record Receive(
     public static final int MAX_MESSAGES = 1024;
 
     public static final int MAX_WAIT_MS = 60_000;
+
+    public static final int DEFAULT_LEASE_MS = 30_000;
 
     public static final int MAX_LEASE_MS = 12 * 3600 * 1000;
 
