@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
  * spreads evenly.
  *
  * <p>Slow on purpose: nothing moves until all shards have had the leaders that they have now for a while, and one moves
- * at a time, the first that is misplaced, so that all nodes come to the same next step. *Confined to:* one thread.
+ * at a time, the first that is misplaced, so that all nodes come to the same next step. The nodes that should lead must
+ * have served for as long: one that has just started can take seconds to begin leading.
+ *
+ * <p><em>Confined to:</em> one thread.
  */
 final class BalanceRule {
     static final long CALM_NS = 10_000_000_000L;
@@ -23,8 +26,12 @@ final class BalanceRule {
         this.self = self;
     }
 
-    /** Since when a node is known to lead. */
-    private record Lead(String node, long sinceNs) {}
+    /** Since when a shard is known to have its leader, and a preferred node that serves or does not. */
+    private record Lead(Shard shard, long sinceNs) {
+        boolean holdsFor(Shard now) {
+            return shard.leader().equals(now.leader()) && shard.preferredServes() == now.preferredServes();
+        }
+    }
 
     /**
      * A shard as it is now.
@@ -42,8 +49,8 @@ final class BalanceRule {
         boolean calm = true;
         for (Shard shard : shards) {
             Lead known = leads.get(shard.name());
-            if (known == null || !known.node().equals(shard.leader())) {
-                known = new Lead(shard.leader(), nowNs);
+            if (known == null || !known.holdsFor(shard)) {
+                known = new Lead(shard, nowNs);
                 leads.put(shard.name(), known);
             }
             calm &= !shard.leader().isEmpty() && nowNs - known.sinceNs() >= CALM_NS;
@@ -62,6 +69,6 @@ final class BalanceRule {
 
     /** A transfer was tried: whatever came of it, the next one waits as after a change. */
     void tried(Shard shard, long nowNs) {
-        leads.put(shard.name(), new Lead(shard.leader(), nowNs));
+        leads.put(shard.name(), new Lead(shard, nowNs));
     }
 }

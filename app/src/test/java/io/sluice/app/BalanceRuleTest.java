@@ -29,6 +29,14 @@ final class BalanceRuleTest {
     }
 
     @Test
+    void handsNothingToANodeThatHasJustStarted() {
+        n1.next(List.of(new Shard("shard-0", "n1", "n2", false, 0)), 0);
+        List<Shard> started = List.of(shard(0, "n1", "n2"));
+        assertThat(n1.next(started, 5 * CALM)).isNull();
+        assertThat(n1.next(started, 6 * CALM)).isEqualTo(started.get(0));
+    }
+
+    @Test
     void leavesToAnotherNodeWhatItLeads() {
         List<Shard> shards = List.of(shard(0, "n2", "n3"), shard(1, "n1", "n2"));
         n1.next(shards, 0);
