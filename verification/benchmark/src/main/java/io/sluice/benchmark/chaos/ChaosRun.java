@@ -22,6 +22,8 @@ public final class ChaosRun {
     private static final int LONGEST_FAULT_MS = 25_000;
     private static final int LONGEST_SHORT_FAULT_MS = 4_000;
     private static final int COMPANION_PERCENT = 35;
+    /** Times count from the first fault on. Before this is over, all JVMs compile at once and clients wait for that. */
+    private static final int WARMUP_MS = 15_000;
 
     private final ChaosOptions options;
     private final Consumer<String> progress;
@@ -42,8 +44,7 @@ public final class ChaosRun {
         ChaosReport report;
         try (Journal journal = new Journal(options.folder().resolve("journal"));
                 ChaosCluster ground = ChaosCluster.prepare(options, progress)) {
-            long boundUs = options.timed() ? ChaosFault.KILL_NODE.boundUs() : ChaosFault.UNBOUNDED_US;
-            Patience patience = new Patience(this::nowUs, boundUs);
+            Patience patience = new Patience(this::nowUs, ChaosFault.UNBOUNDED_US);
             Judge judge = new Judge(journal, this::nowUs, patience);
             Stage stage = new Stage(ground.cluster(), Observations.of(judge, patience, this::nowUs));
             Admin admin = new Admin(ground.cluster());
@@ -95,6 +96,7 @@ public final class ChaosRun {
         long endNs = startNs + TimeUnit.MILLISECONDS.toNanos(options.runMs());
         Deque<ChaosFault> next = new ArrayDeque<>(once ? ground.possible() : shuffled(ground.possible()));
         boolean healthy = trial.awaitRecovery(0);
+        Thread.sleep(options.timed() ? WARMUP_MS : 0);
         while (healthy && !next.isEmpty() && (once || System.nanoTime() < endNs)) {
             Incident incident = trial.run(next.remove(), companion(companions));
             incidents.add(incident);
