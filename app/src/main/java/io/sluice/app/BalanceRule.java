@@ -46,6 +46,10 @@ final class BalanceRule {
     /** The shard that this node should hand over now, or null. */
     @Nullable
     Shard next(List<Shard> shards, long nowNs) {
+        if (shards.isEmpty()) {
+            // Nothing is known while a node is silent, and it may start again unseen.
+            leads.clear();
+        }
         boolean calm = true;
         for (Shard shard : shards) {
             Lead known = leads.get(shard.name());

@@ -34,6 +34,9 @@ final class BalanceRuleTest {
         List<Shard> started = List.of(shard(0, "n1", "n2"));
         assertThat(n1.next(started, 5 * CALM)).isNull();
         assertThat(n1.next(started, 6 * CALM)).isEqualTo(started.get(0));
+
+        n1.next(List.of(), 7 * CALM);
+        assertThat(n1.next(started, 8 * CALM)).as("after a silence").isNull();
     }
 
     @Test

@@ -296,7 +296,7 @@ final class ClientSession {
         endpoints.prefer(frame.endpoints());
         Link from = link;
         if (from != null) {
-            from.dismissed(endpoints.count() - 1);
+            from.dismissed(frame.endpoints().size() + endpoints.count() - 1);
             leave(from, "the server sends its clients away: " + frame.message());
         }
     }

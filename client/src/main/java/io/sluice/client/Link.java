@@ -39,7 +39,7 @@ final class Link {
     private boolean sentSinceTick;
     private int silentTicks;
     private boolean dismissed;
-    /** Other servers that have to refuse a dismissed client before it may stay. */
+    /** Attempts at other servers that have to fail before a dismissed client may stay. */
     private int untriedCount;
 
     private boolean sentSinceHeard;
@@ -130,7 +130,7 @@ final class Link {
         }
     }
 
-    /** The server asked its clients to go elsewhere. @param otherCount servers that are known besides */
+    /** The server asked its clients to go elsewhere. @param otherCount attempts that reach all other servers */
     void dismissed(int otherCount) {
         dismissed = true;
         untriedCount = Math.max(1, otherCount);

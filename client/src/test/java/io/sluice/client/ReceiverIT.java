@@ -130,7 +130,11 @@ class ReceiverIT {
     void asksNoMoreForAResultThatTheApplicationCompleted() throws Exception {
         settleAll(State.DONE);
         receiver.receiveAsync(1, 500_000).complete(List.of());
-        answer(server.await(Receive.class).requestId(), item(Message.of("a")));
+        receiver.receiveAsync(1, 500_000).complete(List.of());
+        int firstId = server.await(Receive.class).requestId();
+        int secondId = server.await(Receive.class).requestId();
+        answer(firstId);
+        answer(secondId, item(Message.of("a")));
 
         Thread.sleep(200);
         assertThat(server.received).noneMatch(Receive.class::isInstance);
@@ -148,13 +152,14 @@ class ReceiverIT {
                 receiver.withLeaseMs(2_000).receiveAsync(1, 0);
         int impatientId = server.await(Receive.class).requestId();
         Thread.sleep(asked.leaseMs());
-        answer(impatientId, item(Message.of("late")));
-        answer(asked.requestId(), item(Message.of("late")));
 
+        answer(impatientId, item(Message.of("late")));
         assertThat(server.await(SettleReceipts.class).action()).isEqualTo(Action.RELEASE);
-        assertThat(received).isNotDone();
         assertThatThrownBy(() -> impatient.get(10, TimeUnit.SECONDS)).hasMessageContaining("longer than the lease");
+
+        answer(asked.requestId(), item(Message.of("late")));
         server.await(Receive.class);
+        assertThat(received).isNotDone();
     }
 
     @Test
