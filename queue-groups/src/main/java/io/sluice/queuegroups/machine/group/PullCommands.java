@@ -81,7 +81,7 @@ final class PullCommands {
         context.emit(client, new ShardEvent.ReceiptsSettled(client.sender(), gone, acked));
     }
 
-    /** Whether the client still has the message, or nobody has had it since. */
+    /** Whether the client still has the message, or it waits in its queue. */
     boolean canAck(Ack ack) {
         Pulls pulls = pulls(queues.find(ack.queueId()), ack.subscriptionId());
         return pulls != null && pulls.canAck(ack.tag(), ack.position());
@@ -97,7 +97,7 @@ final class PullCommands {
         return subscription == null ? null : subscription.pulls();
     }
 
-    /** Answers whether the client still had the message, or nobody has had it since. */
+    /** Answers whether the client still had the message, or it waits in its queue. */
     private boolean settle(Settlement settlement) {
         Queue queue = queues.find(settlement.queueId());
         Pulls pulls = pulls(queue, settlement.subscriptionId());

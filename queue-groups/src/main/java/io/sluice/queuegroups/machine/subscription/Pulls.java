@@ -123,7 +123,7 @@ public final class Pulls {
         tellNothing(client);
     }
 
-    /** Whether the client still has the message, or nobody has had it since. */
+    /** Whether the client still has the message, or it waits in its queue. */
     public boolean canAck(long tag, long position) {
         return holder.holds(tag) || returned.awaitsReceiver(position) != null;
     }

@@ -54,7 +54,7 @@ final class ReturnedMessages {
     }
 
     /**
-     * Its receiver took longer than the lease, but nobody else has begun: so its work counts, and it can have more
+     * Its receiver took longer than the lease, but nobody else has it now: so its work counts, and it can have more
      * time. With order by key the message may have to wait for others, so there a lease that is over is over.
      */
     boolean settleLate(long position, @Nullable Outcome outcome, long delayMs) {
