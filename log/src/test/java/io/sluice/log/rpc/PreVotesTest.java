@@ -2,16 +2,11 @@ package io.sluice.log.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.alipay.sofa.jraft.Node;
-import com.alipay.sofa.jraft.NodeManager;
-import com.alipay.sofa.jraft.entity.NodeId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
-import java.lang.reflect.Proxy;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class PreVotesTest {
@@ -20,28 +15,11 @@ final class PreVotesTest {
     private static final PeerId LESS = new PeerId("pre-votes-1", 1);
     private static final PeerId GREATER = new PeerId("pre-votes-3", 1);
 
-    private PeerId leader;
-    private final Node replica = (Node) Proxy.newProxyInstance(
-            Node.class.getClassLoader(),
-            new Class<?>[] {Node.class},
-            (self, method, arguments) -> switch (method.getName()) {
-                case "getNodeId" -> new NodeId(GROUP, SELF);
-                case "getGroupId" -> GROUP;
-                case "getLeaderId" -> leader;
-                case "equals" -> true;
-                default -> throw new UnsupportedOperationException(method.getName());
-            });
-
-    @BeforeEach
-    void register() {
-        NodeManager.getInstance().addAddress(SELF.getEndpoint());
-        NodeManager.getInstance().add(replica);
-    }
+    private final FakeReplica replica = new FakeReplica(GROUP, SELF);
 
     @AfterEach
-    void unregister() {
-        NodeManager.getInstance().remove(replica);
-        NodeManager.getInstance().removeAddress(SELF.getEndpoint());
+    void close() {
+        replica.close();
     }
 
     @Test
@@ -57,7 +35,7 @@ final class PreVotesTest {
 
     @Test
     void aReplicaThatHasNotGivenItsLeaderUpAnswersAtOnce() throws Exception {
-        leader = LESS;
+        replica.leader = LESS;
         assertThat(isServedAtOnce(GREATER, true)).isTrue();
     }
 
