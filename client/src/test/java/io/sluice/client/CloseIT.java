@@ -105,7 +105,8 @@ class CloseIT {
         assertThat(server.await(Ack.class).tags()).isEqualTo(Ranges.of(1, 1));
         server.await(Unsubscribe.class);
         closed.get(60, TimeUnit.SECONDS);
-        assertThat(server.errors).noneMatch(CloseIT::warnsOfRedelivery);
+        assertThat(server.errors)
+                .noneMatch(error -> String.valueOf(error.getMessage()).contains("delivered again"));
     }
 
     @Test

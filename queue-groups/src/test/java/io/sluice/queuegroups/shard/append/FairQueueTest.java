@@ -133,6 +133,7 @@ class FairQueueTest extends FairQueueFixture {
                 take(2 * ENTRY_BYTES).stream().map(ShardCommand::tenantId).toList();
 
         assertThat(tenants.subList(0, 15)).containsOnly(5L);
+        assertThat(tenants.subList(15, 30)).doesNotContain(5L);
         assertThat(tenants.subList(16, tenants.size()).indexOf(5L))
                 .as("after one turn of each flood")
                 .isBetween(128, 2 * 128);
