@@ -26,7 +26,7 @@ final class BalanceRule {
         this.self = self;
     }
 
-    /** Since when a shard is known to have its leader, and a preferred node that serves or does not. */
+    /** Since when neither the leader of a shard nor {@link Shard#preferredServes} has changed. */
     private record Lead(Shard shard, long sinceNs) {
         boolean holdsFor(Shard now) {
             return shard.leader().equals(now.leader()) && shard.preferredServes() == now.preferredServes();

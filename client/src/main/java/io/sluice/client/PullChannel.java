@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class PullChannel implements Channel {
     private static final int RETRY_MS = 50;
     private static final int WATCH_MS = 250;
-    /** An answer may always take so long, or none might be in time for a short lease. */
+    /** No answer is late before this time. With a very short lease, all of them would be. */
     private static final int LEAST_ANSWER_MS = 2_000;
 
     private final ClientSession session;

@@ -260,7 +260,7 @@ class SessionIT {
         }
     }
 
-    /** Or all clients of the last node would leave it for the first one that has started again. */
+    /** Otherwise all clients would leave the node that survived an outage for the first one that restarts. */
     @Test
     void seeksNoOtherServerOnceItsOwnConfirmsAgain(Vertx vertx) throws Exception {
         try (FakeServer other = new FakeServer(vertx)) {

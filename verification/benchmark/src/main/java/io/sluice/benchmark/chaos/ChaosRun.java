@@ -22,7 +22,7 @@ public final class ChaosRun {
     private static final int LONGEST_FAULT_MS = 25_000;
     private static final int LONGEST_SHORT_FAULT_MS = 4_000;
     private static final int COMPANION_PERCENT = 35;
-    /** Times count from the first fault on. Before this is over, all JVMs compile at once and clients wait for that. */
+    /** Pause before the first fault of a timed run, while all JVMs compile. Times count from that fault on. */
     private static final int WARMUP_MS = 15_000;
 
     private final ChaosOptions options;
