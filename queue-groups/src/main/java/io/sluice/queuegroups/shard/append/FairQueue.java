@@ -27,10 +27,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Lanes of {@link HeavyTenants} are passed over while these are paused.
  *
- * <p>Within a lane, commands of consumers and definitions go before those of producers ({@link Priority}).
+ * <p>Within a lane, commands of consumers and definitions go before those of producers ({@link TenantCommands}).
  *
- * <p><em>Invariants:</em> commands of one tenant and priority leave in the order in which they came; when nothing
- * waits, there are no lanes.
+ * <p><em>Invariants:</em> when nothing waits, there are no lanes.
  *
  * <p><em>Confined to:</em> the shard's context.
  */
@@ -66,8 +65,7 @@ public final class FairQueue {
     /** One tenant's waiting commands and what it may still spend. */
     private static final class Lane {
         final long tenantId;
-        final ArrayDeque<Pending> urgent = new ArrayDeque<>(1);
-        final ArrayDeque<Pending> others = new ArrayDeque<>(1);
+        final TenantCommands commands = new TenantCommands();
         int weight;
         long grant;
         long deficit;
@@ -79,18 +77,6 @@ public final class FairQueue {
 
         Lane(long tenantId) {
             this.tenantId = tenantId;
-        }
-
-        boolean isEmpty() {
-            return urgent.isEmpty() && others.isEmpty();
-        }
-
-        Pending first() {
-            return urgent.isEmpty() ? others.getFirst() : urgent.getFirst();
-        }
-
-        Pending removeFirst() {
-            return urgent.isEmpty() ? others.removeFirst() : urgent.removeFirst();
         }
 
         /** What it did not use lapses. */
@@ -116,7 +102,7 @@ public final class FairQueue {
             lanes.put(command.tenantId(), lane);
             newcomers.addLast(lane);
         }
-        (Priority.isUrgent(command.type()) ? lane.urgent : lane.others).addLast(pending);
+        lane.commands.add(pending);
         lane.bytes += command.costBytes();
         counted(command, 1);
         heavy.contention().requested(command.tenantId());
@@ -138,7 +124,7 @@ public final class FairQueue {
         while (!newcomers.isEmpty() || !ring.isEmpty()) {
             ArrayDeque<Lane> line = newcomers.isEmpty() ? ring : newcomers;
             Lane lane = line.getFirst();
-            if (lane.isEmpty()) {
+            if (lane.commands.isEmpty()) {
                 line.removeFirst();
                 lanes.remove(lane.tenantId);
                 continue;
@@ -148,7 +134,7 @@ public final class FairQueue {
                 continue;
             }
             grant(lane, line == newcomers);
-            Pending first = lane.first();
+            Pending first = lane.commands.first();
             if (cost(first.command()) <= lane.deficit) {
                 return entryBytes(first.command()) <= maxBytes ? take(lane, line) : null;
             }
@@ -245,14 +231,15 @@ public final class FairQueue {
     }
 
     private Pending take(Lane lane, ArrayDeque<Lane> line) {
-        Pending first = lane.removeFirst();
+        Pending first = lane.commands.first();
         int cost = cost(first.command());
+        lane.commands.removeFirst(cost);
         lane.deficit -= cost;
         lane.bytes -= first.command().costBytes();
         lane.taken += cost;
         heavy.served(lane.tenantId, 1, entryBytes(first.command()));
         counted(first.command(), -1);
-        if (lane.isEmpty()) {
+        if (lane.commands.isEmpty()) {
             account(lane);
             if (pendingBytes >= quantumBytes && isBelowShare(lane)) {
                 belowShareMs = steadyMs.getAsLong();
@@ -296,7 +283,7 @@ public final class FairQueue {
     private void skipBarrenRounds() {
         long rounds = Long.MAX_VALUE;
         for (Lane lane : ring) {
-            long missing = cost(lane.first().command()) - lane.deficit;
+            long missing = cost(lane.commands.first().command()) - lane.deficit;
             rounds = Math.min(rounds, (missing + lane.grant - 1) / lane.grant);
         }
         for (Lane lane : ring) {
