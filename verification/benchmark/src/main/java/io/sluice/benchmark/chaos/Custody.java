@@ -267,6 +267,15 @@ final class Custody {
         drop(held, nowUs);
     }
 
+    /** An ack by receipt counts after its lease too, if the message is back in a queue without keys. */
+    void excuseIfBack(Held held, long nowUs) {
+        Held last = latest.get(id(held.lane, held.number));
+        if (last != null && last != held && last.state == State.BACK && !held.lane.byKey()) {
+            held.wrongIfAcked = "";
+            drop(last, nowUs);
+        }
+    }
+
     /** The consumer had lost the message before it acked it. */
     void notApplied(Held held, long nowUs) {
         if (held.state == State.ACKED) {

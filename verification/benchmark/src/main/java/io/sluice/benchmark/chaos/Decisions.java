@@ -65,12 +65,14 @@ final class Decisions {
     private void ack(Taken message, Held held) {
         if (!over) {
             stage.judge().acked(held);
-            var unused = message.ack().whenComplete((applied, failure) -> answered(held, failure));
+            var unused = message.ack().whenComplete((applied, failure) -> answered(message, held, failure));
         }
     }
 
-    private void answered(Held held, @Nullable Throwable failure) {
-        if (failure == null) {
+    private void answered(Taken message, Held held, @Nullable Throwable failure) {
+        if (failure == null && message.taker() == Turnout.Role.PULL_CONSUMER) {
+            stage.judge().appliedByReceipt(held);
+        } else if (failure == null) {
             stage.judge().applied(held);
         } else if (failure instanceof SluiceException refused && refused.code() == ErrorCode.NOT_FOUND) {
             stage.judge().notApplied(held);

@@ -231,6 +231,12 @@ final class Judge {
         custody.applied(held, clockUs.getAsLong());
     }
 
+    /** The server has applied the ack of a pull consumer. */
+    synchronized void appliedByReceipt(Held held) {
+        custody.excuseIfBack(held, clockUs.getAsLong());
+        applied(held);
+    }
+
     /** An ack came too late: the consumer had lost the message. */
     synchronized void notApplied(Held held) {
         write(Event.LOST, held);
