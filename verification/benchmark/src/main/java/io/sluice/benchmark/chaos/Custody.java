@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Follows each message from its first delivery until a consumer is done with it.
@@ -113,6 +114,12 @@ final class Custody {
         private boolean overtaken;
 
         private String wrongIfAcked = "";
+        /** Its lease, if it has one, ends no sooner. */
+        private long leasedUntilUs = Long.MAX_VALUE;
+        /** It was delivered again after its lease, in a queue without keys. There a late ack still counts. */
+        private boolean lapsed;
+        /** The latest of the message's earlier deliveries that lapsed. */
+        private @Nullable Held lapsedBefore;
 
         private Held(ProducerHistory lane, int number, int count, Hand hand) {
             this.lane = lane;
@@ -132,6 +139,10 @@ final class Custody {
 
         Hand hand() {
             return hand;
+        }
+
+        private boolean isAckedHereOrLate() {
+            return state == State.ACKED || (lapsedBefore != null && lapsedBefore.isAckedHereOrLate());
         }
 
         private boolean isBehind(Held other) {
@@ -164,7 +175,7 @@ final class Custody {
             judgeKey(held);
         }
         if (before != null) {
-            supersede(before, held);
+            supersede(before, held, nowUs);
         }
         recent(hand).add(nowUs, hand, lane, number);
         hand.holds.add(held);
@@ -187,15 +198,18 @@ final class Custody {
     }
 
     /** The message was delivered again. */
-    private void supersede(Held before, Held next) {
+    private void supersede(Held before, Held next, long nowUs) {
         if (before.state == State.BACK) {
             long lateUs = unexcusedDelayUs(before, next);
             if (lateUs > 0) {
                 violation(Kind.LATE, before.lane, before.number, "came again %.1f s too late".formatted(lateUs / 1e6));
             }
+        } else if (nowUs >= before.leasedUntilUs && !before.lane.byKey()) {
+            before.lapsed = true;
         } else {
             before.wrongIfAcked = "delivered to " + next.hand.name + " while " + before.hand.name + " had it";
         }
+        next.lapsedBefore = before.lapsed ? before : before.lapsedBefore;
         remove(before);
     }
 
@@ -247,6 +261,10 @@ final class Custody {
         }
     }
 
+    void leased(Held held, long untilUs) {
+        held.leasedUntilUs = untilUs;
+    }
+
     void acked(Held held) {
         if (held.state == State.OUT) {
             held.state = State.ACKED;
@@ -261,19 +279,12 @@ final class Custody {
         if (!held.doubtful) {
             if (!held.wrongIfAcked.isEmpty()) {
                 violation(Kind.SHARED, held.lane, held.number, held.wrongIfAcked + ", and its ack was applied");
+            } else if ((held.lapsed || held.lapsedBefore != null) && held.lane.isFinished(held.number)) {
+                violation(Kind.SHARED, held.lane, held.number, "a late ack and another one were both applied");
             }
             held.lane.finish(held.number);
         }
         drop(held, nowUs);
-    }
-
-    /** An ack by receipt counts after its lease too, if the message is back in a queue without keys. */
-    void excuseIfBack(Held held, long nowUs) {
-        Held last = latest.get(id(held.lane, held.number));
-        if (last != null && last != held && last.state == State.BACK && !held.lane.byKey()) {
-            held.wrongIfAcked = "";
-            drop(last, nowUs);
-        }
     }
 
     /** The consumer had lost the message before it acked it. */
@@ -369,7 +380,7 @@ final class Custody {
     /** The queues are empty: nothing may be missing. */
     void judgeEnd() {
         for (Held held : latest.values()) {
-            if (held.state != State.ACKED) {
+            if (!held.isAckedHereOrLate()) {
                 String how = held.state == State.BACK ? "returned by " : "held by ";
                 violation(Kind.GONE, held.lane, held.number, how + held.hand.name + " under count " + held.count);
             }

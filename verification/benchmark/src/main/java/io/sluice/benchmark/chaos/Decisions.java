@@ -43,6 +43,7 @@ final class Decisions {
         if (held == null) {
             return;
         }
+        message.leaseLeftMs().ifPresent(ms -> stage.judge().leased(held, ms));
         stage.watch().turnout().count(message.taker());
         if (steady) {
             stage.watch().deliveries().went(queue);
@@ -65,14 +66,12 @@ final class Decisions {
     private void ack(Taken message, Held held) {
         if (!over) {
             stage.judge().acked(held);
-            var unused = message.ack().whenComplete((applied, failure) -> answered(message, held, failure));
+            var unused = message.ack().whenComplete((applied, failure) -> answered(held, failure));
         }
     }
 
-    private void answered(Taken message, Held held, @Nullable Throwable failure) {
-        if (failure == null && message.taker() == Turnout.Role.PULL_CONSUMER) {
-            stage.judge().appliedByReceipt(held);
-        } else if (failure == null) {
+    private void answered(Held held, @Nullable Throwable failure) {
+        if (failure == null) {
             stage.judge().applied(held);
         } else if (failure instanceof SluiceException refused && refused.code() == ErrorCode.NOT_FOUND) {
             stage.judge().notApplied(held);

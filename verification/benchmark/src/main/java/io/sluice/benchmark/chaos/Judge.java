@@ -220,6 +220,11 @@ final class Judge {
         seat.highest.put(lane.id(), Math.max(before, number));
     }
 
+    /** @param leftMs the least time for which the lease of this delivery still lasts */
+    synchronized void leased(Held held, long leftMs) {
+        custody.leased(held, clockUs.getAsLong() + leftMs * 1_000);
+    }
+
     synchronized void acked(Held held) {
         write(Event.ACKED, held);
         custody.acked(held);
@@ -229,12 +234,6 @@ final class Judge {
     synchronized void applied(Held held) {
         write(Event.APPLIED, held);
         custody.applied(held, clockUs.getAsLong());
-    }
-
-    /** The server has applied the ack of a pull consumer. */
-    synchronized void appliedByReceipt(Held held) {
-        custody.excuseIfBack(held, clockUs.getAsLong());
-        applied(held);
     }
 
     /** An ack came too late: the consumer had lost the message. */

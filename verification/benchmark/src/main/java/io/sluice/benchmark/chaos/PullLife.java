@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -79,7 +80,7 @@ final class PullLife implements Life {
         switch (message.getString("op")) {
             case "received" -> {
                 // As PROTOCOL.md says, a later answer may hold messages that others have by now.
-                if (System.nanoTime() - askedNs < LEASE_MS * 1_000_000L) {
+                if (leftMs() > 0) {
                     takeAll(message.getJsonArray("messages"));
                 }
                 ask();
@@ -91,6 +92,11 @@ final class PullLife implements Life {
             case "error", "goaway", "closed" -> ended = true;
             default -> {}
         }
+    }
+
+    /** Of the leases in the answer at hand, had they begun with its request. */
+    private long leftMs() {
+        return LEASE_MS - (System.nanoTime() - askedNs) / 1_000_000;
     }
 
     private void takeAll(JsonArray messages) {
@@ -193,6 +199,11 @@ final class PullLife implements Life {
         @Override
         public int keptMs() {
             return LEASE_MS;
+        }
+
+        @Override
+        public OptionalLong leaseLeftMs() {
+            return OptionalLong.of(leftMs());
         }
 
         @Override

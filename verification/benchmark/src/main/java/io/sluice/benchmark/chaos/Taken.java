@@ -1,6 +1,7 @@
 package io.sluice.benchmark.chaos;
 
 import java.nio.ByteBuffer;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** A message in the hands of a consumer, whichever client it uses. */
@@ -23,6 +24,11 @@ interface Taken {
     /** For how long the server keeps the message for its consumer where {@link #giveBack} got lost. */
     default int keptMs() {
         return 0;
+    }
+
+    /** The least time for which its lease still lasts, if it has one. */
+    default OptionalLong leaseLeftMs() {
+        return OptionalLong.empty();
     }
 
     void discard();

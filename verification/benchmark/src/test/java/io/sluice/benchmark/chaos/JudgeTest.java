@@ -211,27 +211,6 @@ final class JudgeTest extends PlantedHistory {
     }
 
     @Test
-    void aLateAckByReceiptCountsOnlyWhileItsMessageIsBackInAQueueWithoutKeys() {
-        publish(plain, 2);
-        publish(keyed, 1);
-        Hand other = hand("other", "red", "plain/q");
-        Held returned = take(plainHand, plain, 0, 1);
-        Held taken = take(plainHand, plain, 1, 1);
-        Held ofAKey = take(keyedHand, keyed, 0, 1);
-        judge.returned(take(other, plain, 0, 2), 0);
-        take(other, plain, 1, 2);
-        judge.returned(take(otherKeyedHand, keyed, 0, 2), 0);
-
-        judge.appliedByReceipt(returned);
-        assertThat(judge.isClean()).isTrue();
-        judge.appliedByReceipt(taken);
-        judge.appliedByReceipt(ofAKey);
-        judge.judgeEnd();
-        assertThat(judge.count(Kind.SHARED)).isEqualTo(2);
-        assertThat(judge.count(Kind.GONE)).isEqualTo(2);
-    }
-
-    @Test
     void expectsNothingOfADeliveryThatTheNextOneOvertook() {
         publish(keyed, 1);
         Held again = take(otherKeyedHand, keyed, 0, 2);

@@ -1,0 +1,81 @@
+package io.sluice.benchmark.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.benchmark.chaos.Custody.Held;
+import io.sluice.benchmark.chaos.Violation.Kind;
+import org.junit.jupiter.api.Test;
+
+/** Acks of pull consumers whose message has gone to another consumer. */
+final class LateAckTest extends PlantedHistory {
+    private static final int LEASE_MS = 8_000;
+
+    private Held first;
+    private Held second;
+
+    private void deliverTwice(ProducerHistory lane, String queue, int afterMs) {
+        publish(lane, 1);
+        first = take(hand("puller", "red", queue), lane, 0, 1);
+        judge.leased(first, LEASE_MS);
+        clockUs.addAndGet(afterMs * 1_000L);
+        second = take(hand("heir", "red", queue), lane, 0, 2);
+    }
+
+    private void ackApplied(Held held) {
+        judge.acked(held);
+        judge.applied(held);
+    }
+
+    private void assertClean() {
+        judge.judgeEnd();
+        assertThat(judge.isClean()).as("%s", judge.violations()).isTrue();
+    }
+
+    @Test
+    void countsAfterTheOtherConsumerReturnedTheMessage() {
+        deliverTwice(plain, "plain/q", LEASE_MS);
+        judge.returned(second, 0);
+        ackApplied(first);
+        assertClean();
+    }
+
+    @Test
+    void mayHaveCountedWhereItsAnswerIsLost() {
+        deliverTwice(plain, "plain/q", LEASE_MS);
+        judge.returned(second, 0);
+        judge.acked(first);
+        judge.unanswered(first);
+        assertClean();
+    }
+
+    @Test
+    void aLeaseThatEndedWithoutAnAckExcusesNothing() {
+        deliverTwice(plain, "plain/q", LEASE_MS);
+        judge.returned(second, 0);
+        hasOnly(Kind.GONE, 1);
+    }
+
+    @Test
+    void doesNotCountBesideTheAckOfTheOtherConsumer() {
+        deliverTwice(plain, "plain/q", LEASE_MS);
+        ackApplied(first);
+        ackApplied(second);
+        hasOnly(Kind.SHARED, 1);
+    }
+
+    @Test
+    void doesNotExcuseALeaseThatEndedEarly() {
+        deliverTwice(plain, "plain/q", LEASE_MS - 1);
+        judge.returned(second, 0);
+        ackApplied(first);
+        assertThat(judge.count(Kind.SHARED)).isEqualTo(1);
+    }
+
+    @Test
+    void doesNotCountInAQueueWithKeys() {
+        deliverTwice(keyed, "keyed/q", LEASE_MS);
+        judge.returned(second, 0);
+        ackApplied(first);
+        assertThat(judge.count(Kind.SHARED)).isEqualTo(1);
+    }
+}
