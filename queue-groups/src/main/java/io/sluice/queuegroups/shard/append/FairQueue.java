@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Lanes of {@link HeavyTenants} are passed over while these are paused.
  *
- * <p>Within a lane, commands of consumers and definitions go before those of producers ({@link TenantCommands}).
+ * <p>{@link TenantCommands} has the order within a lane.
  *
  * <p><em>Invariants:</em> when nothing waits, there are no lanes.
  *
@@ -102,7 +102,7 @@ public final class FairQueue {
             lanes.put(command.tenantId(), lane);
             newcomers.addLast(lane);
         }
-        lane.commands.add(pending);
+        lane.commands.add(pending, steadyMs.getAsLong());
         lane.bytes += command.costBytes();
         counted(command, 1);
         heavy.contention().requested(command.tenantId());
@@ -231,9 +231,8 @@ public final class FairQueue {
     }
 
     private Pending take(Lane lane, ArrayDeque<Lane> line) {
-        Pending first = lane.commands.first();
+        Pending first = lane.commands.removeFirst();
         int cost = cost(first.command());
-        lane.commands.removeFirst(cost);
         lane.deficit -= cost;
         lane.bytes -= first.command().costBytes();
         lane.taken += cost;

@@ -7,8 +7,8 @@ import java.util.ArrayDeque;
  * One tenant's waiting commands, in the order in which they leave.
  *
  * <p>Commands of consumers are <em>urgent</em>: an ack that waits behind its own tenant's publishes keeps a consumer
- * idle. They overtake the others, but the acks of a backlog would do so for seconds. So once they are {@link #MOST_LEAD}
- * ahead, both kinds get the same cost.
+ * idle. They overtake the others that came up to {@link #HEAD_START_MS} before them. Without that bound, the acks of a
+ * backlog would hold publishes up for seconds.
  *
  * <p>Definitions are urgent too, so that a subscription does not overtake one. A client that wants a message to be there
  * before it subscribes or purges waits for the confirm.
@@ -18,24 +18,17 @@ import java.util.ArrayDeque;
  * <p><em>Confined to:</em> the shard's context.
  */
 final class TenantCommands {
-    /** Bytes of cost. The acks of a consumer that keeps pace with its producer stay below it. */
-    static final int MOST_LEAD = 16 * 1024;
+    /** Longer than a flood's publishes usually wait, so that a busy consumer keeps pace with its producer. */
+    static final int HEAD_START_MS = 250;
 
-    private final ArrayDeque<Urgent> urgent = new ArrayDeque<>(1);
-    private final ArrayDeque<Pending> others = new ArrayDeque<>(1);
-    private long othersTaken;
-    /** The cost of urgent commands that overtook, less that of the others that made them wait. */
-    private long lead;
+    private final ArrayDeque<Waiting> urgent = new ArrayDeque<>(1);
+    private final ArrayDeque<Waiting> others = new ArrayDeque<>(1);
 
-    /** @param othersBefore how many of the others had ever come when this one did */
-    private record Urgent(Pending pending, long othersBefore) {}
+    private record Waiting(Pending pending, long sinceMs) {}
 
-    void add(Pending pending) {
-        if (isUrgent(pending.command().type())) {
-            urgent.addLast(new Urgent(pending, othersTaken + others.size()));
-        } else {
-            others.addLast(pending);
-        }
+    /** @param nowMs of a steady clock */
+    void add(Pending pending, long nowMs) {
+        (isUrgent(pending.command().type()) ? urgent : others).addLast(new Waiting(pending, nowMs));
     }
 
     /** What producers send keeps its order, and so do the steps of a group's move. */
@@ -51,26 +44,17 @@ final class TenantCommands {
     }
 
     Pending first() {
-        return isUrgentFirst() ? urgent.getFirst().pending : others.getFirst();
+        return next().getFirst().pending;
     }
 
-    /** @param cost of the {@link #first} command */
-    void removeFirst(int cost) {
-        if (isUrgentFirst()) {
-            lead += wouldOvertake() ? cost : 0;
-            urgent.removeFirst();
-        } else {
-            lead = urgent.isEmpty() ? 0 : lead - cost;
-            others.removeFirst();
-            othersTaken++;
+    Pending removeFirst() {
+        return next().removeFirst().pending;
+    }
+
+    private ArrayDeque<Waiting> next() {
+        if (urgent.isEmpty() || others.isEmpty()) {
+            return urgent.isEmpty() ? others : urgent;
         }
-    }
-
-    private boolean isUrgentFirst() {
-        return !urgent.isEmpty() && (lead < MOST_LEAD || !wouldOvertake());
-    }
-
-    private boolean wouldOvertake() {
-        return othersTaken < urgent.getFirst().othersBefore;
+        return urgent.getFirst().sinceMs - others.getFirst().sinceMs <= HEAD_START_MS ? urgent : others;
     }
 }

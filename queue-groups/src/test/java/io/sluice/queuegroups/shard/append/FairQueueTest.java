@@ -1,7 +1,6 @@
 package io.sluice.queuegroups.shard.append;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.within;
 
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
@@ -204,34 +203,16 @@ class FairQueueTest extends FairQueueFixture {
     }
 
     @Test
-    void acksOfABacklogAndPublishesOfTheirTenantShareItsTurns() {
-        for (int i = 0; i < 100; i++) {
-            add(1, i, 50_000, CommandType.PUBLISH);
-        }
-        flood(1, 2);
-
-        Map<CommandType, Long> bytes = new HashMap<>();
-        for (int i = 0; i < 16; i++) {
-            entry().stream()
-                    .filter(command -> command.tenantId() == 1)
-                    .forEach(command -> bytes.merge(command.type(), (long) command.costBytes(), Long::sum));
-        }
-
-        assertThat(bytes.get(CommandType.PUBLISH))
-                .isGreaterThan(500_000)
-                .isCloseTo(bytes.get(CommandType.SETTLE), within(70_000L));
-    }
-
-    @Test
-    void aPublishThatIsOwedATurnDoesNotOvertakeADefinition() {
+    void aPublishIsOvertakenOnlyByWhatComesSoonAfterIt() {
         add(1, 1, 100, CommandType.PUBLISH);
-        add(1, 2, 4 * TenantCommands.MOST_LEAD, CommandType.SETTLE);
-        add(1, 3, 100, CommandType.SETTLE);
-        add(1, 4, 100, CommandType.DEFINE_QUEUE);
-        add(1, 5, 100, CommandType.PUBLISH);
-        add(1, 6, 100, CommandType.SETTLE);
+        nowMs += TenantCommands.HEAD_START_MS;
+        add(1, 2, 100, CommandType.SETTLE);
+        nowMs++;
+        add(1, 3, 100, CommandType.DEFINE_QUEUE);
+        add(1, 4, 100, CommandType.PUBLISH);
+        add(1, 5, 100, CommandType.SETTLE);
 
-        assertThat(entry()).extracting(ShardCommand::sender).containsExactly(2L, 1L, 3L, 4L, 5L, 6L);
+        assertThat(entry()).extracting(ShardCommand::sender).containsExactly(2L, 1L, 3L, 5L, 4L);
     }
 
     @Test
