@@ -24,7 +24,7 @@ final class NodeLogs {
      */
     private static final Pattern EXPECTED = Pattern.compile("No space left on device|made by chaos"
             + "|already responseReceived for callback|CopySession - Fail to copy data|NullPointerException: curCopier"
-            + "|CallerNotMemberException|claims mastership but this node is master"
+            + "|CallerNotMemberException|claims mastership but|Caller is not master node"
             + "|Fail to start copy job: .*ClosedByInterrupt");
 
     private static final Pattern LINE = Pattern.compile("^\\d{4}-\\d\\d-\\d\\dT\\S+ [A-Z]+ .*");
