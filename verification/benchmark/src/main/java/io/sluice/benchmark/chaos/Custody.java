@@ -116,7 +116,7 @@ final class Custody {
         private String wrongIfAcked = "";
         /** Its lease, if it has one, ends no sooner. */
         private long leasedUntilUs = Long.MAX_VALUE;
-        /** It was delivered again after its lease, in a queue without keys. There a late ack still counts. */
+        /** It was delivered again after its lease, in a queue without order by key. There a late ack still counts. */
         private boolean lapsed;
         /** The latest of the message's earlier deliveries that lapsed. */
         private @Nullable Held lapsedBefore;

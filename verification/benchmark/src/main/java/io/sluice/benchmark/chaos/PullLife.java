@@ -28,6 +28,9 @@ final class PullLife implements Life {
     /** What it had returns when its lease is over, whatever became of its nodes. */
     static final Grace GRACE = new Grace(LEASE_MS, LEASE_MS).and(Decisions.MAX_HOLD_MS);
 
+    /** After a jump of the wall clocks, the cluster's time runs up to 5 % fast, and leases end sooner. */
+    private static final int FAST_CLOCK_MS = LEASE_MS / 20;
+
     private static final int MOST_MESSAGES = 50;
     private static final int WAIT_MS = 5_000;
     private static final String DONE = "done";
@@ -203,7 +206,7 @@ final class PullLife implements Life {
 
         @Override
         public OptionalLong leaseLeftMs() {
-            return OptionalLong.of(leftMs());
+            return OptionalLong.of(leftMs() - FAST_CLOCK_MS);
         }
 
         @Override

@@ -64,6 +64,24 @@ final class LateAckTest extends PlantedHistory {
     }
 
     @Test
+    void doesNotCountAfterTheAckOfTheOtherConsumer() {
+        deliverTwice(plain, "plain/q", LEASE_MS);
+        ackApplied(second);
+        ackApplied(first);
+        hasOnly(Kind.SHARED, 1);
+    }
+
+    @Test
+    void countsAfterFurtherConsumersHadTheMessage() {
+        deliverTwice(plain, "plain/q", LEASE_MS);
+        judge.leased(second, 0);
+        judge.returned(take(plainHand, plain, 0, 3), 0);
+        judge.returned(take(plainHand, plain, 0, 4), 0);
+        ackApplied(first);
+        assertClean();
+    }
+
+    @Test
     void doesNotExcuseALeaseThatEndedEarly() {
         deliverTwice(plain, "plain/q", LEASE_MS - 1);
         judge.returned(second, 0);
@@ -72,7 +90,7 @@ final class LateAckTest extends PlantedHistory {
     }
 
     @Test
-    void doesNotCountInAQueueWithKeys() {
+    void doesNotCountWithOrderByKey() {
         deliverTwice(keyed, "keyed/q", LEASE_MS);
         judge.returned(second, 0);
         ackApplied(first);
