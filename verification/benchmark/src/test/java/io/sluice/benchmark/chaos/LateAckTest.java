@@ -21,11 +21,6 @@ final class LateAckTest extends PlantedHistory {
         second = take(hand("heir", "red", queue), lane, 0, 2);
     }
 
-    private void ackApplied(Held held) {
-        judge.acked(held);
-        judge.applied(held);
-    }
-
     private void assertClean() {
         judge.judgeEnd();
         assertThat(judge.isClean()).as("%s", judge.violations()).isTrue();
@@ -35,7 +30,7 @@ final class LateAckTest extends PlantedHistory {
     void countsAfterTheOtherConsumerReturnedTheMessage() {
         deliverTwice(plain, "plain/q", LEASE_MS);
         judge.returned(second, 0);
-        ackApplied(first);
+        finish(first);
         assertClean();
     }
 
@@ -58,16 +53,16 @@ final class LateAckTest extends PlantedHistory {
     @Test
     void doesNotCountBesideTheAckOfTheOtherConsumer() {
         deliverTwice(plain, "plain/q", LEASE_MS);
-        ackApplied(first);
-        ackApplied(second);
+        finish(first);
+        finish(second);
         hasOnly(Kind.SHARED, 1);
     }
 
     @Test
     void doesNotCountAfterTheAckOfTheOtherConsumer() {
         deliverTwice(plain, "plain/q", LEASE_MS);
-        ackApplied(second);
-        ackApplied(first);
+        finish(second);
+        finish(first);
         hasOnly(Kind.SHARED, 1);
     }
 
@@ -77,7 +72,7 @@ final class LateAckTest extends PlantedHistory {
         judge.leased(second, 0);
         judge.returned(take(plainHand, plain, 0, 3), 0);
         judge.returned(take(plainHand, plain, 0, 4), 0);
-        ackApplied(first);
+        finish(first);
         assertClean();
     }
 
@@ -85,7 +80,7 @@ final class LateAckTest extends PlantedHistory {
     void doesNotExcuseALeaseThatEndedEarly() {
         deliverTwice(plain, "plain/q", LEASE_MS - 1);
         judge.returned(second, 0);
-        ackApplied(first);
+        finish(first);
         assertThat(judge.count(Kind.SHARED)).isEqualTo(1);
     }
 
@@ -93,7 +88,7 @@ final class LateAckTest extends PlantedHistory {
     void doesNotCountWithOrderByKey() {
         deliverTwice(keyed, "keyed/q", LEASE_MS);
         judge.returned(second, 0);
-        ackApplied(first);
+        finish(first);
         assertThat(judge.count(Kind.SHARED)).isEqualTo(1);
     }
 }

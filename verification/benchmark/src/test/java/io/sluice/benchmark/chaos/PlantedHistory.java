@@ -59,7 +59,11 @@ abstract class PlantedHistory {
 
     /** Delivered and acked, and the ack applied. */
     void finish(Hand hand, ProducerHistory lane, int number, int count) {
-        Held held = take(hand, lane, number, count);
+        finish(take(hand, lane, number, count));
+    }
+
+    /** Acked, and the ack applied. */
+    void finish(Held held) {
         judge.acked(held);
         judge.applied(held);
     }
