@@ -10,10 +10,10 @@ import java.util.ArrayDeque;
  * idle. They overtake the others that came up to {@link #HEAD_START_MS} before them. Without that bound, the acks of a
  * backlog would hold publishes up for seconds.
  *
- * <p>Definitions are urgent too, so that a subscription does not overtake one. A client that wants a message to be there
- * before it subscribes or purges waits for the confirm.
+ * <p>Definitions are urgent too, so that a subscription does not overtake one. A client that wants a message to be
+ * stored before it subscribes or purges waits for the confirm.
  *
- * <p><em>Invariants:</em> commands of one kind leave in the order in which they came; nothing overtakes an urgent one.
+ * <p><em>Invariants:</em> commands of one kind leave in the order in which they came; none overtakes an urgent one.
  *
  * <p><em>Confined to:</em> the shard's context.
  */

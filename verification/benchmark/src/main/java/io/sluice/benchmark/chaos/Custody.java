@@ -114,7 +114,7 @@ final class Custody {
         private boolean overtaken;
 
         private String wrongIfAcked = "";
-        /** Its lease, if it has one, ends no sooner. */
+        /** The earliest end of its lease, if it has one. */
         private long leasedUntilUs = Long.MAX_VALUE;
         /** It was delivered again after its lease, in a queue without order by key. There a late ack still counts. */
         private boolean lapsed;
@@ -141,6 +141,7 @@ final class Custody {
             return hand;
         }
 
+        /** Whether an ack was sent for this delivery, or for an earlier one that lapsed. */
         private boolean isAckedHereOrLate() {
             return state == State.ACKED || (lapsedBefore != null && lapsedBefore.isAckedHereOrLate());
         }

@@ -97,7 +97,7 @@ final class PullLife implements Life {
         }
     }
 
-    /** Of the leases in the answer at hand, had they begun with its request. */
+    /** What is left of the leases in the current answer, counted from its request. */
     private long leftMs() {
         return LEASE_MS - (System.nanoTime() - askedNs) / 1_000_000;
     }
