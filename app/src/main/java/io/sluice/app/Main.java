@@ -1,6 +1,13 @@
 package io.sluice.app;
 
 import io.netty.util.internal.PlatformDependent;
+import io.sluice.app.offline.MigrateCommand;
+import io.sluice.app.offline.VerifyCommand;
+import io.sluice.app.process.Hangup;
+import io.sluice.app.process.LogOutput;
+import io.sluice.app.process.ParentWatch;
+import io.sluice.app.start.Lost;
+import io.sluice.app.start.StartRefused;
 import io.sluice.config.ConfigException;
 import io.sluice.config.ConfigLoader;
 import io.sluice.config.ConfigPrinter;

@@ -1,5 +1,11 @@
 package io.sluice.app;
 
+import io.sluice.app.report.ClusterReports;
+import io.sluice.app.start.ClosingStack;
+import io.sluice.app.start.Lost;
+import io.sluice.app.start.Readiness;
+import io.sluice.app.start.StartRefused;
+import io.sluice.app.tls.CertificateWatch;
 import io.sluice.config.LoadedConfig;
 import io.sluice.gateway.Gateway;
 import java.util.concurrent.ExecutionException;

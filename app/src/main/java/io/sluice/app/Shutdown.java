@@ -1,5 +1,6 @@
 package io.sluice.app;
 
+import io.sluice.app.folder.DataFolder;
 import io.sluice.log.api.FatalLogError;
 import io.sluice.queuegroups.api.StateDivergedException;
 import java.io.IOException;

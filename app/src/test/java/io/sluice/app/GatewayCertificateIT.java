@@ -3,6 +3,7 @@ package io.sluice.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sluice.app.tls.TestCertificates;
 import io.sluice.config.ConfigLoader;
 import io.sluice.config.LoadedConfig;
 import io.sluice.config.Resources;

@@ -3,6 +3,9 @@ package io.sluice.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sluice.app.folder.DataFolder;
+import io.sluice.app.folder.KnownShards;
+import io.sluice.app.offline.MigrateCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * What this process listens on, as Linux says: {@code tcp ADDRESS:PORT} or {@code udp …}, the address in the kernel's
  * hexadecimal.
  */
-final class OwnSockets {
+public final class OwnSockets {
     private static final Path TABLES = Path.of("/proc/self/net");
     private static final String LISTENING = "0A";
     private static final int LOCAL = 1;
@@ -22,11 +22,11 @@ final class OwnSockets {
 
     private OwnSockets() {}
 
-    static boolean areKnown() {
+    public static boolean areKnown() {
         return Files.isReadable(TABLES.resolve("tcp"));
     }
 
-    static Set<String> listening() throws IOException {
+    public static Set<String> listening() throws IOException {
         Set<String> inodes = inodes();
         Set<String> found = new TreeSet<>();
         for (String table : List.of("tcp", "tcp6", "udp", "udp6")) {

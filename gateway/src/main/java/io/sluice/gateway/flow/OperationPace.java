@@ -1,7 +1,7 @@
 package io.sluice.gateway.flow;
 
 import io.sluice.gateway.spi.Timers;
-import io.sluice.gateway.spi.Turn;
+import io.sluice.gateway.turn.TurnTasks;
 import io.sluice.tenantmanager.api.Admission.TenantGate;
 import io.sluice.tenantmanager.api.Verdict;
 import java.util.LinkedHashSet;
@@ -67,7 +67,7 @@ public final class OperationPace {
         waiting.clear();
         // Also where the pause has grown meanwhile: else a client that goes on would never have its acks applied.
         releasing = true;
-        due.forEach(Turn::runOne);
+        due.forEach(TurnTasks::runOne);
         releasing = false;
     }
 }

@@ -1,7 +1,7 @@
 package io.sluice.gateway.flow;
 
 import io.sluice.gateway.spi.Timers;
-import io.sluice.gateway.spi.Turn;
+import io.sluice.gateway.turn.TurnTasks;
 import io.sluice.tenantmanager.api.Verdict;
 import it.unimi.dsi.fastutil.objects.ObjectLinkedOpenHashSet;
 import org.jspecify.annotations.Nullable;
@@ -143,7 +143,7 @@ public final class Pace {
         int most = waiting.size();
         for (int i = 0; i < most && !waiting.isEmpty() && !paused(); i++) {
             Runnable waiter = waiting.removeFirst();
-            Turn.runOne(waiter);
+            TurnTasks.runOne(waiter);
             if (waiting.isEmpty() || waiting.first() != waiter) {
                 wentOn();
             }

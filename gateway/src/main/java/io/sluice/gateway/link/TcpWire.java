@@ -31,8 +31,8 @@ public final class TcpWire implements Wire {
         this.memory = memory;
         this.accepted = AcceptedSocket.of(this.socket.channelHandlerContext().channel());
         accepted.connected();
-        this.inflow = new Inflow(memory, this::read, nowNs, settings.writeStallTimeoutMs());
-        this.outflow = new Outflow(memory.unsent(), this::abort);
+        this.inflow = new ChargedInflow(memory, this::read, nowNs, settings.writeStallTimeoutMs());
+        this.outflow = new ChargedOutflow(memory.unsent(), this::abort);
     }
 
     private Channel channel() {

@@ -63,9 +63,9 @@ public final class WebSocketWire implements Wire {
         this.accepted = AcceptedSocket.of(
                 ((WebSocketInternal) socket).channelHandlerContext().channel());
         accepted.connected();
-        this.messages = new Inflow(memory, this::read, nowNs, settings.writeStallTimeoutMs());
-        this.inflow = new Inflow(memory, this::read, nowNs, settings.writeStallTimeoutMs());
-        this.outflow = new Outflow(memory.unsent(), this::abort);
+        this.messages = new ChargedInflow(memory, this::read, nowNs, settings.writeStallTimeoutMs());
+        this.inflow = new ChargedInflow(memory, this::read, nowNs, settings.writeStallTimeoutMs());
+        this.outflow = new ChargedOutflow(memory.unsent(), this::abort);
     }
 
     private ChannelHandlerContext context() {

@@ -1,6 +1,7 @@
 package io.sluice.gateway.server;
 
 import io.sluice.gateway.api.ClientNetwork;
+import io.sluice.gateway.link.ChargedInflow;
 import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.spi.Inflow;
 import io.sluice.gateway.spi.LoopProtocol;
@@ -45,7 +46,7 @@ final class RequestBody {
         this.maxBytes = maxBytes;
         this.memory = memory;
         this.timers = timers;
-        this.inflow = new Inflow(memory, this::read, timers::nowNs, slowMs);
+        this.inflow = new ChargedInflow(memory, this::read, timers::nowNs, slowMs);
         this.announcedBytes = announced(request);
         // Ids of tenants are positive.
         memory.join(Long.MIN_VALUE | ClientNetwork.of(request.remoteAddress().hostAddress()), 1);

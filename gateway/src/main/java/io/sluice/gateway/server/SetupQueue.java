@@ -1,6 +1,6 @@
 package io.sluice.gateway.server;
 
-import io.sluice.gateway.spi.Lines;
+import io.sluice.gateway.turn.Lines;
 
 /**
  * New clients whose first request is complete, until an event loop sets up their connections. They wait in a line for

@@ -1,5 +1,6 @@
 package io.sluice.gateway.session;
 
+import io.sluice.gateway.link.ChargedInflow;
 import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.spi.Inflow;
 import io.sluice.gateway.spi.Peer;
@@ -18,7 +19,7 @@ final class HttpPeer implements Peer {
         this.remoteHost = remoteHost;
         this.memory = memory;
         // Nothing can be stopped: what a request may send has a bound of its own.
-        this.inflow = new Inflow(memory, on -> {}, nowNs, 0);
+        this.inflow = new ChargedInflow(memory, on -> {}, nowNs, 0);
     }
 
     @Override

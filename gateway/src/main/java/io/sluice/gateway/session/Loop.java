@@ -2,6 +2,7 @@ package io.sluice.gateway.session;
 
 import io.sluice.config.SluiceConfig.GatewaySettings;
 import io.sluice.gateway.api.FailedLogins;
+import io.sluice.gateway.held.HeldProducers;
 import io.sluice.gateway.link.AcceptedSocket;
 import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.memory.MemoryWaiters;
@@ -11,11 +12,14 @@ import io.sluice.gateway.shards.ShardLink;
 import io.sluice.gateway.spi.Backlog;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientLink;
+import io.sluice.gateway.spi.HeldPublishers;
 import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.Timers;
 import io.sluice.gateway.spi.Turn;
+import io.sluice.gateway.turn.TurnBacklog;
+import io.sluice.gateway.turn.TurnTasks;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.frame.GoAway;
 import io.sluice.queuegroups.api.HeavyTenants;
@@ -69,8 +73,9 @@ public final class Loop implements LoopServices {
         this.node = node;
         this.timers = timers;
         this.executor = executor;
-        this.turn = new Turn(executor);
-        this.backlog = new Backlog(turn, timers, new HeavyTenants(node.router().contention()));
+        this.turn = new TurnTasks(executor);
+        this.backlog =
+                new TurnBacklog(turn, timers, new HeavyTenants(node.router().contention()));
         this.shards = new ShardLink(node.router(), index, node.directory(), timers, node.tokens()::randomNumber);
         this.pulls = new PullReceives(shards, turn);
         this.receipts = new ReceiptSettles(shards, turn);
@@ -193,6 +198,12 @@ public final class Loop implements LoopServices {
     @Override
     public Turn turn() {
         return turn;
+    }
+
+    @Override
+    public HeldPublishers publishers(
+            ClientConnection connection, Peer peer, HeldPublishers.Answers answers, HeldPublishers.Bounds bounds) {
+        return new HeldProducers(connection, peer.inflow(), turn, timers, answers, bounds);
     }
 
     @Override

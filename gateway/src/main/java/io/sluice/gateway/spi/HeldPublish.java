@@ -24,19 +24,19 @@ public record HeldPublish(
         this(id, queue, sequence, reject, List.of(), message);
     }
 
-    int bytes() {
+    public int bytes() {
         return message.remaining();
     }
 
     /** What it takes while it waits. */
-    int heldBytes() {
+    public int heldBytes() {
         return OVERHEAD_BYTES
                 + bytes()
                 + receipts.stream().mapToInt(each -> each.length).sum();
     }
 
     /** What it uses of the publish credit. */
-    long cost() {
+    public long cost() {
         return PublishCredit.cost(bytes(), 1);
     }
 }

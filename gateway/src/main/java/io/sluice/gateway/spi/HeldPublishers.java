@@ -2,18 +2,8 @@ package io.sluice.gateway.spi;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueAddress;
-import io.sluice.protocol.frame.Confirm;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Frame;
-import io.sluice.protocol.frame.OpenProducer;
-import io.sluice.protocol.frame.ProducerClosed;
-import io.sluice.protocol.frame.ProducerOpened;
-import io.sluice.protocol.frame.PublishCredit;
-import io.sluice.protocol.frame.Reject;
-import it.unimi.dsi.fastutil.ints.Int2ObjectOpenHashMap;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,39 +13,7 @@ import org.jspecify.annotations.Nullable;
  * what may not go yet, in order. Beyond its {@link Bounds} a publish is rejected with a time to try again.
  * <em>Confined to:</em> the connection's event loop.
  */
-public final class HeldPublishers {
-    /** A few kilobytes are read between two rests. */
-    private static final int REST_MS = 100;
-    /** How late a publish may be rejected that waited too long, as a part of its time. */
-    private static final int LATE_SHARE = 4;
-
-    private final ClientConnection connection;
-    private final Inflow inflow;
-    private final Turn turn;
-    private final Timers timers;
-    private final Answers answers;
-    private final Bounds bounds;
-    private final Map<Producer, HeldPublisher> publishers = new HashMap<>();
-    private final Int2ObjectOpenHashMap<Opening> opening = new Int2ObjectOpenHashMap<>();
-    private final Int2ObjectOpenHashMap<Opened> byHandle = new Int2ObjectOpenHashMap<>();
-    private final RoomForecast room;
-    private int heldBytes;
-    private boolean watching;
-    /** Negative, so that the protocol's own requests may have all other ids. */
-    private int lastRequestId;
-
-    /** See {@link LoopServices#publishers}. */
-    HeldPublishers(
-            ClientConnection connection, Inflow inflow, Turn turn, Timers timers, Answers answers, Bounds bounds) {
-        this.connection = connection;
-        this.inflow = inflow;
-        this.turn = turn;
-        this.timers = timers;
-        this.answers = answers;
-        this.bounds = bounds;
-        this.room = new RoomForecast(timers::nowNs);
-    }
-
+public interface HeldPublishers {
     /**
      * What may wait for credit.
      *
@@ -86,207 +44,26 @@ public final class HeldPublishers {
     }
 
     /** @param name that the client gave it, or empty */
-    public record Producer(String group, String name) {
-        boolean isNamed() {
+    record Producer(String group, String name) {
+        public boolean isNamed() {
             return !name.isEmpty();
         }
     }
 
-    /** @param id of the request to open it @param asked whether there was one, rather than a publish */
-    private record Opening(
-            Producer producer,
-            HeldPublisher publisher,
-            @Nullable Object id,
-            boolean asked) {}
-
-    private record Opened(Producer producer, HeldPublisher publisher) {}
-
-    int maxHeldBytes() {
-        return bounds.bytes;
-    }
-
-    long nowNs() {
-        return timers.nowNs();
-    }
-
-    /** Runs a task when the session has said all that it has to say now. */
-    void atEndOfTurn(Runnable task) {
-        turn.atEnd(task);
-    }
-
     /** @param producerName empty for none */
-    public void publish(QueueAddress queue, String producerName, HeldPublish publish) {
-        Producer producer = new Producer(queue.group(), producerName);
-        HeldPublisher publisher = publishers.get(producer);
-        if (publisher == null) {
-            open(new Opening(producer, new HeldPublisher(this, connection, answers), null, false), publish);
-        } else {
-            publisher.submit(publish);
-        }
-    }
+    void publish(QueueAddress queue, String producerName, HeldPublish publish);
 
     /**
      * Opens a producer, again if need be: then the client learns where its sequences stand. Returns what is wrong, or
      * null.
      */
-    public @Nullable String open(Producer producer, @Nullable Object id) {
-        HeldPublisher before = publishers.get(producer);
-        if (before != null && !before.isOpen()) {
-            return "producer " + producer.name + " is being opened: wait for producerOpened";
-        }
-        if (before != null) {
-            before.reopened();
-        }
-        open(new Opening(producer, new HeldPublisher(this, connection, answers), id, true), null);
-        return null;
-    }
-
-    private void open(Opening request, @Nullable HeldPublish first) {
-        Producer producer = request.producer;
-        publishers.put(producer, request.publisher);
-        int requestId = nextRequestId();
-        opening.put(requestId, request);
-        if (first != null) {
-            request.publisher.submit(first);
-        }
-        connection.accept(new OpenProducer(requestId, false, producer.group, producer.name));
-    }
-
-    private int nextRequestId() {
-        lastRequestId = lastRequestId == Integer.MIN_VALUE ? -1 : lastRequestId - 1;
-        return lastRequestId;
-    }
+    @Nullable
+    String open(Producer producer, @Nullable Object id);
 
     /** Returns what is wrong, or null. */
-    public @Nullable String close(Producer producer, boolean forget) {
-        HeldPublisher publisher = publishers.remove(producer);
-        if (publisher == null) {
-            return "producer " + producer.name + " is not open on this connection: open it first";
-        }
-        publisher.close(forget);
-        return null;
-    }
-
-    /** Makes room for a held publish; false if the client has no more. */
-    boolean hold(HeldPublish publish) {
-        int bytes = publish.heldBytes();
-        if (heldBytes + bytes > bounds.bytes && heldBytes > 0) {
-            return false;
-        }
-        if (heldBytes == 0) {
-            room.began();
-        }
-        heldBytes += bytes;
-        inflow.hold(bytes);
-        watch();
-        return true;
-    }
-
-    private void watch() {
-        if (bounds.ms > 0 && heldBytes > 0 && !watching) {
-            watching = true;
-            timers.after(Math.max(1, bounds.ms / LATE_SHARE), this::rejectLate);
-        }
-    }
-
-    private void rejectLate() {
-        watching = false;
-        long sinceNs = timers.nowNs() - bounds.ms * 1_000_000L;
-        List.copyOf(publishers.values()).forEach(publisher -> publisher.rejectHeldSince(sinceNs));
-        watch();
-    }
-
-    void released(HeldPublish publish) {
-        heldBytes -= publish.heldBytes();
-        room.left();
-        inflow.hold(-publish.heldBytes());
-    }
-
-    /**
-     * A publish is refused: returns when to try again. The client is read more slowly then, since refusing costs as
-     * much as taking.
-     */
-    int refuse() {
-        inflow.rest(REST_MS);
-        return room.retryAfterMs();
-    }
+    @Nullable
+    String close(Producer producer, boolean forget);
 
     /** Takes what the session says about these producers; returns false for a frame that is for the client. */
-    public boolean accept(Frame frame) {
-        switch (frame.type()) {
-            case PRODUCER_OPENED -> opened((ProducerOpened) frame);
-            case PRODUCER_CLOSED -> closed((ProducerClosed) frame);
-            case PUBLISH_CREDIT -> credit((PublishCredit) frame);
-            case CONFIRM -> confirmed((Confirm) frame);
-            case REJECT -> rejected((Reject) frame);
-            case ERROR -> {
-                return refused((Failure) frame);
-            }
-            default -> {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private void opened(ProducerOpened opened) {
-        Opening request = opening.remove(opened.requestId());
-        if (request != null) {
-            byHandle.put(opened.handle(), new Opened(request.producer, request.publisher));
-            if (request.producer.isNamed()) {
-                answers.opened(request.producer, request.id, opened.lastSequence());
-            }
-            request.publisher.opened(opened);
-        }
-    }
-
-    private boolean refused(Failure failure) {
-        Opening request = opening.remove(failure.requestId());
-        if (request == null) {
-            return false;
-        }
-        publishers.remove(request.producer, request.publisher);
-        if (request.asked) {
-            answers.refused(request.id, failure);
-        }
-        request.publisher.refused(failure);
-        return true;
-    }
-
-    private void closed(ProducerClosed closed) {
-        Opened gone = byHandle.remove(closed.handle());
-        if (gone != null) {
-            boolean current = publishers.remove(gone.producer, gone.publisher);
-            if (current && gone.producer.isNamed()) {
-                answers.closed(gone.producer, closed.code(), closed.message());
-            }
-            gone.publisher.closed(closed.message());
-        }
-    }
-
-    /** The client closed it and has all outcomes. */
-    void done(int handle) {
-        byHandle.remove(handle);
-    }
-
-    private void credit(PublishCredit credit) {
-        Opened producer = byHandle.get(credit.handle());
-        if (producer != null) {
-            producer.publisher.credit(credit.creditLimit());
-        }
-    }
-
-    private void confirmed(Confirm confirm) {
-        Opened producer = byHandle.get(confirm.handle());
-        if (producer != null) {
-            producer.publisher.confirmed(confirm.sequences());
-        }
-    }
-
-    private void rejected(Reject reject) {
-        Opened producer = byHandle.get(reject.handle());
-        if (producer != null) {
-            producer.publisher.rejected(reject);
-        }
-    }
+    boolean accept(Frame frame);
 }

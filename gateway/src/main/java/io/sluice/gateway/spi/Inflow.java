@@ -1,83 +1,16 @@
 package io.sluice.gateway.spi;
 
-import io.sluice.gateway.memory.ConnectionMemory;
-import io.sluice.gateway.memory.MemoryAccount;
-import io.sluice.gateway.memory.MemoryWaiters.Waiter;
-import java.util.function.LongSupplier;
-
 /**
- * Charges a connection for the frame that it has sent in part, and stops reading its socket while there is no memory
- * for the rest, or while its tenant holds more than its share.
- *
- * <p>The whole frame is charged as soon as its length is known. So a frame that was begun can always be finished, and
- * large ones take turns.
- *
- * <p>A client that has not logged in is not charged. It may send only little. Clients without a tenant would share one
- * account, and many of them could use it up, so that no other client could log in.
+ * Charges a connection for the input that is held for it, and stops reading its socket while memory is short.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
-public final class Inflow {
-    /**
-     * What may come of a frame without memory, after its first part. Reading has stopped by then, but when a client
-     * closes its socket the system hands over all that was sent.
-     */
-    private static final int MOST_UNCHARGED_BYTES = 64 * 1024;
-
-    /** Reading stops with the first bytes that wait. Much more comes only from a client that has closed. */
-    private static final int MOST_POSTPONED_BYTES = 256 * 1024;
-
-    /** A tenant gets full reads while it has room for so many of them. */
-    private static final int READS_AHEAD = 16;
-
-    private static final int READ_BYTES = 64 * 1024;
-    private static final int SMALL_READ_BYTES = 4 * 1024;
-
-    private final ConnectionMemory memory;
-    private final Reading reading;
-    private final LongSupplier nowNs;
-    private final long slowNs;
-    private final Waiter waiter = this::tryAgain;
-    private long frameBytes;
-    private long chargedBytes;
-    private long begunNs;
-    private long restUntilNs;
-    private boolean stopped;
-    /** Whether all of the frame is charged. */
-    private boolean whole;
-
-    /** Starts and stops reading a socket, see {@link Wire#read}. */
-    @FunctionalInterface
-    public interface Reading {
-        void read(boolean on);
-    }
-
-    /** @param slowMs most time for a frame while others wait for memory */
-    public Inflow(ConnectionMemory memory, Reading reading, LongSupplier nowNs, int slowMs) {
-        this.memory = memory;
-        this.reading = reading;
-        this.nowNs = nowNs;
-        this.slowNs = slowMs * 1_000_000L;
-        this.restUntilNs = nowNs.getAsLong();
-    }
-
+public interface Inflow {
     /**
      * Something more of a frame was read, and it is not whole yet. Answers false if the connection must end, since it
      * holds what others need.
      */
-    public boolean readMore(long partBytes, long wholeBytes) {
-        if (!memory.isJoined()) {
-            return true;
-        }
-        if (frameBytes == 0) {
-            begunNs = nowNs.getAsLong();
-        }
-        if (wholeBytes != frameBytes && !charge(partBytes, wholeBytes)) {
-            return false;
-        }
-        boolean slow = memory.received().isScarce() && nowNs.getAsLong() - begunNs >= slowNs;
-        return !slow && partBytes - chargedBytes <= MOST_UNCHARGED_BYTES;
-    }
+    boolean readMore(long partBytes, long wholeBytes);
 
     /**
      * Whole frames were read and worked off.
@@ -86,82 +19,19 @@ public final class Inflow {
      * @param wholeBytes size of that frame, as far as it is known
      * @return false if the connection must end, since its tenant holds what others need
      */
-    public boolean readFrames(long partBytes, long wholeBytes) {
-        if (!memory.isJoined() || wholeBytes == 0 && memory.received().usedBytes() == 0) {
-            return true;
-        }
-        if (wholeBytes > 0) {
-            begunNs = nowNs.getAsLong();
-        }
-        return charge(partBytes, wholeBytes);
-    }
-
-    private boolean charge(long partBytes, long wholeBytes) {
-        frameBytes = wholeBytes;
-        if (tryToCharge(partBytes)) {
-            return true;
-        }
-        stop();
-        // Parts of frames stay until there is room for the rest, publishes only until they have their outcome.
-        return frameBytes > 0
-                ? !memory.received().isExceeded()
-                : !memory.received().isExhausted();
-    }
-
-    private void stop() {
-        if (!stopped) {
-            stopped = true;
-            reading.read(false);
-            memory.waiters().add(waiter);
-        }
-    }
+    boolean readFrames(long partBytes, long wholeBytes);
 
     /** Whether there is memory for all of the frame that was read in part. */
-    public boolean isWhole() {
-        return whole;
-    }
+    boolean isWhole();
 
     /**
      * How much the next read may bring. It is charged afterwards, so hundreds of full reads would take a tenant far
      * beyond its share, and end its connections.
      */
-    public int mostReadBytes() {
-        return whole || !memory.received().isShortOf(READS_AHEAD * READ_BYTES) ? READ_BYTES : SMALL_READ_BYTES;
-    }
+    int mostReadBytes();
 
     /** Stops reading for this time: the client sends more than can be taken. */
-    public void rest(int ms) {
-        restUntilNs = nowNs.getAsLong() + ms * 1_000_000L;
-        stop();
-    }
-
-    /** Whether the frame has its memory, or, where there is none, the tenant is within its share. */
-    private boolean tryToCharge(long partBytes) {
-        MemoryAccount received = memory.received();
-        received.give(chargedBytes);
-        chargedBytes = 0;
-        whole = false;
-        if (frameBytes == 0) {
-            received.waitNoMore();
-            return !received.isOver();
-        }
-        whole = received.take(frameBytes);
-        chargedBytes = whole ? frameBytes : partBytes;
-        if (!whole) {
-            received.addUngranted(partBytes);
-        }
-        return whole;
-    }
-
-    private boolean tryAgain() {
-        if (restUntilNs - nowNs.getAsLong() > 0 || !whole && !tryToCharge(chargedBytes)) {
-            return false;
-        }
-        stopped = false;
-        begunNs = nowNs.getAsLong();
-        reading.read(true);
-        return true;
-    }
+    void rest(int ms);
 
     /**
      * Charges what was read and has to wait until it is worked off; {@link #hold} gives it back.
@@ -169,19 +39,11 @@ public final class Inflow {
      * @param waitingBytes all that waits of this connection, these bytes included
      * @return false if the connection must end, since its tenant holds what others need
      */
-    public boolean postpone(long bytes, long waitingBytes) {
-        hold(bytes);
-        return !memory.received().isExhausted()
-                && (waitingBytes <= MOST_POSTPONED_BYTES || !memory.received().isOver());
-    }
+    boolean postpone(long bytes, long waitingBytes);
 
     /** Charges what a protocol holds of whole messages; less than 0 gives back. */
-    public void hold(long bytes) {
-        memory.received().add(bytes);
-    }
+    void hold(long bytes);
 
     /** The socket is closed. */
-    public void close() {
-        memory.waiters().remove(waiter);
-    }
+    void close();
 }

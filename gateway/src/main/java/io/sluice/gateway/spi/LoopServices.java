@@ -29,10 +29,8 @@ public interface LoopServices {
      * @param peer of the connection's link
      * @param bounds of publishes that wait for credit
      */
-    default HeldPublishers publishers(
-            ClientConnection connection, Peer peer, HeldPublishers.Answers answers, HeldPublishers.Bounds bounds) {
-        return new HeldPublishers(connection, peer.inflow(), turn(), timers(), answers, bounds);
-    }
+    HeldPublishers publishers(
+            ClientConnection connection, Peer peer, HeldPublishers.Answers answers, HeldPublishers.Bounds bounds);
 
     /** Whether that queue gave the receipt to a client of the tenant. */
     boolean isReceiptOf(long tenantId, long queueId, byte[] receipt);

@@ -6,9 +6,10 @@ import io.sluice.gateway.memory.ClientMemory;
 import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.memory.MemoryWaiters;
 import io.sluice.gateway.spi.Backlog;
-import io.sluice.gateway.spi.Turn;
 import io.sluice.gateway.testkit.FakeWire;
 import io.sluice.gateway.testkit.ManualLoop;
+import io.sluice.gateway.turn.TurnBacklog;
+import io.sluice.gateway.turn.TurnTasks;
 import io.sluice.queuegroups.api.Contention;
 import io.sluice.queuegroups.api.HeavyTenants;
 import java.util.ArrayList;
@@ -22,7 +23,8 @@ final class MessagePaceTest {
     private static final int MESSAGES = 30;
 
     private final ManualLoop time = new ManualLoop();
-    private final Backlog backlog = new Backlog(new Turn(time), time, new HeavyTenants(new Contention(time::nowNs)));
+    private final Backlog backlog =
+            new TurnBacklog(new TurnTasks(time), time, new HeavyTenants(new Contention(time::nowNs)));
     private final ClientMemory node = ClientMemory.of(1 << 20);
 
     private final class Client {
@@ -34,7 +36,7 @@ final class MessagePaceTest {
             pace.serve(
                     message -> {
                         served.add(message);
-                        time.take(Backlog.TURN_NS / Backlog.CLIENTS_PER_TURN / 10);
+                        time.take(TurnBacklog.TURN_NS / TurnBacklog.CLIENTS_PER_TURN / 10);
                     },
                     () -> served.add("end"));
         }

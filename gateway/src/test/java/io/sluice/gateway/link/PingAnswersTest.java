@@ -32,7 +32,7 @@ final class PingAnswersTest {
     private int heard;
 
     PingAnswersTest() {
-        Outflow outflow = new Outflow(memory, () -> aborted = true);
+        Outflow outflow = new ChargedOutflow(memory, () -> aborted = true);
         PingAnswers.start(channel.pipeline().context(Last.class), outflow, () -> heard++);
     }
 

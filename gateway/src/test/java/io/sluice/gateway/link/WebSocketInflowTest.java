@@ -12,7 +12,6 @@ import io.sluice.gateway.memory.ClientMemory;
 import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.memory.MemoryWaiters;
 import io.sluice.gateway.spi.ClientConnection;
-import io.sluice.gateway.spi.Inflow;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.testkit.FakeWire;
 import io.sluice.gateway.testkit.ManualLoop;
@@ -37,7 +36,7 @@ final class WebSocketInflowTest {
 
         Client(long tenant) {
             memory.join(tenant, 1);
-            WebSocketInflow.start(channel.pipeline(), new Inflow(memory, wire::read, time::nowNs, 1000), this);
+            WebSocketInflow.start(channel.pipeline(), new ChargedInflow(memory, wire::read, time::nowNs, 1000), this);
         }
 
         /** As much of a message as a test wants. */

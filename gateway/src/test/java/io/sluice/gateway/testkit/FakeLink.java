@@ -2,6 +2,7 @@ package io.sluice.gateway.testkit;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.sluice.gateway.link.ChargedInflow;
 import io.sluice.gateway.memory.ClientMemory;
 import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.memory.MemoryWaiters;
@@ -38,7 +39,7 @@ public final class FakeLink implements ClientLink, Peer {
 
     @Override
     public Inflow inflow() {
-        return new Inflow(memory, on -> {}, System::nanoTime, 0);
+        return new ChargedInflow(memory, on -> {}, System::nanoTime, 0);
     }
 
     @Override

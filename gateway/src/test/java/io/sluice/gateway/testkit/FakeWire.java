@@ -2,6 +2,8 @@ package io.sluice.gateway.testkit;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.sluice.gateway.link.ChargedInflow;
+import io.sluice.gateway.link.ChargedOutflow;
 import io.sluice.gateway.memory.ClientMemory;
 import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.memory.MemoryWaiters;
@@ -34,8 +36,8 @@ public final class FakeWire implements Wire {
 
     public FakeWire(ConnectionMemory memory, LongSupplier nowNs) {
         this.memory = memory;
-        this.inflow = new Inflow(memory, this::read, nowNs, 1_000);
-        this.outflow = new Outflow(memory.unsent(), this::abort);
+        this.inflow = new ChargedInflow(memory, this::read, nowNs, 1_000);
+        this.outflow = new ChargedOutflow(memory.unsent(), this::abort);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.sluice.gateway.testkit;
 
+import io.sluice.gateway.link.ChargedInflow;
 import io.sluice.gateway.spi.ClientLink;
 import io.sluice.gateway.spi.Inflow;
 import io.sluice.gateway.spi.Peer;
@@ -13,7 +14,7 @@ public interface OpenLink extends ClientLink, Peer {
 
     @Override
     default Inflow inflow() {
-        return new Inflow(memory(), on -> {}, System::nanoTime, 0);
+        return new ChargedInflow(memory(), on -> {}, System::nanoTime, 0);
     }
 
     @Override

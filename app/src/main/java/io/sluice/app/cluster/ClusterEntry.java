@@ -1,0 +1,165 @@
+package io.sluice.app.cluster;
+
+import com.hazelcast.core.HazelcastInstance;
+import io.sluice.app.folder.DataFolder;
+import io.sluice.app.grid.Grid;
+import io.sluice.app.grid.GridBuckets;
+import io.sluice.app.grid.GridWatch;
+import io.sluice.app.grid.LateBuckets;
+import io.sluice.app.grid.NodeCount;
+import io.sluice.app.report.ClusterReports;
+import io.sluice.app.start.ClosingStack;
+import io.sluice.app.start.Lost;
+import io.sluice.app.start.Readiness;
+import io.sluice.app.start.StartRefused;
+import io.sluice.app.start.StartStep;
+import io.sluice.config.SluiceConfig;
+import io.sluice.gateway.Gateway;
+import io.sluice.log.api.LogNode;
+import io.sluice.log.api.ReplicatedLog;
+import io.sluice.metrics.Event.Kind;
+import io.sluice.metrics.Events;
+import io.sluice.metrics.ReadableMeters;
+import io.sluice.queuegroups.api.ClusterClock;
+import io.sluice.queuegroups.api.QueueGroups;
+import io.sluice.tenantmanager.TenantManager;
+import io.sluice.tenantmanager.api.ClusterMap;
+import io.sluice.tenantmanager.spi.TokenSource;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The steps of a node's start that connect it to other nodes: bus, grid, membership and shared rate limits.
+ *
+ * <p><em>Confined to:</em> the thread of {@code NodeStarter}.
+ */
+public final class ClusterEntry {
+    private final SluiceConfig config;
+    private final Membership membership;
+    private final Lost lost;
+    private final ClusterClock clock;
+    private final ClosingStack parts;
+    private final Readiness readiness;
+
+    public ClusterEntry(
+            SluiceConfig config,
+            Membership membership,
+            Lost lost,
+            ClusterClock clock,
+            ClosingStack parts,
+            Readiness readiness) {
+        this.config = config;
+        this.membership = membership;
+        this.lost = lost;
+        this.clock = clock;
+        this.parts = parts;
+        this.readiness = readiness;
+    }
+
+    public Vertx startBus() throws IOException {
+        Vertx vertx = membership.isAlone()
+                ? Grid.alone(config)
+                : StartStep.await(
+                        "binding cluster.busPort %d on %s (cluster.host)"
+                                .formatted(
+                                        config.cluster().busPort(),
+                                        config.cluster().host()),
+                        Grid.start(config));
+        parts.add("grid", () -> StartStep.await("leaving the cluster", vertx.close()));
+        return vertx;
+    }
+
+    /** Ids of all nodes, this one among them. */
+    public Supplier<List<String>> nodes(Vertx vertx) {
+        return membership.isAlone() ? membership::nodes : Grid.directory(vertx)::getNodes;
+    }
+
+    public ClusterReports reports(Vertx vertx, LogNode logs) {
+        ClusterReports reports = new ClusterReports(
+                vertx,
+                config.node().id(),
+                nodes(vertx),
+                clock,
+                logs,
+                config.log().reserveBytes());
+        reports.own().fits(config.mostShards(Runtime.getRuntime().maxMemory()));
+        return reports;
+    }
+
+    /** A node alone counts rates by itself; those of a cluster hold over all its nodes. */
+    public TokenSource tokens(Vertx vertx, ReadableMeters meters, ClusterReports reports) {
+        if (membership.isAlone()) {
+            return TenantManager.localTokens();
+        }
+        LateBuckets buckets = new LateBuckets(Grid.directory(vertx).joined(), reports, clock::nowMs);
+        return parts.add("rate limits", TenantManager.leasedTokens(buckets, meters));
+    }
+
+    public ClusterMap enterCluster(Vertx vertx, TenantManager tenants, ClusterOverview cluster, DataFolder data)
+            throws IOException, StartRefused {
+        tenants.allowVersion(config.node().id(), data);
+        cluster.follow(tenants::clusterMap);
+        if (!membership.isAlone()) {
+            Grid.directory(vertx).numbered(number -> tenants.clusterMap().id(number));
+        }
+        StartTime.await(clock, config.node().id(), membership.controlMembers().voters());
+        ClusterMap map =
+                membership.enter(tenants, config.log().shards(), config.log().replicas(), lost.secret());
+        // A hold comes too late for a node that joins with an empty folder.
+        data.allow(map.version());
+        if (!membership.isAlone()) {
+            follow(tenants, cluster);
+        }
+        return map;
+    }
+
+    /** Last: the logs elect their leaders, or catch up, while it takes its time. */
+    public void joinGrid(Vertx vertx, ReadableMeters meters, NodeCount nodes) throws IOException {
+        if (membership.isAlone()) {
+            return;
+        }
+        HazelcastInstance grid = StartStep.await(
+                "joining the cluster on %s (cluster.host) with cluster.gridPort %d"
+                        .formatted(config.cluster().host(), config.cluster().gridPort()),
+                Grid.directory(vertx).joined());
+        parts.add("grid watch", new GridWatch(vertx, meters, nodes::heard, () -> GridBuckets.members(grid)));
+    }
+
+    public void watchForIsolation(
+            Vertx vertx,
+            TenantManager tenants,
+            QueueGroups groups,
+            ClusterOverview cluster,
+            Gateway gateway,
+            Events events) {
+        String self = config.node().id();
+        BooleanSupplier control = controlLeaderHeard(tenants, cluster);
+        parts.add(
+                "isolation",
+                new CutOffNotice(
+                        vertx,
+                        () -> control.getAsBoolean()
+                                || groups.shards().stream()
+                                        .anyMatch(shard -> !shard.leader().isEmpty()),
+                        isolated -> {
+                            gateway.isolated(isolated, cluster.otherClientAddresses());
+                            if (isolated) {
+                                events.happened(Kind.NODE_CUT_OFF, self, "Node " + self + " reaches no leader.");
+                            }
+                        }));
+    }
+
+    private void follow(TenantManager tenants, ClusterOverview cluster) {
+        tenants.follow(controlLeaderHeard(tenants, cluster));
+        readiness.require("the control shard's leader was not heard of for 5 s", () -> !tenants.isStale());
+    }
+
+    /** A learner is told of no election, so it goes by what the leader's node says of itself. */
+    private BooleanSupplier controlLeaderHeard(TenantManager tenants, ClusterOverview cluster) {
+        ReplicatedLog log = tenants.controlLog();
+        return membership.votesInControl() ? () -> !log.leader().isEmpty() : cluster::hearsControlLeader;
+    }
+}

@@ -1,0 +1,178 @@
+package io.sluice.app.cluster;
+
+import io.sluice.app.report.ClusterReports;
+import io.sluice.app.report.LastReports;
+import io.sluice.app.report.NodeReport;
+import io.sluice.app.start.Endpoints;
+import io.sluice.tenantmanager.api.ClusterMap;
+import io.sluice.tenantmanager.spi.ClusterView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The cluster as its nodes last reported it: a hint for people, clients and the balance of leaders. Thread-safe. */
+public final class ClusterOverview implements ClusterView {
+    /** For an election, and for a leader to log that a gateway is lost. */
+    private static final long FAILOVER_MS = 5_000;
+
+    private final String self;
+    private final ClusterReports reports;
+    private volatile Supplier<ClusterMap> map = () -> ClusterMap.EMPTY;
+
+    public ClusterOverview(String self, ClusterReports reports) {
+        this.self = self;
+        this.reports = reports;
+    }
+
+    /** @param current the cluster as the control shard has it now */
+    void follow(Supplier<ClusterMap> current) {
+        map = current;
+    }
+
+    @Override
+    public String self() {
+        return self;
+    }
+
+    @Override
+    public List<Node> nodes() {
+        LastReports last = reports.last();
+        return map.get().members().stream()
+                .map(member -> node(member.id(), last.of(member.id()), last.isAlive(member.id())))
+                .toList();
+    }
+
+    private static Node node(String id, @Nullable NodeReport report, boolean alive) {
+        return report == null
+                ? new Node(id, "", "", "", false, -1, false)
+                : new Node(
+                        id,
+                        report.tcp(),
+                        report.http(),
+                        report.ws(),
+                        alive,
+                        report.freeDiskBytes(),
+                        report.diskShort());
+    }
+
+    @Override
+    public List<Shard> shards() {
+        LastReports last = reports.refreshed();
+        List<Shard> shards = new ArrayList<>();
+        shards.add(shard(ClusterMap.CONTROL, last));
+        List<List<String>> placed = map.get().replicas();
+        for (int i = 0; i < placed.size(); i++) {
+            shards.add(shard(ClusterMap.log(i), last));
+        }
+        return shards;
+    }
+
+    @Override
+    public @Nullable Load load(String node) {
+        NodeReport report = reports.last().of(node);
+        return report != null && reports.last().isAlive(node) ? report.load() : null;
+    }
+
+    /** A node that never reported is taken to be like this one. */
+    @Override
+    public int mostShards(String node) {
+        NodeReport report = reports.last().of(node);
+        return (report == null ? reports.own().now() : report).mostShards();
+    }
+
+    private static Shard shard(String name, LastReports last) {
+        LastReports.Leader leader = last.leaderOf(name);
+        List<Replica> replicas = new ArrayList<>();
+        for (NodeReport report : last.all()) {
+            NodeReport.Replica replica = report.replica(name);
+            if (replica != null) {
+                long end = leader == null
+                        ? replica.lastIndex()
+                        : Math.max(leader.replica().lastIndex(), replica.lastIndex());
+                String role = leader == null ? "" : leader.replica().role(replica);
+                replicas.add(new Replica(report.node(), role, replica.appliedIndex(), end - replica.appliedIndex()));
+            }
+        }
+        return leader == null
+                ? new Shard(name, "", replicas, 0)
+                : new Shard(name, leader.node(), replicas, leader.replica().diskBytes());
+    }
+
+    /**
+     * The data shards whose leaders may be moved. None while the leaders wait for a gateway that fell silent: a new
+     * leader would begin to wait anew, and the gateway's unacked messages would return twice as late.
+     */
+    public List<BalanceRule.Shard> balance(long gatewayLostMs) {
+        LastReports last = reports.refreshed();
+        if (last.hasFallenSilent(gatewayLostMs + FAILOVER_MS)) {
+            return List.of();
+        }
+        List<List<String>> placed = map.get().replicas();
+        List<BalanceRule.Shard> shards = new ArrayList<>();
+        for (int i = 0; i < placed.size(); i++) {
+            shards.add(balance(ClusterMap.log(i), placed.get(i).get(0), last));
+        }
+        return shards;
+    }
+
+    private static BalanceRule.Shard balance(String name, String preferred, LastReports last) {
+        LastReports.Leader leader = last.leaderOf(name);
+        NodeReport target = last.of(preferred);
+        NodeReport.Replica follower = target == null ? null : target.replica(name);
+        if (leader == null || target == null || follower == null) {
+            return new BalanceRule.Shard(name, leader == null ? "" : leader.node(), preferred, false, 0);
+        }
+        boolean serves = last.isAlive(preferred)
+                && !target.tcp().isEmpty()
+                && follower.leader().equals(leader.node());
+        long lagEntries = leader.replica().lastIndex() - follower.appliedIndex();
+        return new BalanceRule.Shard(name, leader.node(), preferred, serves, lagEntries);
+    }
+
+    /**
+     * {@code host:port} for the binary protocol on each node that serves, this one first; where none does, this one,
+     * which may come back.
+     */
+    public List<String> clientAddresses() {
+        List<String> addresses = new ArrayList<>();
+        for (Node node : nodes()) {
+            if (node.alive() && !node.tcp().isEmpty()) {
+                addresses.add(node.id().equals(self) ? 0 : addresses.size(), node.tcp());
+            }
+        }
+        Endpoints own = reports.own().endpoints();
+        return addresses.isEmpty() && own != null ? List.of(own.tcp()) : addresses;
+    }
+
+    /**
+     * {@code host:port} for the binary protocol on every other node, as last reported, alive or not: a node that is cut
+     * off can't tell.
+     */
+    List<String> otherClientAddresses() {
+        return reports.last().all().stream()
+                .filter(report -> !report.node().equals(self) && !report.tcp().isEmpty())
+                .map(NodeReport::tcp)
+                .toList();
+    }
+
+    /** For these addresses of the binary protocol, those at which the same nodes serve format 0, where they do. */
+    public List<String> format0Addresses(List<String> tcp) {
+        List<NodeReport> all = reports.last().all();
+        return tcp.stream()
+                .flatMap(address -> all.stream().filter(report -> report.tcp().equals(address)))
+                .map(NodeReport::format0)
+                .filter(address -> !address.isEmpty())
+                .toList();
+    }
+
+    /** Whether a node that leads the control shard reported lately. */
+    boolean hearsControlLeader() {
+        return reports.last().hasLeader(ClusterMap.CONTROL);
+    }
+
+    @Override
+    public long nowMs() {
+        return reports.clock().nowMs();
+    }
+}

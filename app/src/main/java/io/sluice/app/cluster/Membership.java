@@ -1,0 +1,82 @@
+package io.sluice.app.cluster;
+
+import io.sluice.app.start.StartRefused;
+import io.sluice.app.start.StartStep;
+import io.sluice.config.SluiceConfig;
+import io.sluice.config.SluiceConfig.Member;
+import io.sluice.log.api.LogMembers;
+import io.sluice.tenantmanager.TenantManager;
+import io.sluice.tenantmanager.api.ClusterMap;
+import java.io.IOException;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This node in its cluster, as the configuration has them. Immutable.
+ *
+ * @param self id of this node
+ * @param nodes ids of all nodes, this one among them, sorted
+ */
+public record Membership(String self, List<String> nodes) {
+    private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
+
+    public static Membership of(SluiceConfig config) {
+        String self = config.node().id();
+        List<String> ids = config.cluster().members().stream().map(Member::id).toList();
+        return new Membership(self, ids.isEmpty() ? List.of(self) : ids);
+    }
+
+    /** Whether there are no other nodes. None can be added later: a cluster begins with three. */
+    public boolean isAlone() {
+        return nodes.size() == 1;
+    }
+
+    /** Who holds the control shard when the cluster is formed, with a vote or without. */
+    public LogMembers controlMembers() {
+        List<String> voters = ClusterMap.controlVoters(nodes);
+        return new LogMembers(voters, nodes.subList(voters.size(), nodes.size()));
+    }
+
+    boolean votesInControl() {
+        return controlMembers().voters().contains(self);
+    }
+
+    /**
+     * Makes this node a member of the cluster. Blocks until a majority agrees, however long that takes: before that the
+     * node has nothing else to do.
+     *
+     * @param shards data shards of a cluster that is formed now
+     * @param replicas of each
+     * @param newSecret whether the secret that the nodes share was lost, and this is another one
+     * @throws StartRefused when the node was removed from the cluster, or has another secret than the others
+     */
+    ClusterMap enter(TenantManager tenants, int shards, int replicas, boolean newSecret)
+            throws IOException, StartRefused {
+        while (true) {
+            try {
+                String refusal = StartStep.await(
+                        "entering the cluster", tenants.enter(self, nodes, shards, replicas, newSecret));
+                if (!refusal.isEmpty()) {
+                    throw new StartRefused(refusal);
+                }
+                ClusterMap map = tenants.clusterMap();
+                if (map.replicas().size() != shards) {
+                    LOG.warn(
+                            "log.shards is {}, but the cluster has {}: that counts; see `sluice node add-shard`",
+                            shards,
+                            map.replicas().size());
+                }
+                return map;
+            } catch (IOException e) {
+                if (Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+                LOG.warn(
+                        "waiting for a majority of {} to elect a leader: {}",
+                        controlMembers().voters(),
+                        e.getMessage());
+            }
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.sluice.app.folder;
+
+import io.sluice.app.start.StartRefused;
+import io.sluice.config.TextFiles;
+import io.sluice.tenantmanager.api.ClusterKeys;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Collections;
+import java.util.Set;
+
+/** Finds the secret that the nodes of a cluster share. */
+public final class ClusterSecret {
+    public static final String FILE = "cluster.secret";
+    /** A group may read it: so are secrets mounted in Kubernetes. */
+    private static final Set<PosixFilePermission> TOO_OPEN = PosixFilePermissions.fromString("----w-rwx");
+
+    private ClusterSecret() {}
+
+    /**
+     * Reads the file that is configured, else the one in the data folder. A node that is alone makes that one.
+     *
+     * @param configured path, or empty
+     * @throws StartRefused when there is none, or it cannot be used
+     */
+    public static ClusterKeys read(String configured, Path data, boolean alone) throws IOException, StartRefused {
+        Path file = configured.isEmpty() ? data.resolve(FILE) : Path.of(configured);
+        if (alone && configured.isEmpty()) {
+            StoredSecret.provide(file, "slc_");
+        }
+        if (!Files.exists(file)) {
+            throw new StartRefused("the nodes of a cluster share a secret, and this one has none in "
+                    + file.toAbsolutePath() + ": make it once with `./sluice ca init`, and bring " + FILE
+                    + " to every node (cluster.secretKey names it)");
+        }
+        if (!isClosed(file, data)) {
+            throw new StartRefused("the cluster's secret in " + file.toAbsolutePath()
+                    + " is open to other users of this machine: chmod 600 it");
+        }
+        try {
+            return ClusterKeys.parse(TextFiles.read(file));
+        } catch (IllegalArgumentException e) {
+            throw new StartRefused(
+                    "the cluster's secret in " + file.toAbsolutePath() + " can't be used: " + e.getMessage());
+        }
+    }
+
+    /** The data folder is closed itself, and a backup of it may have lost the modes of its files. */
+    private static boolean isClosed(Path file, Path data) throws IOException {
+        PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
+        return view == null
+                || file.toAbsolutePath().startsWith(data.toAbsolutePath())
+                || Collections.disjoint(view.readAttributes().permissions(), TOO_OPEN);
+    }
+}

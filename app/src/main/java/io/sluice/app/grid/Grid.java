@@ -1,0 +1,175 @@
+package io.sluice.app.grid;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.config.JavaSerializationFilterConfig;
+import com.hazelcast.config.JoinConfig;
+import com.hazelcast.config.MapConfig;
+import com.hazelcast.config.MultiMapConfig;
+import com.hazelcast.config.NetworkConfig;
+import com.hazelcast.core.HazelcastInstance;
+import io.github.bucket4j.grid.hazelcast.HazelcastProxyManager;
+import io.sluice.app.start.Endpoints;
+import io.sluice.app.tls.ClusterTls;
+import io.sluice.config.SluiceConfig;
+import io.sluice.config.SluiceConfig.ClusterSettings;
+import io.sluice.config.SluiceConfig.Member;
+import io.sluice.gateway.ClientTransport;
+import io.sluice.log.api.NameResolution;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.eventbus.EventBusOptions;
+import io.vertx.core.internal.VertxInternal;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * How Vert.x and Hazelcast are set up: on loopback unless configured otherwise, without multicast and without reports
+ * to their makers.
+ */
+public final class Grid {
+    private static final int PING_MS = 1_000;
+    private static final int PONG_MS = 2_000;
+    /** Else a node that was cut off is called once, and again only after so many seconds as it has been away. */
+    private static final int CONNECT_TIMEOUT_MS = 1_000;
+    /** The same for bytes that the peer does not acknowledge. */
+    private static final int UNTAKEN_TIMEOUT_MS = 3_000;
+
+    /** Ids of Bucket4j's serializers count up from here; the same on every node. */
+    private static final int BUCKET_SERIALIZERS = 10_000;
+
+    // The system buffers bytes for a hung peer without an error; only this makes writes to it fail.
+    private static final int READ_IDLE_S = 5;
+
+    private static final Map<String, String> PROPERTIES = Map.ofEntries(
+            Map.entry("hazelcast.logging.type", "slf4j"),
+            Map.entry("hazelcast.phone.home.enabled", "false"),
+            Map.entry("hazelcast.socket.bind.any", "false"),
+            Map.entry("hazelcast.shutdownhook.enabled", "false"),
+            Map.entry("hazelcast.health.monitoring.level", "OFF"),
+            Map.entry("hazelcast.heartbeat.interval.seconds", "2"),
+            Map.entry("hazelcast.max.no.heartbeat.seconds", "12"),
+            // Nodes that started apart, or were cut off, find each other again in seconds instead of minutes.
+            Map.entry("hazelcast.merge.first.run.delay.seconds", "10"),
+            Map.entry("hazelcast.merge.next.run.delay.seconds", "10"),
+            // It holds a few hundred registrations: the defaults are made for a database.
+            Map.entry("hazelcast.operation.thread.count", "2"),
+            Map.entry("hazelcast.operation.generic.thread.count", "2"),
+            Map.entry("hazelcast.io.thread.count", "1"),
+            Map.entry("hazelcast.event.thread.count", "1"),
+            Map.entry("hazelcast.partition.count", "31"));
+
+    private Grid() {}
+
+    /** Completes when this node is a member of the grid and its event bus listens. */
+    static Future<Vertx> join(SluiceConfig config) {
+        return start(config).compose(vertx -> directory(vertx).joined().map(vertx));
+    }
+
+    /** For a node without others: no member of a grid, and an event bus that opens no port. */
+    public static Vertx alone(SluiceConfig config) {
+        return Vertx.builder()
+                .with(new VertxOptions().setEventLoopPoolSize(eventLoops(config)))
+                .withTransport(ClientTransport.best())
+                .build();
+    }
+
+    /**
+     * Completes when the event bus listens. It finds the other nodes without the grid, which this node joins meanwhile:
+     * see {@link BusDirectory#joined}.
+     */
+    public static Future<Vertx> start(SluiceConfig config) {
+        EventBusOptions bus = new EventBusOptions()
+                .setHost(config.cluster().host())
+                .setPort(config.cluster().busPort())
+                .setClusterPingInterval(PING_MS)
+                .setClusterPingReplyInterval(PONG_MS);
+        bus.setConnectTimeout(CONNECT_TIMEOUT_MS).setTcpUserTimeout(UNTAKEN_TIMEOUT_MS);
+        bus.setReadIdleTimeout(READ_IDLE_S).setIdleTimeoutUnit(TimeUnit.SECONDS);
+        new ClusterTls(config.cluster().tls()).secure(bus);
+        VertxOptions options = new VertxOptions()
+                .setEventLoopPoolSize(eventLoops(config))
+                .setEventBusOptions(bus)
+                .setAddressResolverOptions(NameResolution.options());
+        return Vertx.builder()
+                .with(options)
+                .withTransport(ClientTransport.best())
+                .withClusterManager(new BusDirectory(config))
+                .buildClustered();
+    }
+
+    /** The member that the event bus of this node registers with. */
+    static HazelcastInstance of(Vertx vertx) {
+        return directory(vertx).grid();
+    }
+
+    /** How this node's event bus finds the others. */
+    public static BusDirectory directory(Vertx vertx) {
+        return (BusDirectory) ((VertxInternal) vertx).clusterManager();
+    }
+
+    public static int eventLoops(SluiceConfig config) {
+        int told = config.node().eventLoops();
+        return told > 0 ? told : Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+    }
+
+    static Config hazelcast(ClusterSettings cluster) {
+        Config config = new Config().setClusterName(cluster.name());
+        PROPERTIES.forEach(config::setProperty);
+        config.setProperty("hazelcast.wait.seconds.before.join", cluster.nodes().isEmpty() ? "0" : "1");
+        config.getMetricsConfig().setEnabled(false);
+        // Not by `interfaces`: with these, Hazelcast drops each named member that has another address than this node.
+        config.setProperty("hazelcast.local.localAddress", address(cluster.host()));
+        network(config.getNetworkConfig(), cluster);
+        config.getSerializationConfig().setJavaSerializationFilterConfig(classFilter());
+        // As Vert.x' own default file has them.
+        config.addMultiMapConfig(new MultiMapConfig("__vertx.subs").setValueCollectionType("SET"));
+        config.addMapConfig(new MapConfig("__vertx.haInfo"));
+        config.addMapConfig(new MapConfig("__vertx.nodeInfo"));
+        config.addMapConfig(new MapConfig(GridBuckets.MAP).setPerEntryStatsEnabled(false));
+        HazelcastProxyManager.addCustomSerializers(config.getSerializationConfig(), BUCKET_SERIALIZERS);
+        return config;
+    }
+
+    /** Anyone who reaches the port can send objects. Hazelcast's defaults would accept every class of the JDK. */
+    private static JavaSerializationFilterConfig classFilter() {
+        JavaSerializationFilterConfig filter = new JavaSerializationFilterConfig().setDefaultsDisabled(true);
+        filter.getWhitelist()
+                .addPrefixes("com.hazelcast.", "io.vertx.", "io.github.bucket4j.", "io.sluice.")
+                // What the exceptions that members send each other consist of. Each element of an array is checked.
+                .addPackages("java.lang")
+                .addPrefixes("[", "java.util.Collections$Empty", "java.util.Collections$Unmodifiable")
+                .addClasses("java.util.ArrayList", "java.util.UUID", "java.io.IOException")
+                .addClasses("java.util.concurrent.CancellationException", "java.util.concurrent.CompletionException")
+                .addClasses("java.util.concurrent.ExecutionException", "java.util.concurrent.TimeoutException")
+                .addClasses("java.util.concurrent.RejectedExecutionException");
+        return filter;
+    }
+
+    private static void network(NetworkConfig network, ClusterSettings cluster) {
+        network.setPort(cluster.gridPort()).setPortAutoIncrement(false).setReuseAddress(true);
+        JoinConfig join = network.getJoin();
+        join.getAutoDetectionConfig().setEnabled(false);
+        join.getMulticastConfig().setEnabled(false);
+        join.getTcpIpConfig().setEnabled(true);
+        for (Member member : cluster.members()) {
+            join.getTcpIpConfig().addMember(Endpoints.address(member.host(), member.gridPort()));
+        }
+    }
+
+    /** A member is known by its number, so one that returns under another address is a new member. */
+    private static String address(String host) {
+        try {
+            InetAddress address = InetAddress.getByName(host);
+            if (address.isAnyLocalAddress()) {
+                throw new IllegalArgumentException(
+                        "cluster.host is " + host + ": give the one address at which the other nodes reach this node");
+            }
+            return address.getHostAddress();
+        } catch (UnknownHostException e) {
+            return host;
+        }
+    }
+}

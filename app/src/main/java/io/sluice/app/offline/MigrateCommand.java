@@ -1,0 +1,172 @@
+package io.sluice.app.offline;
+
+import io.sluice.app.folder.ClusterSecret;
+import io.sluice.app.folder.DataFolder;
+import io.sluice.app.folder.DurableFile;
+import io.sluice.app.folder.KnownShards;
+import io.sluice.app.folder.PrivateFolder;
+import io.sluice.app.folder.StoredSecret;
+import io.sluice.app.start.StartRefused;
+import io.sluice.archive.ArchiveReader;
+import io.sluice.format0.migrate.Folders;
+import io.sluice.format0.migrate.OldCluster;
+import io.sluice.format0.migrate.Progress;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code sluice migrate}: exports data folders of format 0 as an archive, and imports that into new ones.
+ *
+ * <p><em>Invariants:</em> {@link DataFolder#UNFINISHED} is the first thing that is made in the new folder and the last
+ * that is removed. While it is there, no node starts on that folder or on one in it.
+ */
+public record MigrateCommand(List<Path> from, Path to, Path release) {
+    /** That of a node with default settings, which also takes the largest definition of a tenant. */
+    private static final int SEGMENT_BYTES = 32 << 20;
+
+    /** Null unless the arguments are {@code OLD… NEW --release DIR}. */
+    public static @Nullable MigrateCommand parse(List<String> args) {
+        List<Path> folders = new ArrayList<>();
+        String release = null;
+        for (var next = args.iterator(); next.hasNext(); ) {
+            String arg = next.next();
+            if (arg.equals("--release") && next.hasNext()) {
+                release = next.next();
+            } else if (arg.startsWith("--release=")) {
+                release = arg.substring("--release=".length());
+            } else if (arg.startsWith("-")) {
+                return null;
+            } else {
+                folders.add(Path.of(arg));
+            }
+        }
+        if (release == null || folders.size() < 2) {
+            return null;
+        }
+        Path to = folders.remove(folders.size() - 1);
+        return new MigrateCommand(folders, to, Path.of(release));
+    }
+
+    /** Prints progress to {@code err}, and how to start the result to {@code out}. */
+    public void run(PrintStream out, PrintStream err) throws StartRefused {
+        // The older release runs without a logger, and its logging library would warn of that.
+        System.setProperty("slf4j.internal.verbosity", "ERROR");
+        Progress progress = new Progress(err::println);
+        try (OldCluster old = new OldCluster(from, release, progress)) {
+            checkTarget();
+            PrivateFolder.make(to);
+            Path scratch = Files.createDirectory(to.resolve(DataFolder.UNFINISHED));
+            DurableFile.write(scratch.resolve("README"), "A migration writes to the folder above, or was stopped.\n");
+            String result;
+            try {
+                result = migrate(old, scratch, progress);
+            } catch (IOException | StartRefused | RuntimeException e) {
+                discard(scratch, e);
+                throw e;
+            }
+            Folders.delete(scratch);
+            out.println(result);
+        } catch (FileSystemException e) {
+            throw new StartRefused("a file cannot be used (" + e + "): check its permissions and the free disk space");
+        } catch (IOException | UncheckedIOException e) {
+            throw new StartRefused(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void checkTarget() throws IOException {
+        Path existing = to.toAbsolutePath().normalize();
+        while (!Files.exists(existing)) {
+            existing = existing.resolve("..").normalize();
+        }
+        for (Path old : from) {
+            if (existing.toRealPath().startsWith(old.toRealPath())) {
+                throw new IOException(to + " is inside " + old + ", which must not change: name a folder beside it");
+            }
+        }
+        if (Files.exists(to.resolve(DataFolder.UNFINISHED))) {
+            throw new IOException(to + " holds a migration that runs or was interrupted: if none runs, delete the"
+                    + " folder and migrate again");
+        }
+        if (Files.isRegularFile(to) || !contents().isEmpty()) {
+            throw new IOException(to + " is not empty: name a new or an empty folder");
+        }
+    }
+
+    /** A mount point has {@code lost+found}. */
+    private List<Path> contents() throws IOException {
+        return Folders.list(to).stream()
+                .filter(file -> !file.endsWith("lost+found"))
+                .toList();
+    }
+
+    private void discard(Path scratch, Exception failure) {
+        try {
+            for (Path file : contents()) {
+                if (!file.equals(scratch)) {
+                    Folders.delete(file);
+                }
+            }
+            Folders.delete(scratch);
+        } catch (IOException | UncheckedIOException e) {
+            failure.addSuppressed(e);
+        }
+    }
+
+    private String migrate(OldCluster old, Path scratch, Progress progress) throws IOException, StartRefused {
+        Path archive = scratch.resolve("tenants.archive");
+        OldCluster.Shape shape;
+        try (OutputStream file = Files.newOutputStream(archive)) {
+            shape = old.export(file, scratch);
+        }
+        SortedMap<String, Path> folders = new TreeMap<>();
+        shape.nodes().forEach(node -> folders.put(node, shape.nodes().size() == 1 ? to : to.resolve(node)));
+        StoredSecret.provide(to.resolve(ClusterSecret.FILE), "slc_");
+        copyToken(old.adminToken(shape.nodes().get(0)), to);
+        for (var node : folders.entrySet()) {
+            Path folder = node.getValue();
+            DataFolder.create(folder, node.getKey(), shape.name());
+            KnownShards.write(folder, shape.shardCount());
+            DurableFile.write(folder.resolve(ClusterSecret.FILE), Files.readString(to.resolve(ClusterSecret.FILE)));
+            copyToken(old.adminToken(node.getKey()), folder);
+        }
+        int segmentBytes = Math.max(SEGMENT_BYTES, shape.segmentBytes());
+        var target = new ArchiveImport.Target(folders, shape.shardCount(), shape.replicaCount(), segmentBytes);
+        progress.step("importing " + shape.messageCount() + " messages");
+        try (InputStream file = Files.newInputStream(archive);
+                ArchiveImport importing = new ArchiveImport(target)) {
+            String summary = importing.run(
+                    new ArchiveReader(file),
+                    System.currentTimeMillis(),
+                    count -> progress.now(() -> "imported " + count + " of " + shape.messageCount() + " messages"));
+            return "Migrated " + summary + ".\n" + howToStart(shape);
+        }
+    }
+
+    private static void copyToken(Optional<Path> token, Path folder) throws IOException {
+        if (token.isPresent()) {
+            DurableFile.write(folder.resolve("admin.token"), Files.readString(token.get()));
+        }
+    }
+
+    private String howToStart(OldCluster.Shape shape) {
+        if (shape.nodes().size() == 1) {
+            return "Start the node with its former settings: ./sluice up --data " + to;
+        }
+        String nodes = String.join(", ", shape.nodes());
+        return to + " has a data folder for each node: " + nodes + ". Each holds the cluster's new secret.\n"
+                + "Bring each folder to its node, and start all with their former settings: ./sluice up --data FOLDER\n"
+                + "cluster.nodes must name exactly these nodes: " + nodes + ".";
+    }
+}

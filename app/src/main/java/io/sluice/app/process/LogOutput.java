@@ -1,0 +1,133 @@
+package io.sluice.app.process;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.IThrowableProxy;
+import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.encoder.Encoder;
+import ch.qos.logback.core.filter.Filter;
+import ch.qos.logback.core.spi.FilterReply;
+import io.sluice.config.SluiceConfig.LoggingSettings;
+import java.util.Map;
+import java.util.Set;
+import net.logstash.logback.encoder.LogstashEncoder;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends the log to stderr as the settings say, and quiets the libraries: stdout is for the one line that says the node
+ * is ready.
+ */
+public final class LogOutput {
+    private static final String TEXT = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0} - %msg%n%rEx{12}";
+
+    /** What is said at info by these is news to their developers only. */
+    private static final Map<String, Level> LIBRARIES = Map.ofEntries(
+            Map.entry("com.hazelcast", Level.WARN),
+            // Says at every start that it would like flags which only make it a little faster.
+            Map.entry("com.hazelcast.instance.impl.HazelcastInstanceFactory", Level.ERROR),
+            // Logs a trace if a port is in use, which we log too.
+            Map.entry("com.hazelcast.instance.AddressPicker", Level.OFF),
+            // Tell several times a second of a node that is away; ClusterReports tells it once.
+            Map.entry("com.hazelcast.internal.server.tcp", Level.ERROR),
+            Map.entry("com.hazelcast.internal.cluster.impl", Level.ERROR),
+            Map.entry("com.alipay.sofa.jraft.core.ReplicatorGroupImpl", Level.OFF),
+            Map.entry("com.alipay.sofa.jraft.core.Replicator", Level.ERROR),
+            Map.entry("com.alipay.sofa.jraft.rpc.impl.AbstractClientService", Level.OFF),
+            Map.entry("com.alipay.sofa.jraft.util.ThreadId", Level.ERROR),
+            Map.entry("io.vertx", Level.WARN),
+            // Reports absent nodes, and messages for replicas that are not open yet. Their senders get an error anyway.
+            Map.entry("io.vertx.core.eventbus.impl.clustered", Level.OFF),
+            // Logs a trace of a failed start, which we log too.
+            Map.entry("io.vertx.core.impl.VertxImpl", Level.OFF),
+            Map.entry("io.netty", Level.WARN),
+            // Warns on machines without a network.
+            Map.entry("io.netty.util.internal.MacAddressUtil", Level.ERROR),
+            Map.entry("com.alipay.sofa", Level.WARN),
+            // Warns at every start without a snapshot.
+            Map.entry("com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage", Level.ERROR));
+
+    private LogOutput() {}
+
+    public static void apply(LoggingSettings settings) {
+        // Its own setting comes too late for what it logs before it reads its configuration.
+        System.setProperty("hazelcast.logging.type", "slf4j");
+        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        context.reset();
+        ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
+        appender.setContext(context);
+        appender.setName("stderr");
+        appender.setTarget("System.err");
+        appender.setEncoder(encoder(settings.format(), context));
+        appender.addFilter(new OrdinaryFailures());
+        appender.start();
+        Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
+        Level level = Level.toLevel(settings.level());
+        root.setLevel(level);
+        root.addAppender(appender);
+        LIBRARIES.forEach(
+                (name, floor) -> context.getLogger(name).setLevel(level.isGreaterOrEqual(floor) ? level : floor));
+    }
+
+    /** Drops errors that libraries log although they are normal, or are reported elsewhere. */
+    private static final class OrdinaryFailures extends Filter<ILoggingEvent> {
+        private static final Set<String> OF_CLOSED_REPLICAS =
+                Set.of("Node is shutting down", "Client service is uninitialized.");
+
+        @Override
+        public FilterReply decide(ILoggingEvent event) {
+            return isFailedWrite(event) || isEndedLeadership(event) || isClosing(event) || isSecondChange(event)
+                    ? FilterReply.DENY
+                    : FilterReply.NEUTRAL;
+        }
+
+        /** The event bus reports failed writes twice: to the sender, and as a promise that was completed before. */
+        private static boolean isFailedWrite(ILoggingEvent event) {
+            IThrowableProxy thrown = event.getThrowableProxy();
+            return thrown != null
+                    && event.getLoggerName().startsWith("io.vertx.core.impl.")
+                    && "Promise already completed".equals(thrown.getMessage());
+        }
+
+        /**
+         * A new leader logs its configuration first. JRaft reports an error when the leadership ends before that entry
+         * is committed, as happens in elections while nodes come and go. JRaft itself submits the entry, and no option
+         * leaves the report out.
+         */
+        private static boolean isEndedLeadership(ILoggingEvent event) {
+            return event.getLoggerName().equals("com.alipay.sofa.jraft.core.NodeImpl")
+                    && event.getFormattedMessage().startsWith("Fail to run ConfigurationChangeDone")
+                    && event.getFormattedMessage().contains("Leader stepped down");
+        }
+
+        /** A request for the members while a new leader still logs its own; the caller asks again. */
+        private static boolean isSecondChange(ILoggingEvent event) {
+            return event.getLoggerName().startsWith("com.alipay.sofa.jraft.core")
+                    && event.getFormattedMessage().contains("refused configuration concurrent changing");
+        }
+
+        /** An election or a peer's request that comes while a replica closes; the peer gets an error for an answer. */
+        private static boolean isClosing(ILoggingEvent event) {
+            IThrowableProxy thrown = event.getThrowableProxy();
+            return thrown != null
+                    && event.getLoggerName().startsWith("com.alipay.sofa.jraft")
+                    && OF_CLOSED_REPLICAS.contains(String.valueOf(thrown.getMessage()));
+        }
+    }
+
+    private static Encoder<ILoggingEvent> encoder(String format, LoggerContext context) {
+        if (format.equals("json")) {
+            LogstashEncoder json = new LogstashEncoder();
+            json.setContext(context);
+            json.start();
+            return json;
+        }
+        PatternLayoutEncoder text = new PatternLayoutEncoder();
+        text.setContext(context);
+        text.setPattern(TEXT);
+        text.start();
+        return text;
+    }
+}

@@ -1,0 +1,167 @@
+package io.sluice.app.report;
+
+import io.sluice.tenantmanager.spi.ClusterView.Load;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.HashMap;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node tells the others of itself; unknown fields are skipped. Immutable.
+ *
+ * @param clock what time it is there
+ * @param freeDiskBytes where its data is, -1 while that is not known
+ * @param diskShort whether that is below its reserve
+ * @param gridAnswers whether it can settle rate limits with the grid
+ * @param mostShards data shards that fit its heap
+ * @param load null while it starts
+ * @param tcp where clients reach it, as the other addresses empty while it takes none
+ * @param format0 where binary clients of format 0 reach it; also empty if it serves none
+ */
+public record NodeReport(
+        String node,
+        Clock clock,
+        String tcp,
+        String http,
+        String ws,
+        String format0,
+        long freeDiskBytes,
+        boolean diskShort,
+        boolean gridAnswers,
+        int mostShards,
+        @Nullable Load load,
+        List<Replica> replicas) {
+    public NodeReport {
+        replicas = List.copyOf(replicas);
+    }
+
+    /** @param wallMs its wall clock @param clusterMs the cluster's time, 0 where it does not know it yet */
+    record Clock(long wallMs, long clusterMs) {}
+
+    /**
+     * One log that the node holds.
+     *
+     * @param member identity under which this replica takes part: a node may hold another one than the one that has a
+     *     vote
+     * @param voters members with a vote in it, as its leader knows them; empty where the node does not lead
+     * @param learners those that follow it without a vote, likewise
+     */
+    public record Replica(
+            String name,
+            String member,
+            String leader,
+            boolean leads,
+            long appliedIndex,
+            long lastIndex,
+            long diskBytes,
+            List<String> voters,
+            List<String> learners) {
+        public Replica {
+            voters = List.copyOf(voters);
+            learners = List.copyOf(learners);
+        }
+
+        /** What the leader that reports this says of a replica: {@code voter}, {@code learner}, or nothing. */
+        public String role(Replica other) {
+            return voters.contains(other.member) ? "voter" : learners.contains(other.member) ? "learner" : "";
+        }
+
+        private JsonObject toJson() {
+            return new JsonObject()
+                    .put("name", name)
+                    .put("member", member)
+                    .put("leader", leader)
+                    .put("leads", leads)
+                    .put("applied", appliedIndex)
+                    .put("last", lastIndex)
+                    .put("disk", diskBytes)
+                    .put("voters", new JsonArray(voters))
+                    .put("learners", new JsonArray(learners));
+        }
+
+        private static Replica of(JsonObject json) {
+            return new Replica(
+                    json.getString("name"),
+                    json.getString("member", ""),
+                    json.getString("leader", ""),
+                    json.getBoolean("leads", false),
+                    json.getLong("applied", 0L),
+                    json.getLong("last", 0L),
+                    json.getLong("disk", 0L),
+                    nodes(json, "voters"),
+                    nodes(json, "learners"));
+        }
+
+        private static List<String> nodes(JsonObject json, String field) {
+            return json.getJsonArray(field, new JsonArray()).stream()
+                    .map(String.class::cast)
+                    .toList();
+        }
+    }
+
+    @Nullable
+    public Replica replica(String name) {
+        return replicas.stream()
+                .filter(replica -> replica.name().equals(name))
+                .findFirst()
+                .orElse(null);
+    }
+
+    JsonObject toJson() {
+        JsonArray array = new JsonArray();
+        replicas.forEach(replica -> array.add(replica.toJson()));
+        return new JsonObject()
+                .put("node", node)
+                .put("wallMs", clock.wallMs())
+                .put("clusterMs", clock.clusterMs())
+                .put("tcp", tcp)
+                .put("http", http)
+                .put("ws", ws)
+                .put("format0", format0)
+                .put("freeDisk", freeDiskBytes)
+                .put("diskShort", diskShort)
+                .put("gridAnswers", gridAnswers)
+                .put("mostShards", mostShards)
+                .put("load", load == null ? null : loadToJson(load))
+                .put("replicas", array);
+    }
+
+    static NodeReport of(JsonObject json) {
+        JsonArray array = json.getJsonArray("replicas", new JsonArray());
+        return new NodeReport(
+                json.getString("node", ""),
+                new Clock(json.getLong("wallMs", 0L), json.getLong("clusterMs", 0L)),
+                json.getString("tcp", ""),
+                json.getString("http", ""),
+                json.getString("ws", ""),
+                json.getString("format0", ""),
+                json.getLong("freeDisk", -1L),
+                json.getBoolean("diskShort", false),
+                json.getBoolean("gridAnswers", true),
+                json.getInteger("mostShards", 0),
+                loadOf(json.getJsonObject("load")),
+                array.stream().map(JsonObject.class::cast).map(Replica::of).toList());
+    }
+
+    private static JsonObject loadToJson(Load load) {
+        return new JsonObject()
+                .put("heap", load.heapBytes())
+                .put("maxHeap", load.maxHeapBytes())
+                .put("appendP99Ms", load.appendP99Ms())
+                .put("busy", new JsonObject(new HashMap<String, Object>(load.busy())));
+    }
+
+    private static @Nullable Load loadOf(@Nullable JsonObject json) {
+        if (json == null) {
+            return null;
+        }
+        JsonObject busy = json.getJsonObject("busy", new JsonObject());
+        return new Load(
+                json.getLong("heap", 0L),
+                json.getLong("maxHeap", 0L),
+                json.getDouble("appendP99Ms", -1.0),
+                busy.fieldNames().stream().collect(Collectors.toUnmodifiableMap(name -> name, busy::getDouble)));
+    }
+}

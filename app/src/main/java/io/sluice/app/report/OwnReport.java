@@ -1,0 +1,111 @@
+package io.sluice.app.report;
+
+import io.sluice.app.start.Endpoints;
+import io.sluice.log.api.LogConfiguration;
+import io.sluice.log.api.LogMember;
+import io.sluice.log.api.LogMembership;
+import io.sluice.log.api.LogNode;
+import io.sluice.queuegroups.api.ClusterClock;
+import io.sluice.queuegroups.api.QueueGroups.ShardStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** What this node tells the others of itself; more as more of it is up. Safe for any thread. */
+public final class OwnReport {
+    private final String self;
+    private final ClusterClock clock;
+    private final LogNode logs;
+    private final LedMembers members;
+    private final long reserveBytes;
+    private final List<Supplier<List<ShardStatus>>> replicas = new CopyOnWriteArrayList<>();
+    private volatile @Nullable Endpoints endpoints;
+    private volatile @Nullable LoadMeter load;
+    private volatile boolean draining;
+    private volatile boolean gridAnswers = true;
+    private volatile int mostShards;
+
+    /** @param reserveBytes free disk below which this node says that it is short of it */
+    OwnReport(String self, ClusterClock clock, LogNode logs, LedMembers members, long reserveBytes) {
+        this.self = self;
+        this.clock = clock;
+        this.logs = logs;
+        this.members = members;
+        this.reserveBytes = reserveBytes;
+    }
+
+    /** @param held replicas of logs that are open now, as they are when asked */
+    public void holds(Supplier<List<ShardStatus>> held) {
+        replicas.add(held);
+    }
+
+    public void measures(LoadMeter meter) {
+        load = meter;
+    }
+
+    public void fits(int shardCount) {
+        mostShards = shardCount;
+    }
+
+    public void serves(Endpoints bound) {
+        endpoints = bound;
+    }
+
+    /** Clients should go elsewhere. */
+    public void drain() {
+        draining = true;
+    }
+
+    void gridAnswers(boolean answers) {
+        gridAnswers = answers;
+    }
+
+    /** Null until the listeners are bound. */
+    @Nullable
+    public Endpoints endpoints() {
+        return endpoints;
+    }
+
+    public NodeReport now() {
+        List<NodeReport.Replica> all = new ArrayList<>();
+        long freeDiskBytes = -1;
+        for (Supplier<List<ShardStatus>> held : replicas) {
+            for (ShardStatus status : held.get()) {
+                freeDiskBytes = status.log().freeDiskBytes();
+                all.add(replica(status));
+            }
+        }
+        boolean diskShort = freeDiskBytes >= 0 && freeDiskBytes < reserveBytes;
+        Endpoints bound = draining ? null : endpoints;
+        return new NodeReport(
+                self,
+                new NodeReport.Clock(System.currentTimeMillis(), clock.nowMs()),
+                bound == null ? "" : bound.tcp(),
+                bound == null ? "" : bound.http(),
+                bound == null ? "" : bound.ws(),
+                bound == null ? "" : bound.format0(),
+                freeDiskBytes,
+                diskShort,
+                gridAnswers,
+                mostShards,
+                load == null ? null : load.read(),
+                all);
+    }
+
+    private NodeReport.Replica replica(ShardStatus status) {
+        LogConfiguration led = members.of(status.leadsHere() ? status.name() : "");
+        LogMembership membership = logs.membership(status.name());
+        return new NodeReport.Replica(
+                status.name(),
+                membership == null ? self : membership.self().toString(),
+                status.leader(),
+                status.leadsHere(),
+                status.log().appliedIndex(),
+                status.log().lastIndex(),
+                status.log().diskBytes(),
+                led.voters().stream().map(LogMember::toString).toList(),
+                led.learners().stream().map(LogMember::toString).toList());
+    }
+}

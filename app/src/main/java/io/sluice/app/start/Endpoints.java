@@ -1,0 +1,66 @@
+package io.sluice.app.start;
+
+import io.sluice.config.SluiceConfig.GatewaySettings;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
+
+/**
+ * Where clients reach this node, with the ports that were bound. Immutable.
+ *
+ * @param host as clients are told
+ * @param format0Port 0 while it is off
+ */
+public record Endpoints(String node, String host, int tcpPort, int httpPort, int format0Port, boolean tls) {
+
+    public static Endpoints of(String node, GatewaySettings gateway, int tcpPort, int httpPort, int format0Port) {
+        String host = gateway.advertisedHost().isEmpty() ? gateway.host() : gateway.advertisedHost();
+        boolean any = host.equals("0.0.0.0") || host.equals("::");
+        return new Endpoints(
+                node,
+                any ? "127.0.0.1" : host,
+                tcpPort,
+                httpPort,
+                format0Port,
+                gateway.tls().enabled());
+    }
+
+    public String tcp() {
+        return address(tcpPort);
+    }
+
+    /** Empty while that port is off. */
+    public String format0() {
+        return format0Port == 0 ? "" : address(format0Port);
+    }
+
+    public String http() {
+        return (tls ? "https://" : "http://") + address(httpPort);
+    }
+
+    public String ws() {
+        return (tls ? "wss://" : "ws://") + address(httpPort) + "/ws";
+    }
+
+    private String address(int port) {
+        return address(host, port);
+    }
+
+    /** {@code host:port}, with an IPv6 address in brackets. */
+    public static String address(String host, int port) {
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+    }
+
+    /** The line that tells scripts that the node serves. */
+    public String readyLine(Path data) {
+        JsonObject json = new JsonObject()
+                .put("node", node)
+                .put("tcp", tcp())
+                .put("http", http())
+                .put("ws", ws())
+                .put("data", data.toAbsolutePath().normalize().toString());
+        if (format0Port != 0) {
+            json.put("format0", format0());
+        }
+        return "ready " + json.encode();
+    }
+}

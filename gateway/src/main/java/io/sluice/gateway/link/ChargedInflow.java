@@ -1,0 +1,171 @@
+package io.sluice.gateway.link;
+
+import io.sluice.gateway.memory.ConnectionMemory;
+import io.sluice.gateway.memory.MemoryAccount;
+import io.sluice.gateway.memory.MemoryWaiters.Waiter;
+import io.sluice.gateway.spi.Inflow;
+import java.util.function.LongSupplier;
+
+/**
+ * Charges a connection for the frame that it has sent in part, and stops reading its socket while there is no memory
+ * for the rest, or while its tenant holds more than its share.
+ *
+ * <p>The whole frame is charged as soon as its length is known. So a frame that was begun can always be finished, and
+ * large ones take turns.
+ *
+ * <p>A client that has not logged in is not charged. It may send only little. Clients without a tenant would share one
+ * account, and many of them could use it up, so that no other client could log in.
+ *
+ * <p><em>Confined to:</em> the connection's event loop.
+ */
+public final class ChargedInflow implements Inflow {
+    /**
+     * What may come of a frame without memory, after its first part. Reading has stopped by then, but when a client
+     * closes its socket the system hands over all that was sent.
+     */
+    private static final int MOST_UNCHARGED_BYTES = 64 * 1024;
+
+    /** Reading stops with the first bytes that wait. Much more comes only from a client that has closed. */
+    private static final int MOST_POSTPONED_BYTES = 256 * 1024;
+
+    /** A tenant gets full reads while it has room for so many of them. */
+    private static final int READS_AHEAD = 16;
+
+    private static final int READ_BYTES = 64 * 1024;
+    private static final int SMALL_READ_BYTES = 4 * 1024;
+
+    private final ConnectionMemory memory;
+    private final Reading reading;
+    private final LongSupplier nowNs;
+    private final long slowNs;
+    private final Waiter waiter = this::tryAgain;
+    private long frameBytes;
+    private long chargedBytes;
+    private long begunNs;
+    private long restUntilNs;
+    private boolean stopped;
+    /** Whether all of the frame is charged. */
+    private boolean whole;
+
+    /** Starts and stops reading a socket, see {@code Wire#read}. */
+    @FunctionalInterface
+    public interface Reading {
+        void read(boolean on);
+    }
+
+    /** @param slowMs most time for a frame while others wait for memory */
+    public ChargedInflow(ConnectionMemory memory, Reading reading, LongSupplier nowNs, int slowMs) {
+        this.memory = memory;
+        this.reading = reading;
+        this.nowNs = nowNs;
+        this.slowNs = slowMs * 1_000_000L;
+        this.restUntilNs = nowNs.getAsLong();
+    }
+
+    @Override
+    public boolean readMore(long partBytes, long wholeBytes) {
+        if (!memory.isJoined()) {
+            return true;
+        }
+        if (frameBytes == 0) {
+            begunNs = nowNs.getAsLong();
+        }
+        if (wholeBytes != frameBytes && !charge(partBytes, wholeBytes)) {
+            return false;
+        }
+        boolean slow = memory.received().isScarce() && nowNs.getAsLong() - begunNs >= slowNs;
+        return !slow && partBytes - chargedBytes <= MOST_UNCHARGED_BYTES;
+    }
+
+    @Override
+    public boolean readFrames(long partBytes, long wholeBytes) {
+        if (!memory.isJoined() || wholeBytes == 0 && memory.received().usedBytes() == 0) {
+            return true;
+        }
+        if (wholeBytes > 0) {
+            begunNs = nowNs.getAsLong();
+        }
+        return charge(partBytes, wholeBytes);
+    }
+
+    private boolean charge(long partBytes, long wholeBytes) {
+        frameBytes = wholeBytes;
+        if (tryToCharge(partBytes)) {
+            return true;
+        }
+        stop();
+        // Parts of frames stay until there is room for the rest, publishes only until they have their outcome.
+        return frameBytes > 0
+                ? !memory.received().isExceeded()
+                : !memory.received().isExhausted();
+    }
+
+    private void stop() {
+        if (!stopped) {
+            stopped = true;
+            reading.read(false);
+            memory.waiters().add(waiter);
+        }
+    }
+
+    @Override
+    public boolean isWhole() {
+        return whole;
+    }
+
+    @Override
+    public int mostReadBytes() {
+        return whole || !memory.received().isShortOf(READS_AHEAD * READ_BYTES) ? READ_BYTES : SMALL_READ_BYTES;
+    }
+
+    @Override
+    public void rest(int ms) {
+        restUntilNs = nowNs.getAsLong() + ms * 1_000_000L;
+        stop();
+    }
+
+    /** Whether the frame has its memory, or, where there is none, the tenant is within its share. */
+    private boolean tryToCharge(long partBytes) {
+        MemoryAccount received = memory.received();
+        received.give(chargedBytes);
+        chargedBytes = 0;
+        whole = false;
+        if (frameBytes == 0) {
+            received.waitNoMore();
+            return !received.isOver();
+        }
+        whole = received.take(frameBytes);
+        chargedBytes = whole ? frameBytes : partBytes;
+        if (!whole) {
+            received.addUngranted(partBytes);
+        }
+        return whole;
+    }
+
+    private boolean tryAgain() {
+        if (restUntilNs - nowNs.getAsLong() > 0 || !whole && !tryToCharge(chargedBytes)) {
+            return false;
+        }
+        stopped = false;
+        begunNs = nowNs.getAsLong();
+        reading.read(true);
+        return true;
+    }
+
+    @Override
+    public boolean postpone(long bytes, long waitingBytes) {
+        hold(bytes);
+        return !memory.received().isExhausted()
+                && (waitingBytes <= MOST_POSTPONED_BYTES || !memory.received().isOver());
+    }
+
+    @Override
+    public void hold(long bytes) {
+        memory.received().add(bytes);
+    }
+
+    @Override
+    public void close() {
+        memory.waiters().remove(waiter);
+    }
+}

@@ -1,0 +1,120 @@
+package io.sluice.gateway.link;
+
+import io.sluice.gateway.memory.MemoryAccount;
+import io.sluice.gateway.spi.Outflow;
+import io.vertx.core.Future;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Charges a connection for what its client was sent and its socket has not taken.
+ *
+ * <p>Above {@link #HIGH_BYTES} the client counts as not writable, until half of it is left. Answers (confirms, errors)
+ * are sent nevertheless while the tenant is within its share; beyond it a connection that leaves them unread is
+ * aborted. <em>Confined to:</em> the connection's event loop.
+ */
+public final class ChargedOutflow implements Outflow {
+    private static final Logger LOG = LoggerFactory.getLogger(ChargedOutflow.class);
+    static final int HIGH_BYTES = 256 * 1024;
+    /** Answers that a client may leave unread whatever its tenant holds. */
+    private static final int LITTLE_BYTES = 32 * 1024;
+    /** What a write that waits costs beside its bytes. For a heartbeat that is nearly all. */
+    private static final int WRITE_BYTES = 384;
+
+    private final MemoryAccount memory;
+    private final Runnable abort;
+    private Runnable whenWritable = () -> {};
+    private Runnable flush = () -> {};
+    private long gatheredAnswerBytes;
+    private long gatheredBytes;
+    private long waitingAnswerBytes;
+    private long waitingBytes;
+    private boolean full;
+    private boolean aborted;
+
+    public ChargedOutflow(MemoryAccount memory, Runnable abort) {
+        this.memory = memory;
+        this.abort = abort;
+    }
+
+    @Override
+    public void whenWritable(Runnable task) {
+        whenWritable = task;
+    }
+
+    @Override
+    public void flushBy(Runnable task) {
+        flush = task;
+    }
+
+    @Override
+    public boolean isBehind() {
+        return waitingBytes > 0;
+    }
+
+    @Override
+    public boolean writable() {
+        full |= waitingBytes + gatheredBytes >= HIGH_BYTES;
+        return !full && !aborted;
+    }
+
+    @Override
+    public void answer(long bytes) {
+        gatheredAnswerBytes += bytes;
+        deliver(bytes);
+    }
+
+    @Override
+    public void deliver(long bytes) {
+        gatheredBytes += bytes;
+        memory.add(bytes);
+    }
+
+    @Override
+    public void wrote(Future<Void> done) {
+        long answerBytes = gatheredAnswerBytes;
+        long bytes = gatheredBytes;
+        gatheredAnswerBytes = 0;
+        gatheredBytes = 0;
+        await(answerBytes, bytes, done);
+    }
+
+    @Override
+    public void wroteAnswer(long bytes, Future<Void> done) {
+        memory.add(bytes);
+        await(bytes, bytes, done);
+    }
+
+    private void await(long answerBytes, long bytes, Future<Void> done) {
+        long overhead = done.isComplete() ? 0 : WRITE_BYTES;
+        long answerCost = answerBytes == 0 ? 0 : answerBytes + overhead;
+        memory.add(overhead);
+        waitingAnswerBytes += answerCost;
+        waitingBytes += bytes + overhead;
+        // A failed write needs nothing here: the socket's close handler follows.
+        done.onComplete(result -> taken(answerCost, bytes + overhead));
+        if (leavesTooMuchUnread()) {
+            // What the wire still holds back is not the client's fault.
+            flush.run();
+        }
+        if (leavesTooMuchUnread()) {
+            LOG.info("a client does not read its answers: {} bytes wait", waitingAnswerBytes);
+            aborted = true;
+            abort.run();
+        }
+    }
+
+    private boolean leavesTooMuchUnread() {
+        return waitingAnswerBytes > LITTLE_BYTES && memory.isOver();
+    }
+
+    private void taken(long answerBytes, long bytes) {
+        waitingAnswerBytes -= answerBytes;
+        waitingBytes -= bytes;
+        memory.give(bytes);
+        if (full && !aborted && waitingBytes <= HIGH_BYTES / 2) {
+            full = false;
+            whenWritable.run();
+        }
+    }
+}

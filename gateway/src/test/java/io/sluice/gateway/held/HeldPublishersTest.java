@@ -1,0 +1,190 @@
+package io.sluice.gateway.held;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.HeldPublish;
+import io.sluice.gateway.spi.HeldPublishers;
+import io.sluice.gateway.spi.Login;
+import io.sluice.gateway.testkit.FakeWire;
+import io.sluice.gateway.testkit.ManualLoop;
+import io.sluice.gateway.turn.TurnTasks;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Message;
+import io.sluice.protocol.MessageFormat;
+import io.sluice.protocol.MessageWriter;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.frame.Confirm;
+import io.sluice.protocol.frame.Frame;
+import io.sluice.protocol.frame.OpenProducer;
+import io.sluice.protocol.frame.ProducerOpened;
+import io.sluice.protocol.frame.Publish;
+import io.sluice.protocol.frame.PublishCredit;
+import io.sluice.protocol.frame.Ranges;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Publishes of a client that knows no credit. */
+final class HeldPublishersTest {
+    private static final QueueAddress QUEUE = QueueAddress.of("orders/created");
+    /** Longer than any other test takes. */
+    private static final int WAIT_MS = 5_000_000;
+
+    private final List<Publish> sent = new ArrayList<>();
+    private final List<Integer> retriesMs = new ArrayList<>();
+    private int requestId;
+    private final ManualLoop loop = new ManualLoop();
+    private final FakeWire wire = new FakeWire();
+    private final HeldPublishers publishers = new HeldProducers(
+            new Connection(),
+            wire.inflow(),
+            new TurnTasks(Runnable::run),
+            loop,
+            new Answers(),
+            new HeldPublishers.Bounds(256 << 10, WAIT_MS));
+
+    private final class Connection implements ClientConnection {
+        @Override
+        public void open(Login login) {}
+
+        @Override
+        public void received(int bytes) {}
+
+        @Override
+        public void accept(Frame frame) {
+            if (frame instanceof OpenProducer open) {
+                requestId = open.requestId();
+            } else if (frame instanceof Publish publish) {
+                sent.add(publish);
+            }
+        }
+
+        @Override
+        public void broken(String problem) {}
+
+        @Override
+        public void overloaded() {}
+
+        @Override
+        public void leaving() {}
+
+        @Override
+        public void writable() {}
+
+        @Override
+        public void closed() {}
+    }
+
+    private final class Answers implements HeldPublishers.Answers {
+        @Override
+        public void confirmed(HeldPublish publish) {}
+
+        @Override
+        public void rejected(HeldPublish publish, ErrorCode code, String message, int retryAfterMs) {
+            assertThat(code).isEqualTo(ErrorCode.THROTTLED);
+            retriesMs.add(retryAfterMs);
+        }
+    }
+
+    private void publish(int count, int bytes) {
+        publish(count, bytes, false);
+    }
+
+    private void publish(int count, int bytes, boolean reject) {
+        for (int i = 0; i < count; i++) {
+            var message = MessageWriter.toBuffer(Message.of("x".repeat(bytes)));
+            publishers.publish(QUEUE, "", new HeldPublish(null, "created", 0, reject, message));
+        }
+    }
+
+    private void open(long creditLimit) {
+        publishers.accept(new ProducerOpened(requestId, 1, 0, creditLimit, false));
+    }
+
+    @Test
+    void smallMessagesUseCreditToo() {
+        publish(100, 1);
+        open(10 * PublishCredit.cost(MessageFormat.FIXED_BYTES + 1, 1));
+        assertThat(sent).hasSize(10);
+        publishers.accept(new PublishCredit(1, 30 * PublishCredit.cost(MessageFormat.FIXED_BYTES + 1, 1)));
+        assertThat(sent).hasSize(30);
+    }
+
+    @Test
+    void theLastOfTheCreditIsWorthOneMessageWhenNothingIsUnderWay() {
+        publish(5, 1_000);
+        open(1);
+        assertThat(sent).hasSize(1);
+        publishers.accept(new PublishCredit(1, 2_000));
+        assertThat(sent).hasSize(1);
+        publishers.accept(new Confirm(1, Ranges.of(1, 1)));
+        assertThat(sent).hasSize(2);
+    }
+
+    @Test
+    void whatWaitsIsChargedToTheConnectionUntilItIsSent() {
+        publish(10, 1_000);
+        assertThat(wire.memory().received().usedBytes()).isGreaterThan(10 * 1_000);
+        open(1 << 20);
+        assertThat(sent).hasSize(10);
+        assertThat(wire.memory().received().usedBytes()).isZero();
+    }
+
+    /** Held ones leave every 200 ms here. */
+    @Test
+    void eachRefusedPublishIsToldWhenThereIsRoomForIt() {
+        RoomForecast room = new RoomForecast(loop::nowNs);
+        for (int i = 0; i < 100; i++) {
+            loop.pass(200);
+            room.left();
+        }
+        assertThat(room.retryAfterMs()).isBetween(195, 200);
+        assertThat(room.retryAfterMs()).isBetween(390, 400);
+        loop.pass(200);
+        room.left();
+        assertThat(room.retryAfterMs()).isBetween(390, 400);
+    }
+
+    @Test
+    void whatFindsNoRoomIsRefusedWithAWait() {
+        publish(30, 10_000);
+        assertThat(retriesMs).isNotEmpty().allMatch(ms -> ms > 0);
+    }
+
+    @Test
+    void clientThatWasIdleForAnHourIsNotToldToWaitForAnother() {
+        loop.pass(3_600_000);
+        publish(30, 10_000);
+        assertThat(retriesMs).isNotEmpty().allMatch(ms -> ms == 100);
+    }
+
+    @Test
+    void waitThatIsToldIsBoundedWhileNothingGoesOn() {
+        publish(26, 10_000);
+        loop.pass(30_000);
+        publish(100, 10_000);
+        assertThat(retriesMs).isNotEmpty().allMatch(ms -> ms <= 60_000);
+    }
+
+    @Test
+    void clientThatWantsToBeRejectedIsReadMoreSlowlyWhenItIs() {
+        publish(1, 1, true);
+        open(100);
+        publish(200, 100, true);
+        assertThat(retriesMs).isNotEmpty();
+        assertThat(wire.reads).isFalse();
+    }
+
+    @Test
+    void whatWaitsLongerThanItMayIsRejected() {
+        publish(5, 1_000);
+        open(1);
+        assertThat(sent).hasSize(1);
+        loop.pass(WAIT_MS / 2);
+        assertThat(retriesMs).isEmpty();
+        loop.pass(WAIT_MS);
+        assertThat(retriesMs).hasSize(4);
+        assertThat(wire.memory().received().usedBytes()).isZero();
+    }
+}
