@@ -81,11 +81,11 @@ final class ConsumeCommand implements Callable<Integer> {
                     + " from now on")
     private String subscription;
 
-    @Option(
-            names = "--filter",
-            defaultValue = "",
-            description = "of a topic: only messages whose key matches, for example orders.*.created or orders.#")
-    private String filter;
+    @Mixin
+    private SubscriptionArguments wanted;
+
+    @Option(names = "--exclusive", description = "be the only consumer of the subscription, or fail")
+    private boolean exclusive;
 
     @Option(
             names = "--durable",
@@ -168,8 +168,8 @@ final class ConsumeCommand implements Callable<Integer> {
         try {
             ConsumerOptions options = ConsumerOptions.DEFAULT
                     .withPrefetch(prefetchCount, 0)
-                    .withSubscription(subscription)
-                    .withFilter(filter)
+                    .with(wanted.spec(subscription))
+                    .withExclusive(exclusive)
                     .withDurable(durable);
             return client.consumer(address, options, inbox::add);
         } catch (SluiceException e) {

@@ -59,8 +59,11 @@ final class ReceiveMessagesCommand implements Callable<Integer> {
             names = "--subscription",
             defaultValue = "",
             paramLabel = "NAME",
-            description = "of a topic; it must exist, and be durable")
+            description = "a durable one; it is made if --filter, --where, --start or --expire-after is given")
     private String subscription;
+
+    @Mixin
+    private SubscriptionArguments wanted;
 
     @Option(names = "--ack", description = "ack them")
     private boolean ack;
@@ -84,8 +87,7 @@ final class ReceiveMessagesCommand implements Callable<Integer> {
         try (SluiceClient client =
                 connection.connect(new ConnectionNotes(spec.commandLine().getErr()))) {
             Receiver receiver = client.receiver(address).withLeaseMs((int) leaseMs);
-            List<ReceivedMessage> taken =
-                    take(subscription.isEmpty() ? receiver : receiver.withSubscription(subscription), waitMs);
+            List<ReceivedMessage> taken = take(receiver.with(wanted.spec(subscription)), waitMs);
             for (ReceivedMessage message : taken) {
                 byte[] text = ack && !json ? message.body() : JsonMessages.write(message);
                 out.write(out.kind().line(text));

@@ -56,6 +56,7 @@ final class ClientSession {
 
     private @Nullable SluiceException ended;
     private @Nullable Promise<Void> closing;
+    private volatile long features;
     private volatile int maxMessageBytes = Integer.MAX_VALUE;
 
     ClientSession(ClientOptions options, Vertx vertx, Context loop, Callbacks callbacks) {
@@ -101,6 +102,16 @@ final class ClientSession {
         return options;
     }
 
+    /** Any thread: whether the server confirmed all these {@link io.sluice.protocol.frame.Features}. */
+    boolean has(long wanted) {
+        return (wanted & ~features) == 0;
+    }
+
+    /** Why the client does not send something that the server would not understand. */
+    static String unsupported(String what) {
+        return "the server does not know " + what + ": upgrade all its nodes, then connect again";
+    }
+
     Router router() {
         return router;
     }
@@ -128,8 +139,13 @@ final class ClientSession {
     void request(Link on, PendingRequest request, Function<Integer, Frame> frame) {
         if (on == link) {
             int id = ++lastRequestId;
+            Frame made = frame.apply(id);
             requests.put(id, request);
-            on.send(frame.apply(id));
+            if (has(made.neededFeatures())) {
+                on.send(made);
+            } else {
+                refused(new Failure(id, ErrorCode.UNAVAILABLE, unsupported("the options of this " + made.type())));
+            }
         }
     }
 
@@ -183,6 +199,7 @@ final class ClientSession {
         endpoint = dialed.endpoint();
         opened.handlers(this::received, this::lost);
         resumeToken = answer.resumeToken();
+        features = answer.features();
         maxMessageBytes = answer.maxMessageBytes();
         endpoints.learn(answer.endpoints());
         backoff.reset();

@@ -164,6 +164,11 @@ final class ConsumerChannel implements Channel {
     }
 
     private void subscribe(Link on) {
+        String problem = subscription.problem();
+        if (problem != null) {
+            end(new SluiceException(ErrorCode.FORBIDDEN, problem));
+            return;
+        }
         generation = settlements.restarted();
         lastTag = 0;
         session.request(

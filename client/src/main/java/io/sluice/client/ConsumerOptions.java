@@ -1,5 +1,6 @@
 package io.sluice.client;
 
+import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 
 /**
@@ -49,14 +50,14 @@ public record ConsumerOptions(
      * which ends with it.
      */
     public ConsumerOptions withSubscription(String name) {
-        return with(new SubscriptionSpec(name, subscription.filter(), subscription.durable()));
+        return with(subscription.withName(name));
     }
 
     /**
      * Gets only messages of a topic whose key matches, for example {@code orders.*.created} or {@code orders.#}.
      */
     public ConsumerOptions withFilter(String filter) {
-        return with(new SubscriptionSpec(subscription.name(), filter, subscription.durable()));
+        return with(subscription.withFilter(filter));
     }
 
     /**
@@ -64,10 +65,31 @@ public record ConsumerOptions(
      * {@linkplain Consumer#bounds() bounds} of the queue.
      */
     public ConsumerOptions withDurable(boolean value) {
-        return with(new SubscriptionSpec(subscription.name(), subscription.filter(), value));
+        return with(subscription.withDurable(value));
     }
 
-    private ConsumerOptions with(SubscriptionSpec other) {
+    /** Gets only messages that match a selector, for example {@code region = 'eu' AND total > 100}. */
+    public ConsumerOptions withWhere(String selector) {
+        return with(subscription.withWhere(selector));
+    }
+
+    /** Where the subscription begins if it is new. */
+    public ConsumerOptions withStart(StartPosition start) {
+        return with(subscription.withStart(start));
+    }
+
+    /** Has the server delete the durable subscription, with its messages, once nobody has used it for so long. */
+    public ConsumerOptions withExpireAfterMs(long value) {
+        return with(subscription.withExpireAfterMs(value));
+    }
+
+    /** Subscribes only if the subscription has no other consumer, and keeps others out until this one ends. */
+    public ConsumerOptions withExclusive(boolean value) {
+        return with(subscription.withExclusive(value));
+    }
+
+    /** Sets all that concerns the subscription at once. */
+    public ConsumerOptions with(SubscriptionSpec other) {
         return new ConsumerOptions(prefetchCount, prefetchBytes, autoAck, callbacksOnEventLoop, other);
     }
 }

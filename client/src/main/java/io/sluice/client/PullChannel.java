@@ -1,6 +1,7 @@
 package io.sluice.client;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.CancelReceive;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Receive;
@@ -79,7 +80,7 @@ final class PullChannel implements Channel {
 
     /** Any thread. */
     CompletableFuture<List<ReceivedMessage>> receive(
-            String queue, String subscription, int maxMessages, long waitMs, int leaseMs) {
+            String queue, SubscriptionSpec subscription, int maxMessages, long waitMs, int leaseMs) {
         Receive wish =
                 new Receive(0, maxMessages, session.options().maxFrameBytes() / 2, 0, leaseMs, queue, subscription);
         Asked one = new Asked(wish, System.nanoTime() + Math.min(waitMs, Long.MAX_VALUE / 4_000_000) * 1_000_000);
@@ -121,7 +122,7 @@ final class PullChannel implements Channel {
                         one.nextWaitMs(),
                         one.wish.leaseMs(),
                         one.wish.queue(),
-                        one.wish.subscription());
+                        one.wish.spec());
             });
         }
     }

@@ -1,6 +1,7 @@
 package io.sluice.client;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,10 +16,10 @@ import java.util.concurrent.ExecutionException;
 public final class Receiver {
     private final PullChannel channel;
     private final String queue;
-    private final String subscription;
+    private final SubscriptionSpec subscription;
     private final int leaseMs;
 
-    Receiver(PullChannel channel, String queue, String subscription, int leaseMs) {
+    Receiver(PullChannel channel, String queue, SubscriptionSpec subscription, int leaseMs) {
         this.channel = channel;
         this.queue = queue;
         this.subscription = subscription;
@@ -36,13 +37,38 @@ public final class Receiver {
         return new Receiver(channel, queue, subscription, value);
     }
 
-    /** The same for a durable subscription of a topic, which must exist. */
+    /** The same for a durable subscription. It must exist, unless a filter or an option below is set: then it is made. */
     public Receiver withSubscription(String name) {
         String problem = new SubscriptionSpec(name, "", true).problem();
         if (problem != null) {
             throw new IllegalArgumentException(problem);
         }
-        return new Receiver(channel, queue, name, leaseMs);
+        return with(subscription.withName(name));
+    }
+
+    /** Gets only messages whose key matches, for example {@code orders.#}. */
+    public Receiver withFilter(String filter) {
+        return with(subscription.withFilter(filter));
+    }
+
+    /** Gets only messages that match a selector, for example {@code region = 'eu' AND total > 100}. */
+    public Receiver withWhere(String selector) {
+        return with(subscription.withWhere(selector));
+    }
+
+    /** Where the subscription begins if it is new. */
+    public Receiver withStart(StartPosition start) {
+        return with(subscription.withStart(start));
+    }
+
+    /** Has the server delete the durable subscription, with its messages, once nobody has used it for so long. */
+    public Receiver withExpireAfterMs(long value) {
+        return with(subscription.withExpireAfterMs(value));
+    }
+
+    /** Sets all that concerns the subscription at once. */
+    public Receiver with(SubscriptionSpec other) {
+        return new Receiver(channel, queue, other, leaseMs);
     }
 
     /**
@@ -78,6 +104,10 @@ public final class Receiver {
         if (maxMessages < 1 || waitMs < 0) {
             throw new IllegalArgumentException("receive: needs maxMessages of at least 1 and waitMs of at least 0, got "
                     + maxMessages + " and " + waitMs);
+        }
+        String problem = subscription.pullProblem();
+        if (problem != null) {
+            throw new IllegalArgumentException(problem);
         }
         return channel.receive(queue, subscription, maxMessages, waitMs, leaseMs);
     }

@@ -3,6 +3,7 @@ package io.sluice.client;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Names;
 import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.Receive;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -156,7 +157,7 @@ public final class SluiceClient implements AutoCloseable {
      * @param queue {@code group/queue}; whether it exists shows with the first message that is asked for
      */
     public Receiver receiver(String queue) {
-        return new Receiver(pulls, QueueAddress.of(queue).toString(), "", Receive.DEFAULT_LEASE_MS);
+        return new Receiver(pulls, QueueAddress.of(queue).toString(), SubscriptionSpec.NONE, Receive.DEFAULT_LEASE_MS);
     }
 
     /**

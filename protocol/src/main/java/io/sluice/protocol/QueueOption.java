@@ -138,7 +138,7 @@ public final class QueueOption<T> {
         return new QueueOption<>(since, tag, label, Long.class, standard, Long::valueOf);
     }
 
-    private static Boolean parseFlag(String text) {
+    static Boolean parseFlag(String text) {
         if (!text.equals("true") && !text.equals("false")) {
             throw new IllegalArgumentException("neither true nor false: " + text);
         }

@@ -1,5 +1,7 @@
 package io.sluice.protocol;
 
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,12 +10,113 @@ import org.jspecify.annotations.Nullable;
  * @param name empty for one that the consumer has for itself, and for the only one of a work queue
  * @param filter a {@link KeyFilter}; empty for the one that the subscription has, or for all messages
  * @param durable whether it stays when its last consumer goes
+ * @param where a selector that messages must match; empty for the one that the subscription has, or for none
+ * @param start where it begins if it is new
+ * @param expireAfterMs how long a durable one stays while nobody uses it; 0 leaves that as it is, at first for ever
+ * @param exclusive whether this consumer must be the only one for as long as it stays
  */
-public record SubscriptionSpec(String name, String filter, boolean durable) {
+public record SubscriptionSpec(
+        String name,
+        String filter,
+        boolean durable,
+        String where,
+        StartPosition start,
+        long expireAfterMs,
+        boolean exclusive) {
     public static final SubscriptionSpec NONE = new SubscriptionSpec("", "", false);
+
+    /** The {@link FormatVersion} that brought {@link #options}. */
+    public static final int OPTIONS_SINCE = 3;
+
+    public static final int MAX_WHERE_CHARS = 4096;
+
+    /** One without {@link #options}. */
+    public SubscriptionSpec(String name, String filter, boolean durable) {
+        this(name, filter, durable, "", StartPosition.DEFAULT, 0, false);
+    }
+
+    public SubscriptionSpec withName(String value) {
+        return new SubscriptionSpec(value, filter, durable, where, start, expireAfterMs, exclusive);
+    }
+
+    public SubscriptionSpec withFilter(String value) {
+        return new SubscriptionSpec(name, value, durable, where, start, expireAfterMs, exclusive);
+    }
+
+    public SubscriptionSpec withDurable(boolean value) {
+        return new SubscriptionSpec(name, filter, value, where, start, expireAfterMs, exclusive);
+    }
+
+    public SubscriptionSpec withWhere(String value) {
+        return new SubscriptionSpec(name, filter, durable, value, start, expireAfterMs, exclusive);
+    }
+
+    public SubscriptionSpec withStart(StartPosition value) {
+        return new SubscriptionSpec(name, filter, durable, where, value, expireAfterMs, exclusive);
+    }
+
+    public SubscriptionSpec withExpireAfterMs(long value) {
+        return new SubscriptionSpec(name, filter, durable, where, start, value, exclusive);
+    }
+
+    public SubscriptionSpec withExclusive(boolean value) {
+        return new SubscriptionSpec(name, filter, durable, where, start, expireAfterMs, value);
+    }
+
+    public boolean hasOptions() {
+        return !where.isEmpty() || start.kind() != StartPosition.Kind.DEFAULT || expireAfterMs != 0 || exclusive;
+    }
+
+    /** Whether it says more than a name. A pull receive then makes the subscription if that does not exist. */
+    public boolean hasFilterOrOptions() {
+        return !filter.isEmpty() || hasOptions();
+    }
+
+    /** The fields from {@code where} on that are set, as the text of a {@link TextMap}. Frames and commands hold it. */
+    public String options() {
+        TreeMap<String, String> set = new TreeMap<>();
+        set.put("where", where);
+        set.put("start", start.toString());
+        set.put("expireAfterMs", expireAfterMs == 0 ? "" : Long.toString(expireAfterMs));
+        set.put("exclusive", exclusive ? "true" : "");
+        set.values().removeIf(String::isEmpty);
+        return new TextMap(set).toString();
+    }
+
+    /** @throws IllegalArgumentException for a text that {@link #options} of this release does not write */
+    public SubscriptionSpec withOptions(String text) {
+        SubscriptionSpec spec = this;
+        for (Map.Entry<String, String> option : TextMap.parse(text).entries().entrySet()) {
+            String value = option.getValue();
+            spec = switch (option.getKey()) {
+                case "where" -> spec.withWhere(value);
+                case "start" -> spec.withStart(StartPosition.parse(value));
+                case "expireAfterMs" -> spec.withExpireAfterMs(Long.parseLong(value));
+                case "exclusive" -> spec.withExclusive(QueueOption.parseFlag(value));
+                default -> throw new IllegalArgumentException("unknown subscription option " + option.getKey());
+            };
+        }
+        return spec;
+    }
+
+    /** As {@link #problem}, for a pull receive. Its subscription is durable if it has a name. */
+    public @Nullable String pullProblem() {
+        return exclusive
+                ? "a pull receive cannot be exclusive: use a consumer"
+                : withDurable(!name.isEmpty()).problem();
+    }
 
     /** What is wrong with it, for people, or null. */
     public @Nullable String problem() {
+        if (where.length() > MAX_WHERE_CHARS) {
+            return "where has " + where.length() + " characters; the most are " + MAX_WHERE_CHARS;
+        }
+        if (expireAfterMs < 0 || expireAfterMs > MessageValidator.MAX_DURATION_MS) {
+            return "expireAfterMs must be 0 to " + MessageValidator.MAX_DURATION_MS + ", is " + expireAfterMs;
+        }
+        if (expireAfterMs > 0 && !durable) {
+            return "expireAfterMs needs a durable subscription with a name: others end with their last consumer";
+        }
         String problem = filter.isEmpty() ? null : KeyFilter.problem(filter);
         if (problem != null || name.isEmpty()) {
             return problem == null && durable ? "a durable subscription needs a name" : problem;

@@ -1,5 +1,8 @@
 package io.sluice.gateway.json;
 
+import io.sluice.protocol.MessageValidator;
+import io.sluice.protocol.StartPosition;
+import io.sluice.protocol.SubscriptionSpec;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
@@ -155,6 +158,28 @@ final class JsonFields {
             fail(field + " must be an object of strings");
         }
         return strings;
+    }
+
+    /** What a subscribe or a receive says about its subscription, {@code durable} excepted. */
+    SubscriptionSpec subscription() {
+        return new SubscriptionSpec(
+                string("subscription", ""),
+                string("filter", ""),
+                false,
+                string("where", ""),
+                start("start"),
+                number("expireAfterMs", 0, 0, MessageValidator.MAX_DURATION_MS),
+                flag("exclusive", false));
+    }
+
+    /** An offset as a number, or a text that {@link StartPosition#parse} reads. */
+    StartPosition start(String field) {
+        try {
+            return has(field) ? StartPosition.parse(String.valueOf(object.getValue(field))) : StartPosition.DEFAULT;
+        } catch (IllegalArgumentException e) {
+            fail(String.valueOf(e.getMessage()));
+            return StartPosition.DEFAULT;
+        }
     }
 
     /** Positive whole numbers in ascending order, each once. */

@@ -61,6 +61,7 @@ final class JsonFrames {
         JsonObject json = op("connected", null)
                 .put("node", connected.node())
                 .put("session", connected.session())
+                .put("features", connected.features())
                 .put("maxMessageBytes", connected.maxMessageBytes())
                 .put("maxTextBytes", connected.maxFrameBytes())
                 .put("heartbeatMs", connected.heartbeatMs());

@@ -2,6 +2,7 @@ package io.sluice.gateway.json;
 
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.protocol.MessageValidator;
+import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.CancelReceive;
 import io.sluice.protocol.frame.Nack;
 import io.sluice.protocol.frame.Receive;
@@ -22,7 +23,7 @@ final class JsonPulls {
     void receive(JsonFields fields) {
         Object id = fields.id();
         String queue = JsonRequests.queue(fields);
-        String subscription = fields.string("subscription", "");
+        SubscriptionSpec subscription = fields.subscription();
         int maxMessages = (int) fields.number("maxMessages", 1, 1, Receive.MAX_MESSAGES);
         int maxBytes = (int) fields.number("maxBytes", 0, 0, Integer.MAX_VALUE);
         int waitMs = (int) fields.number("waitMs", 0, 0, Receive.MAX_WAIT_MS);

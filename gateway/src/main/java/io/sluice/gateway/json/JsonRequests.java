@@ -146,7 +146,7 @@ final class JsonRequests implements WireReceiver {
         Connect connect = new Connect(
                 Connect.VERSION,
                 Connect.VERSION,
-                resumable ? Features.SETTLED : 0,
+                (resumable ? Features.SETTLED : 0) | Features.SUBSCRIPTION_OPTIONS,
                 heartbeatMs,
                 fields.required("tenant"),
                 fields.required("key"),
@@ -234,8 +234,7 @@ final class JsonRequests implements WireReceiver {
         String queue = queue(fields);
         int prefetch = prefetch(fields);
         int prefetchBytes = prefetchBytes(fields);
-        SubscriptionSpec subscription = new SubscriptionSpec(
-                fields.string("subscription", ""), fields.string("filter", ""), fields.flag("durable", false));
+        SubscriptionSpec subscription = fields.subscription().withDurable(fields.flag("durable", false));
         fields.check(subscription.problem());
         if (fields.problem() == null) {
             int id = ids.remember(fields.id(), queue);

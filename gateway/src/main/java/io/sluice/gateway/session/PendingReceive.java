@@ -66,7 +66,7 @@ final class PendingReceive implements PullReceive.Client {
     private PullReceive.Wish wish(Receive wanted) {
         return new PullReceive.Wish(
                 queue.queueId(),
-                wanted.subscription(),
+                wanted.spec(),
                 Math.min(wanted.maxMessages(), Receive.MAX_MESSAGES),
                 wanted.maxBytes() == 0 ? MOST_BYTES : Math.min(wanted.maxBytes(), MOST_BYTES),
                 Math.min(wanted.waitMs(), Receive.MAX_WAIT_MS),

@@ -4,7 +4,6 @@ import io.sluice.gateway.flow.Refusal;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.shards.Route;
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.ReceiptsSettled;
 import io.sluice.protocol.frame.ReceiptsSettled.State;
@@ -38,7 +37,7 @@ final class PullSession {
 
     void receive(Receive wanted, QueueRef queue) {
         int id = wanted.requestId();
-        String problem = new SubscriptionSpec(wanted.subscription(), "", false).problem();
+        String problem = wanted.spec().pullProblem();
         if (wanted.maxMessages() < 1 || waiting.containsKey(id)) {
             scope.violated("RECEIVE: maxMessages must be at least 1, and no other request " + id + " may wait");
         } else if (problem != null) {

@@ -124,7 +124,7 @@ final class Session {
             return;
         }
         QueueRef queue = consumable(subscribe.requestId(), subscribe.queue());
-        if (queue == null) {
+        if (queue == null || !scope.supports(subscribe.requestId(), subscribe)) {
             return;
         }
         if (subscribe.prefetchCount() < 1) {
@@ -255,7 +255,7 @@ final class Session {
 
     private void receive(Receive receive) {
         QueueRef queue = consumable(receive.requestId(), receive.queue());
-        if (queue != null) {
+        if (queue != null && scope.supports(receive.requestId(), receive)) {
             pulls.receive(receive, queue);
         }
     }

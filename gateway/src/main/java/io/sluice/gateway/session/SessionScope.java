@@ -9,6 +9,7 @@ import io.sluice.gateway.spi.Peer;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Features;
+import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.Throttled;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.Verdict;
@@ -53,6 +54,19 @@ final class SessionScope {
     /** Refuses one request; the connection goes on. */
     void refuse(int requestId, ErrorCode code, String message) {
         link.send(new Failure(requestId, code, message));
+    }
+
+    /** Whether the cluster has the features that a request needs; if not, the request was refused. */
+    boolean supports(int requestId, Frame request) {
+        long needed = request.neededFeatures();
+        if (needed != 0 && (needed & ~Features.inVersion(loop.directory().version())) != 0) {
+            refuse(
+                    requestId,
+                    ErrorCode.UNAVAILABLE,
+                    "not all nodes know the options of this " + request.type() + " yet: finish their upgrade");
+            return false;
+        }
+        return true;
     }
 
     /** Takes operations of the tenant for one request; false if there are too few left, and the request was refused. */

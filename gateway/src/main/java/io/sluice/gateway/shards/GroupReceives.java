@@ -1,6 +1,7 @@
 package io.sluice.gateway.shards;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.ReceiveCommand;
 import java.util.ArrayList;
@@ -16,8 +17,11 @@ import java.util.Set;
  * <p><em>Confined to:</em> the event loop.
  */
 final class GroupReceives {
-    /** A request has up to 98 bytes, and {@code log.maxEntryBytes} may be as low as 128 KB. */
-    private static final int MOST_IN_COMMAND = 1_000;
+    /** {@code log.maxEntryBytes} may be as low as 128 KB. The last request of a command may add 13 KB to this. */
+    private static final int COMMAND_BYTES = 103_000;
+
+    /** Of a request without its filter and options, at most. */
+    private static final int REQUEST_BYTES = 103;
 
     private final PullReceives all;
     private final ShardLink shards;
@@ -89,9 +93,13 @@ final class GroupReceives {
 
     private void flush() {
         List<ReceiveCommand.Request> requests = new ArrayList<>();
+        int bytes = 0;
         for (PullReceive each : gathered) {
-            requests.add(each.request());
-            if (requests.size() == MOST_IN_COMMAND) {
+            ReceiveCommand.Request request = each.request();
+            requests.add(request);
+            bytes += mostBytes(request.spec());
+            if (bytes >= COMMAND_BYTES) {
+                bytes = 0;
                 send(requests);
                 requests = new ArrayList<>();
             }
@@ -100,6 +108,11 @@ final class GroupReceives {
         if (!requests.isEmpty()) {
             send(requests);
         }
+    }
+
+    private static int mostBytes(SubscriptionSpec spec) {
+        int chars = spec.filter().length() + (spec.hasOptions() ? spec.options().length() : 0);
+        return REQUEST_BYTES + 3 * chars;
     }
 
     private void send(List<ReceiveCommand.Request> requests) {

@@ -1,6 +1,7 @@
 package io.sluice.gateway.shards;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
 import io.sluice.queuegroups.api.ShardEvent.Received;
@@ -42,7 +43,7 @@ public final class PullReceive implements RetransmissionTimer.Requester {
     /** What a client asks for; see {@link io.sluice.protocol.frame.Receive}. */
     public record Wish(
             long queueId,
-            String subscription,
+            SubscriptionSpec subscription,
             int maxMessages,
             int maxBytes,
             int waitMs,

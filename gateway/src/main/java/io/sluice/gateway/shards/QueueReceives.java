@@ -1,6 +1,7 @@
 package io.sluice.gateway.shards;
 
 import io.sluice.gateway.spi.Timers;
+import io.sluice.protocol.SubscriptionSpec;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Set;
@@ -28,7 +29,7 @@ final class QueueReceives {
     private long dueNs = Long.MAX_VALUE;
 
     /** Each subscription of a topic counts as a queue: one may have messages while another is idle. */
-    record Source(long queueId, String subscription) {}
+    record Source(long queueId, SubscriptionSpec subscription) {}
 
     QueueReceives(Timers timers) {
         this.timers = timers;

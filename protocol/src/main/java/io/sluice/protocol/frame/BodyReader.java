@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.MessageFormat;
+import io.sluice.protocol.SubscriptionSpec;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -100,6 +101,16 @@ final class BodyReader {
             return "";
         }
         return in.toString(at - bytes, bytes, StandardCharsets.UTF_8);
+    }
+
+    /** The subscription with the options that follow, unless the body ends here. */
+    SubscriptionSpec options(SubscriptionSpec subscription) {
+        try {
+            return atEnd() ? subscription : subscription.withOptions(string("options"));
+        } catch (IllegalArgumentException e) {
+            fail("options: " + e.getMessage());
+            return subscription;
+        }
     }
 
     byte[] bytes(String field) {

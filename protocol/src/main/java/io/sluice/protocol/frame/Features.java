@@ -8,8 +8,11 @@ public final class Features {
     /** The client can decompress bodies compressed with LZ4; without it the server may refuse to deliver them. */
     public static final long LZ4 = 2;
 
+    /** SUBSCRIBE and RECEIVE may have options, UNSUBSCRIBE may delete, and a PUBLISH may be mandatory. */
+    public static final long SUBSCRIPTION_OPTIONS = 4;
+
     /** The bits that each format version brought, from version 1 on. */
-    private static final long[] BROUGHT = {SETTLED | LZ4};
+    private static final long[] BROUGHT = {SETTLED | LZ4, 0, SUBSCRIPTION_OPTIONS};
 
     private Features() {}
 

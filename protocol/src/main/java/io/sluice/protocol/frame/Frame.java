@@ -41,6 +41,11 @@ public sealed interface Frame
                 Unsubscribe {
     FrameType type();
 
+    /** The {@link Features} that a server must have confirmed: an older one would ignore a part of this frame. */
+    default long neededFeatures() {
+        return 0;
+    }
+
     /** Appends the body, messages excepted; {@link FrameEncoder} adds length, type and messages. */
     void writeBody(ByteBuf out);
 }

@@ -1,6 +1,7 @@
 package io.sluice.protocol.frame;
 
 import io.netty.buffer.ByteBuf;
+import io.sluice.protocol.SubscriptionSpec;
 
 /**
  * Client: asks for messages of a queue, without a consumer; answered once by {@link Received}, or by {@link Failure}.
@@ -11,10 +12,10 @@ import io.netty.buffer.ByteBuf;
  * @param leaseMs how long the messages stay with the client unless it settles or extends them, at most
  *     {@link #MAX_LEASE_MS}; 0 for {@link #DEFAULT_LEASE_MS}
  * @param queue as {@code group/queue}
- * @param subscription a durable one of a topic; empty for a work queue
+ * @param spec a durable subscription, which is made if this has a filter or options; no name for a work queue
  */
 public record Receive(
-        int requestId, int maxMessages, int maxBytes, int waitMs, int leaseMs, String queue, String subscription)
+        int requestId, int maxMessages, int maxBytes, int waitMs, int leaseMs, String queue, SubscriptionSpec spec)
         implements Frame {
     public static final int MAX_MESSAGES = 1024;
 
@@ -29,6 +30,22 @@ public record Receive(
         this(requestId, maxMessages, maxBytes, waitMs, leaseMs, queue, "");
     }
 
+    /** From a durable subscription that exists. */
+    public Receive(
+            int requestId, int maxMessages, int maxBytes, int waitMs, int leaseMs, String queue, String subscription) {
+        this(requestId, maxMessages, maxBytes, waitMs, leaseMs, queue, SubscriptionSpec.NONE.withName(subscription));
+    }
+
+    /** The name of the subscription. */
+    public String subscription() {
+        return spec.name();
+    }
+
+    @Override
+    public long neededFeatures() {
+        return spec.hasFilterOrOptions() ? Features.SUBSCRIPTION_OPTIONS : 0;
+    }
+
     static Frame read(BodyReader in) {
         return new Receive(
                 in.u32("requestId"),
@@ -37,7 +54,8 @@ public record Receive(
                 in.u32("waitMs"),
                 in.u32("leaseMs"),
                 in.string("queue"),
-                in.string("subscription"));
+                in.options(
+                        new SubscriptionSpec(in.string("subscription"), in.atEnd() ? "" : in.string("filter"), false)));
     }
 
     @Override
@@ -50,6 +68,10 @@ public record Receive(
         out.writeInt(requestId).writeInt(maxMessages).writeInt(maxBytes).writeInt(waitMs);
         out.writeInt(leaseMs);
         BodyWriter.string(out, queue);
-        BodyWriter.string(out, subscription);
+        BodyWriter.string(out, spec.name());
+        if (spec.hasFilterOrOptions()) {
+            BodyWriter.string(out, spec.filter());
+            BodyWriter.string(out, spec.options());
+        }
     }
 }

@@ -15,6 +15,7 @@ public record Subscribe(
         int requestId, int prefetchCount, int prefetchBytes, String queue, SubscriptionSpec subscription)
         implements Frame {
     private static final int DURABLE = 1;
+    private static final int OPTIONS = 2;
 
     /** To a work queue, or to a topic with a subscription of its own. */
     public Subscribe(int requestId, int prefetchCount, int prefetchBytes, String queue) {
@@ -27,7 +28,20 @@ public record Subscribe(
                 in.u32("prefetchCount"),
                 in.u32("prefetchBytes"),
                 in.string("queue"),
-                new SubscriptionSpec(in.string("subscription"), in.string("filter"), (in.u8("flags") & DURABLE) != 0));
+                readSubscription(in));
+    }
+
+    private static SubscriptionSpec readSubscription(BodyReader in) {
+        String name = in.string("subscription");
+        String filter = in.string("filter");
+        int flags = in.u8("flags");
+        SubscriptionSpec spec = new SubscriptionSpec(name, filter, (flags & DURABLE) != 0);
+        return (flags & OPTIONS) == 0 ? spec : in.options(spec);
+    }
+
+    @Override
+    public long neededFeatures() {
+        return subscription.hasOptions() ? Features.SUBSCRIPTION_OPTIONS : 0;
     }
 
     @Override
@@ -41,6 +55,9 @@ public record Subscribe(
         BodyWriter.string(out, queue);
         BodyWriter.string(out, subscription.name());
         BodyWriter.string(out, subscription.filter());
-        out.writeByte(subscription.durable() ? DURABLE : 0);
+        out.writeByte((subscription.durable() ? DURABLE : 0) | (subscription.hasOptions() ? OPTIONS : 0));
+        if (subscription.hasOptions()) {
+            BodyWriter.string(out, subscription.options());
+        }
     }
 }

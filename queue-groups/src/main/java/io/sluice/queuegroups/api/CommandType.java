@@ -29,7 +29,7 @@ public enum CommandType {
     OPEN_PRODUCER(16),
     CLOSE_PRODUCER(17),
     PUBLISH(18),
-    SUBSCRIBE(19),
+    SUBSCRIBE(19, 1, 3),
     UNSUBSCRIBE(20),
     SETTLE(21),
     SET_PREFETCH(22),
@@ -37,7 +37,7 @@ public enum CommandType {
     ATTACH_CONSUMER(24),
     GATEWAY_LOST(25),
     SKIP_SEQUENCES(26),
-    RECEIVE(27, 1, 2),
+    RECEIVE(27, 1, 2, 3),
     SETTLE_RECEIPTS(28),
     /** From the shard's leader. */
     TICK(32),
@@ -100,7 +100,8 @@ public enum CommandType {
     public boolean knows(int layout, int flags) {
         int known = switch (this) {
             case PUBLISH -> 0b11;
-            case RECEIVE -> layout >= 2 ? 0b1 : 0;
+            case SUBSCRIBE -> layout >= 3 ? 0b1 : 0;
+            case RECEIVE -> layout >= 3 ? 0b11 : layout >= 2 ? 0b1 : 0;
             case CLOSE_PRODUCER, PICK_MESSAGES, SETTLE -> 0b1;
             default -> 0;
         };

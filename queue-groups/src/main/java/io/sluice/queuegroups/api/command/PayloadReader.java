@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.api.command;
 
+import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
 import java.nio.ByteBuffer;
@@ -76,6 +77,16 @@ public final class PayloadReader {
 
     public String string() {
         return new String(bytes(u16()), StandardCharsets.UTF_8);
+    }
+
+    /** The subscription with the options that follow. */
+    SubscriptionSpec options(SubscriptionSpec subscription) {
+        String text = string();
+        try {
+            return subscription.withOptions(text);
+        } catch (IllegalArgumentException e) {
+            throw malformed(String.valueOf(e.getMessage()));
+        }
     }
 
     /** A view of all that is left. */

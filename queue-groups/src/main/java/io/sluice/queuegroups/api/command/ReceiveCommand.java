@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.api.command;
 
+import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.CommandType;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,23 +12,25 @@ import java.util.List;
  *
  * <p>Layout 1: {@code u32 count}, then for each request {@code u64 number, u64 queueId, string subscription,
  * u32 maxMessages, u32 maxBytes, u32 waitMs, u32 leaseMs}. Layout 2, with the flag {@link #VISIBILITY}: each request
- * ends with {@code u8 visibility}.
+ * ends with {@code u8 visibility}. Layout 3, with the flag {@link #OPTIONS}: {@code string filter, string options}
+ * follow each subscription.
  */
 public record ReceiveCommand(List<Request> requests) implements Payload {
     public static final int VISIBILITY = 1;
+    public static final int OPTIONS = 2;
 
     /**
      * One client's request.
      *
      * @param number takes the place of the command's sender; numbers ascend within an origin
-     * @param subscription of a topic; empty for a work queue
+     * @param spec its subscription; without a name for a work queue
      * @param maxMessages 0: the client does not wait any more, and what it was given returns without a failure
      * @param visibility whether its leases are visibility timeouts, as Amazon SQS has them
      */
     public record Request(
             long number,
             long queueId,
-            String subscription,
+            SubscriptionSpec spec,
             int maxMessages,
             int maxBytes,
             int waitMs,
@@ -43,16 +46,45 @@ public record ReceiveCommand(List<Request> requests) implements Payload {
                 int leaseMs) {
             this(number, queueId, subscription, maxMessages, maxBytes, waitMs, leaseMs, false);
         }
+
+        public Request(
+                long number,
+                long queueId,
+                String subscription,
+                int maxMessages,
+                int maxBytes,
+                int waitMs,
+                int leaseMs,
+                boolean visibility) {
+            this(
+                    number,
+                    queueId,
+                    SubscriptionSpec.NONE.withName(subscription),
+                    maxMessages,
+                    maxBytes,
+                    waitMs,
+                    leaseMs,
+                    visibility);
+        }
+
+        public String subscription() {
+            return spec.name();
+        }
     }
 
     @Override
     public int layout() {
-        return flags() == 0 ? 1 : 2;
+        int flags = flags();
+        return (flags & OPTIONS) != 0 ? SubscriptionSpec.OPTIONS_SINCE : flags == 0 ? 1 : 2;
     }
 
     @Override
     public int flags() {
-        return requests.stream().anyMatch(Request::visibility) ? VISIBILITY : 0;
+        int flags = 0;
+        for (Request request : requests) {
+            flags |= (request.visibility() ? VISIBILITY : 0) | (request.spec().hasFilterOrOptions() ? OPTIONS : 0);
+        }
+        return flags;
     }
 
     @Override
@@ -62,13 +94,16 @@ public record ReceiveCommand(List<Request> requests) implements Payload {
 
     @Override
     public void write(PayloadWriter out) {
-        boolean flagged = flags() != 0;
+        int flags = flags();
         out.i32(requests.size());
         for (Request r : requests) {
             out.i64(r.number()).i64(r.queueId()).string(r.subscription());
+            if ((flags & OPTIONS) != 0) {
+                out.string(r.spec().filter()).string(r.spec().options());
+            }
             out.i32(r.maxMessages()).i32(r.maxBytes());
             out.i32(r.waitMs()).i32(r.leaseMs());
-            if (flagged) {
+            if ((flags & VISIBILITY) != 0) {
                 out.u8(r.visibility() ? 1 : 0);
             }
         }
@@ -82,7 +117,7 @@ public record ReceiveCommand(List<Request> requests) implements Payload {
             requests.add(new Request(
                     in.i64(),
                     in.i64(),
-                    in.string(),
+                    readSubscription(in),
                     in.count(),
                     in.count(),
                     in.count(),
@@ -91,5 +126,10 @@ public record ReceiveCommand(List<Request> requests) implements Payload {
         }
         in.end();
         return new ReceiveCommand(requests);
+    }
+
+    private static SubscriptionSpec readSubscription(PayloadReader in) {
+        SubscriptionSpec spec = SubscriptionSpec.NONE.withName(in.string());
+        return (in.flags() & OPTIONS) == 0 ? spec : in.options(spec.withFilter(in.string()));
     }
 }

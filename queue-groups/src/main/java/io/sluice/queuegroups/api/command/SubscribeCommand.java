@@ -7,7 +7,7 @@ import io.sluice.queuegroups.api.CommandType;
  * A consumer wants a queue's messages; {@code sender} is its number.
  *
  * <p>Layout 1: {@code u64 queueId, u32 prefetchCount, u64 prefetchBytes, string subscription, string filter, u8 flags,
- * string keyName}.
+ * string keyName}. Layout 3, with the flag {@link #OPTIONS}: {@code string options} stands before the key's name.
  *
  * @param subscription that it shares with others
  * @param keyName with which the client logged in
@@ -15,6 +15,8 @@ import io.sluice.queuegroups.api.CommandType;
 public record SubscribeCommand(
         long queueId, int prefetchCount, long prefetchBytes, SubscriptionSpec subscription, String keyName)
         implements Payload {
+    public static final int OPTIONS = 1;
+
     private static final int DURABLE = 1;
 
     /** To a work queue, or to a topic with a subscription of its own. */
@@ -28,20 +30,34 @@ public record SubscribeCommand(
     }
 
     @Override
+    public int layout() {
+        return flags() == 0 ? 1 : SubscriptionSpec.OPTIONS_SINCE;
+    }
+
+    @Override
+    public int flags() {
+        return subscription.hasOptions() ? OPTIONS : 0;
+    }
+
+    @Override
     public void write(PayloadWriter out) {
         out.i64(queueId).i32(prefetchCount).i64(prefetchBytes);
         out.string(subscription.name()).string(subscription.filter()).u8(subscription.durable() ? DURABLE : 0);
+        if (subscription.hasOptions()) {
+            out.string(subscription.options());
+        }
         out.string(keyName);
     }
 
     public static SubscribeCommand read(PayloadReader in) {
-        SubscribeCommand command = new SubscribeCommand(
-                in.i64(),
-                in.count(),
-                in.i64(),
-                new SubscriptionSpec(in.string(), in.string(), (in.u8() & DURABLE) != 0),
-                in.string());
+        SubscribeCommand command =
+                new SubscribeCommand(in.i64(), in.count(), in.i64(), readSubscription(in), in.string());
         in.end();
         return command;
+    }
+
+    private static SubscriptionSpec readSubscription(PayloadReader in) {
+        SubscriptionSpec spec = new SubscriptionSpec(in.string(), in.string(), (in.u8() & DURABLE) != 0);
+        return (in.flags() & OPTIONS) == 0 ? spec : in.options(spec);
     }
 }

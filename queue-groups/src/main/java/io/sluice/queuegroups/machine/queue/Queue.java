@@ -47,9 +47,9 @@ public interface Queue {
     @Nullable
     Subscription join(SubscriptionSpec spec, String keyName, BiConsumer<ErrorCode, String> refuse);
 
-    /** The same for a pull receive, which makes none. */
-    default @Nullable Subscription pullFrom(String name, BiConsumer<ErrorCode, String> refuse) {
-        if (name.isEmpty()) {
+    /** The same for a pull receive. */
+    default @Nullable Subscription pullFrom(SubscriptionSpec spec, BiConsumer<ErrorCode, String> refuse) {
+        if (spec.equals(SubscriptionSpec.NONE)) {
             return subscription(Subscription.ONLY);
         }
         refuse.accept(ErrorCode.FORBIDDEN, "queue " + definition().name() + " is no topic: name no subscription");

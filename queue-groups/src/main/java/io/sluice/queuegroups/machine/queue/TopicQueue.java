@@ -125,8 +125,8 @@ public final class TopicQueue implements Queue {
     }
 
     @Override
-    public @Nullable Subscription pullFrom(String name, BiConsumer<ErrorCode, String> refuse) {
-        return subscriptions.pullFrom(name, refuse);
+    public @Nullable Subscription pullFrom(SubscriptionSpec spec, BiConsumer<ErrorCode, String> refuse) {
+        return subscriptions.pullFrom(spec, refuse);
     }
 
     @Override

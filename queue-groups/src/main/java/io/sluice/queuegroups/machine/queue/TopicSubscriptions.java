@@ -118,10 +118,14 @@ final class TopicSubscriptions {
 
     /** Only a durable one will do, since leases outlive all consumers. */
     @Nullable
-    Subscription pullFrom(String name, BiConsumer<ErrorCode, String> refuse) {
+    Subscription pullFrom(SubscriptionSpec spec, BiConsumer<ErrorCode, String> refuse) {
+        String name = spec.name();
         TopicSubscription found = find(name);
         if (name.isEmpty()) {
             refuse.accept(ErrorCode.FORBIDDEN, "the queue is a topic: name one of its durable subscriptions");
+        } else if (spec.hasFilterOrOptions()) {
+            TopicSubscription joined = join(spec.withDurable(true), "", refuse);
+            return joined == null ? null : joined.subscription();
         } else if (found == null || !found.isDurable()) {
             refuse.accept(ErrorCode.NOT_FOUND, "there is no durable subscription " + name + ": declare it first");
         } else {
