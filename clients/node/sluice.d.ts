@@ -56,6 +56,8 @@ export interface PublishOptions {
   priority?: number;
   /** `reject`: fail with `THROTTLED` instead of waiting while the tenant is over its rate. */
   overRate?: "pace" | "reject";
+  /** Fail with `NO_ROUTE` if no subscription of the topic wants the message. */
+  mandatory?: boolean;
 }
 
 export interface ConsumeOptions {
@@ -71,6 +73,14 @@ export interface ConsumeOptions {
   filter?: string;
   /** Of a topic: the subscription keeps messages also while it has no consumer. */
   durable?: boolean;
+  /** Only messages that match this selector, as `region = 'eu' AND total > 100`. */
+  where?: string;
+  /** Where a new subscription begins. A number is an offset. */
+  start?: "earliest" | "latest" | number | Date;
+  /** The server deletes the durable subscription once nobody has used it for so long. */
+  expireAfterMs?: number;
+  /** Be the only consumer of the subscription, or fail with `ALREADY_EXISTS`. */
+  exclusive?: boolean;
 }
 
 /** What became of a message in the queue from which it went to a dead-letter queue. */
@@ -117,6 +127,8 @@ export interface Consumer {
    * await it in the handler, which it waits for.
    */
   close(): Promise<void>;
+  /** As `close`, and deletes the durable subscription. Fails if that is declared, or others use it. */
+  closeAndDelete(): Promise<void>;
   /**
    * Fulfilled once it has ended: with the reason where it could not go on, for example after its queue was deleted or
    * the key revoked, else with undefined.

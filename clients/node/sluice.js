@@ -16,6 +16,8 @@ const TICK_MS = 2_500;
 const MAX_SILENT_TICKS = 4;
 /** The server holds 256 kB of publishes for a connection while the tenant is over its rate, and refuses the rest. */
 const WINDOW_BYTES = 250_000;
+/** Feature bit of servers that know subscription options and `mandatory`. */
+const SUBSCRIPTION_OPTIONS = 4;
 /** What a publish costs of that beside its text, at most. */
 const PUBLISH_OVERHEAD_BYTES = 200;
 /** An ack names at most 4,096 runs of tags. */
@@ -88,10 +90,20 @@ class Client {
     if (!group || !name || more !== undefined) {
       throw new SluiceError("BAD_FRAME", `queue must be GROUP/QUEUE, not ${JSON.stringify(queue)}`);
     }
+    this.needs({ mandatory: options.mandatory });
     if (!this.producers.has(group)) {
       this.producers.set(group, new Producer(this, group));
     }
     return this.producers.get(group).publish({ ...options, queue, ...bodyFields(body) });
+  }
+
+  /** Refuses those of the options that are set, if the server would ignore them. */
+  needs(options) {
+    const used = Object.keys(options).filter((name) => options[name] || (name === "start" && options[name] === 0));
+    if (used.length && !(this.features & SUBSCRIPTION_OPTIONS)) {
+      const remedy = "upgrade all its nodes, then connect again";
+      throw new SluiceError("UNAVAILABLE", `the server does not know ${used.join(", ")}: ${remedy}`);
+    }
   }
 
   /** Fulfilled once nothing waits to be sent. */
@@ -124,6 +136,7 @@ class Client {
     if (this.ended) {
       throw this.ended;
     }
+    this.needs(subscriptionOptions(options));
     const consumer = new Consumer(this, ++this.lastConsumer, queue, handler, options);
     this.consumers.set(consumer.number, consumer);
     consumer.connected();
@@ -205,9 +218,9 @@ class Client {
     }
   }
 
-  connected(socket, { resumeToken, maxTextBytes }) {
+  connected(socket, { resumeToken, maxTextBytes, features = 0 }) {
     this.disconnect();
-    Object.assign(this, { socket, resumeToken, maxTextBytes, silentTicks: 0 });
+    Object.assign(this, { socket, resumeToken, maxTextBytes, features, silentTicks: 0 });
     socket.onerror = ({ message }) => this.lost(message || "the connection broke");
     socket.onclose = ({ reason }) => this.lost(reason || "the connection was closed");
     socket.onmessage = ({ data }) => {
@@ -569,7 +582,7 @@ class Consumer {
   constructor(client, number, queue, handler, { prefetch = 100, concurrency = 1, ...of }) {
     Object.assign(this, { client, number, queue, handler, concurrency, prefetch: Math.max(prefetch, concurrency) });
     /** What it wants of a topic. */
-    this.of = { subscription: of.subscription, filter: of.filter, durable: of.durable };
+    this.of = { subscription: of.subscription, filter: of.filter, durable: of.durable, ...subscriptionOptions(of) };
     this.running = 0;
     this.busyKeys = new Set();
     this.failures = 0;
@@ -657,6 +670,7 @@ class Consumer {
   /** The answer to `unsubscribe`, or the server's own decision. */
   unsubscribed(error) {
     const asked = this.leaving;
+    this.lastAnswer = asked && this.deleting ? error : null;
     this.client.consumersByHandle.delete(this.handle);
     Object.assign(this, { handle: null, leaving: false, consumerId: null });
     if (this.stopped) {
@@ -789,6 +803,16 @@ class Consumer {
     await this.closed;
   }
 
+  /** As `close`, and deletes the durable subscription. Fails if that stays. */
+  async closeAndDelete() {
+    this.client.needs({ closeAndDelete: true });
+    this.deleting = !this.leaving;
+    await this.close();
+    if (this.lastAnswer?.code !== "NOT_FOUND") {
+      throw this.lastAnswer ?? new SluiceError("UNAVAILABLE", "the subscription may still exist: delete it again");
+    }
+  }
+
   leaveWhenDone() {
     if (this.running || this.ended || this.leaving || !(this.stopped || this.renewing)) {
       return;
@@ -796,7 +820,7 @@ class Consumer {
     this.flush();
     if (this.handle) {
       this.leaving = true;
-      this.client.send({ op: "unsubscribe", consumer: this.handle });
+      this.client.send({ op: "unsubscribe", consumer: this.handle, delete: this.deleting });
     } else if (this.stopped && !this.client.socket && !this.kept.length) {
       this.end();
     }
@@ -940,4 +964,9 @@ function decompress(from, size) {
     throw new SluiceError("BAD_FRAME", "the compressed body is damaged");
   }
   return to;
+}
+
+/** A `start` that is a Date becomes its ISO text in JSON. */
+function subscriptionOptions({ where, start, expireAfterMs, exclusive }) {
+  return { where, start, expireAfterMs, exclusive };
 }

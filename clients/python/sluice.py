@@ -19,6 +19,7 @@ import random
 import secrets
 import time
 from collections import deque
+from datetime import datetime
 from types import SimpleNamespace
 from urllib.parse import urlsplit, urlunsplit
 
@@ -36,6 +37,8 @@ TICK_S = 2.5
 MAX_SILENT_TICKS = 4
 # The server holds 256 kB of publishes for a connection while the tenant is over its rate, and refuses the rest.
 WINDOW_BYTES = 250_000
+# Feature bit of servers that know subscription options and ``mandatory``.
+_SUBSCRIPTION_OPTIONS = 4
 # What a publish costs of that beside its text, at most.
 PUBLISH_OVERHEAD_BYTES = 200
 # An ack names at most 4,096 runs of tags.
@@ -133,7 +136,17 @@ class Client:
         await self.close()
 
     def publish(
-        self, queue: str, body, *, key=None, headers=None, ttl_ms=None, delay_ms=None, priority=None, over_rate=None
+        self,
+        queue: str,
+        body,
+        *,
+        key=None,
+        headers=None,
+        ttl_ms=None,
+        delay_ms=None,
+        priority=None,
+        over_rate=None,
+        mandatory: bool = False,
     ) -> asyncio.Future:
         """Publishes a message. The future is done once it is on disk; its result is the message's number.
 
@@ -141,12 +154,14 @@ class Client:
 
         :param body: str or bytes
         :param over_rate: "reject": fail with THROTTLED instead of waiting while the tenant is over its rate
+        :param mandatory: fail with NO_ROUTE if no subscription of the topic wants the message
         """
         group, _, name = queue.partition("/")
         if not group or not name or "/" in name:
             raise SluiceError("BAD_FRAME", f"queue must be GROUP/QUEUE, not {queue!r}")
         options = {"key": key, "headers": headers, "ttlMs": ttl_ms, "delayMs": delay_ms, "priority": priority}
         options["overRate"] = over_rate
+        options.update(self._supported(mandatory=mandatory))
         fields = {option: value for option, value in options.items() if value is not None}
         fields["queue"] = queue
         if isinstance(body, str):
@@ -193,6 +208,10 @@ class Client:
         subscription: str = "",
         filter: str = "",
         durable: bool = False,
+        where: str = "",
+        start: str | int | datetime = "",
+        expire_after_ms: int = 0,
+        exclusive: bool = False,
     ) -> Consumer:
         """Gives each message of the queue to the handler. Returns once the server has accepted the subscription.
 
@@ -204,16 +223,30 @@ class Client:
         :param subscription: of a topic, shared by all consumers that name it; without it the consumer has its own
         :param filter: of a topic: only messages whose key matches, as ``orders.*.created`` or ``orders.#``
         :param durable: of a topic: the subscription keeps messages also while it has no consumer
+        :param where: only messages that match this selector, as ``region = 'eu' AND total > 100``
+        :param start: where a new subscription begins: "earliest", "latest", an offset or a time
+        :param expire_after_ms: the server deletes the durable subscription once nobody has used it for so long
+        :param exclusive: be the only consumer of the subscription, or fail with ALREADY_EXISTS
         """
         if self._ended:
             raise self._ended
         self._last_consumer += 1
         of = {"subscription": subscription, "filter": filter, "durable": durable}
+        place = start.astimezone().isoformat() if isinstance(start, datetime) else str(start)
+        of.update(self._supported(where=where, start=place, expireAfterMs=expire_after_ms, exclusive=exclusive))
         consumer = Consumer(self, self._last_consumer, queue, handler, prefetch, concurrency, of)
         self._consumers[self._last_consumer] = consumer
         consumer._connected()
         await consumer._subscribed
         return consumer
+
+    def _supported(self, **options: object) -> dict[str, object]:
+        """Those of the options that are set. Refuses them if the server would ignore them."""
+        used = {name: value for name, value in options.items() if value}
+        if used and not self._features & _SUBSCRIPTION_OPTIONS:
+            remedy = "upgrade all its nodes, then connect again"
+            raise SluiceError("UNAVAILABLE", f"the server does not know {', '.join(used)}: {remedy}")
+        return used
 
     async def close(self, timeout: float | None = 30) -> None:
         """Lets handlers finish what they have begun, waits for the outcome of each publish, and leaves.
@@ -302,7 +335,9 @@ class Client:
         self._disconnect()
         self._socket = socket
         self._resume_token = answer["resumeToken"]
+        self._features = 0
         self._max_text_bytes = answer["maxTextBytes"]
+        self._features = answer.get("features", 0)
         self._silent_ticks = 0
         self._outbox = asyncio.Queue()
         self._spawn(self._write(socket, self._outbox))
@@ -673,6 +708,8 @@ class Consumer:
         self._consumer_id = None
         self._was_accepted = False
         self._order_by_key = False
+        self._deleting = False
+        self._last_answer = None
         # Whether the server was asked to unsubscribe it.
         self._leaving = False
         self._stopped = False
@@ -703,6 +740,15 @@ class Consumer:
         self._stopped = True
         self._leave_when_done()
         await self.closed()
+
+    async def close_and_delete(self) -> None:
+        """As ``close``, and deletes the durable subscription. Fails if that is declared, or others use it."""
+        self._client._supported(close_and_delete=True)
+        self._deleting = not self._leaving
+        await self.close()
+        answer = self._last_answer or SluiceError("UNAVAILABLE", "the subscription may still exist: delete it again")
+        if answer.code != "NOT_FOUND":
+            raise answer
 
     async def closed(self) -> SluiceError | None:
         """Returns once this consumer has ended: why, unless it was closed."""
@@ -767,6 +813,7 @@ class Consumer:
     def _unsubscribed(self, error):
         """The answer to ``unsubscribe``, or the server's own decision."""
         asked = self._leaving
+        self._last_answer = error if asked and self._deleting else None
         del self._client._consumers_by_handle[self._handle]
         self._handle = None
         self._leaving = False
@@ -885,7 +932,7 @@ class Consumer:
         self._flush()
         if self._handle:
             self._leaving = True
-            self._client._send({"op": "unsubscribe", "consumer": self._handle})
+            self._client._send({"op": "unsubscribe", "consumer": self._handle, "delete": self._deleting})
         elif self._stopped and not self._client._socket and not self._kept:
             self._end()
 
