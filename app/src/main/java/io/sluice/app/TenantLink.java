@@ -1,10 +1,14 @@
 package io.sluice.app;
 
 import io.sluice.metrics.Meters;
+import io.sluice.queuegroups.api.GroupBlueprint;
 import io.sluice.queuegroups.api.TenantLookup;
 import io.sluice.queuegroups.api.UsageListener;
+import io.sluice.queuegroups.api.command.DefineGroupCommand;
+import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.tenantmanager.api.Admission;
 import io.sluice.tenantmanager.api.Directory;
+import io.sluice.tenantmanager.api.GroupDefinition;
 import io.sluice.tenantmanager.api.ShardUsage;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.api.TenantView;
@@ -54,5 +58,36 @@ final class TenantLink implements TenantLookup, UsageListener {
     @Override
     public int clusterVersion() {
         return directory.version();
+    }
+
+    @Override
+    public long changeCount() {
+        return directory.changeCount();
+    }
+
+    @Override
+    public List<GroupBlueprint> groupsIn(int shard) {
+        return directory.groupsIn(shard).stream().map(TenantLink::blueprint).toList();
+    }
+
+    private static GroupBlueprint blueprint(GroupDefinition group) {
+        return new GroupBlueprint(
+                group.tenantId(),
+                group.groupId(),
+                new DefineGroupCommand(0, group.form(), group.tenant(), group.name()),
+                group.queues().stream()
+                        .map(queue -> new DefineQueueCommand(
+                                queue.revision(),
+                                queue.queueId(),
+                                queue.deadLetterQueueId(),
+                                queue.name(),
+                                queue.options()))
+                        .toList());
+    }
+
+    @Override
+    public boolean hasGroup(long tenantId, long groupId) {
+        TenantView tenant = directory.tenant(tenantId);
+        return tenant != null && tenant.groups().values().stream().anyMatch(group -> group.groupId() == groupId);
     }
 }

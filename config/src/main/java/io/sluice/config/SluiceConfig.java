@@ -336,6 +336,14 @@ public record SluiceConfig(
             long gatewayLostMs,
 
             @Setting(
+                    value = "12",
+                    min = "1",
+                    max = "25",
+                    doc =
+                            "share of the heap for queue groups in memory, divided among the shards; taken only when used")
+            int memoryPercent,
+
+            @Setting(
                     value = "64MB",
                     min = "64KB",
                     max = "1GB",
@@ -357,6 +365,7 @@ public record SluiceConfig(
                     16 << 20,
                     10_000,
                     gatewayLostMs,
+                    12,
                     64 << 20);
         }
     }

@@ -1595,18 +1595,32 @@ components:
         name:
           $ref: "#/components/schemas/Name"
         form:
-          $ref: "#/components/schemas/Form"
+          $ref: "#/components/schemas/FormOfGroup"
+        storage:
+          $ref: "#/components/schemas/Storage"
         queues:
           type: array
           maxItems: 10000
           items:
             $ref: "#/components/schemas/Queue"
+    FormOfGroup:
+      description: The form of new queues. `transient` is short for form `topic` with storage `memory`.
+      type: string
+      enum: [work, topic, transient]
+    Storage:
+      description: >-
+        Where a group keeps its messages; `disk` for a new group if not given. A group in `memory` loses its messages
+        when the leader of its shard changes. The storage can change while the group is in use.
+      type: string
+      enum: [disk, memory]
     GroupPut:
       type: object
       additionalProperties: false
       properties:
         form:
-          $ref: "#/components/schemas/Form"
+          $ref: "#/components/schemas/FormOfGroup"
+        storage:
+          $ref: "#/components/schemas/Storage"
         queues:
           type: array
           maxItems: 10000
@@ -2215,6 +2229,8 @@ components:
           $ref: "#/components/schemas/Name"
         form:
           $ref: "#/components/schemas/Form"
+        storage:
+          $ref: "#/components/schemas/Storage"
         shard:
           description: For the operator only.
           type: integer

@@ -158,4 +158,12 @@ public sealed interface ShardEvent extends Effect {
      * of a PUBLISH is then unknown: it must be sent again under the same sequence.
      */
     record Failed(long sender, CommandType type, ErrorCode code, String message) implements ShardEvent {}
+
+    /** A twin was replaced, and knows no producer or consumer of before. Never on the wire; {@code sender} is 0. */
+    record MemoryLost(int shard) implements ShardEvent {
+        @Override
+        public long sender() {
+            return 0;
+        }
+    }
 }

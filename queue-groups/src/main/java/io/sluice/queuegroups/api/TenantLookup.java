@@ -1,5 +1,7 @@
 package io.sluice.queuegroups.api;
 
+import java.util.List;
+
 /**
  * What the shards need to know of a tenant; `app` implements it on the tenant directory. Never blocks; safe for any
  * thread.
@@ -14,5 +16,20 @@ public interface TenantLookup {
     /** The format version that every node has allowed, as the control shard recorded it. */
     default int clusterVersion() {
         return 1;
+    }
+
+    /** Rises after each change of a tenant. */
+    default long changeCount() {
+        return 0;
+    }
+
+    /** The groups that belong in a twin. Goes through all tenants. */
+    default List<GroupBlueprint> groupsIn(int shard) {
+        return List.of();
+    }
+
+    /** Whether the group exists, in whichever shard. */
+    default boolean hasGroup(long tenantId, long groupId) {
+        return false;
     }
 }

@@ -1,6 +1,6 @@
 package io.sluice.queuegroups.bus;
 
-import io.sluice.config.LogSettings;
+import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.Contention;
@@ -61,11 +61,11 @@ final class BusPort implements ShardPort {
         this.events = events;
         this.contention = around.contention();
         this.shardCount = around.shards();
-        int shards = LogSettings.MAX_SHARDS;
+        int shards = ShardNumbers.COUNT;
         this.sharing = new Sharing[shards];
         Arrays.fill(sharing, Sharing.UNKNOWN);
         this.versions = new int[shards];
-        Arrays.fill(versions, 1);
+        Arrays.setAll(versions, shard -> ShardNumbers.isTwin(shard) ? ShardNumbers.TWINS_SINCE : 1);
         this.keepAlives = new KeepAlives(shards, around.keepAliveMs(), around.steadyMs());
         this.timerId = vertx.setPeriodic(around.keepAliveMs(), fired -> keepAlive());
         this.consumer = vertx.eventBus().consumer(origin.address(), this::received);
@@ -139,6 +139,9 @@ final class BusPort implements ShardPort {
         }
         if (batch.origin() != packedOrigin) {
             return;
+        }
+        if (ShardNumbers.isTwin(batch.shard()) && keepAlives.replacesLeader(batch.shard(), batch.term())) {
+            events.accept(List.of(new ShardEvent.MemoryLost(batch.shard())));
         }
         KeepAlives.News news = keepAlives.heard(batch.shard(), batch.term());
         if (news == KeepAlives.News.OUTDATED) {

@@ -56,4 +56,9 @@ final class KeepAlives {
         }
         return changed ? News.LEADER_CHANGED : News.NOTHING;
     }
+
+    /** Whether a leader of an earlier term was the last to be heard. */
+    boolean replacesLeader(int shard, long term) {
+        return terms[shard] != 0 && term > terms[shard];
+    }
 }

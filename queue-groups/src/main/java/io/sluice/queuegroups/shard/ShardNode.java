@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.shard;
 
+import io.sluice.config.ShardNumbers;
 import io.sluice.log.api.ReplicatedLog;
 import io.sluice.queuegroups.api.Contention;
 import io.sluice.queuegroups.api.QueueGroups;
@@ -63,7 +64,7 @@ public final class ShardNode implements QueueGroups {
                         env.groups().gatewayLostMs() / KEEP_ALIVES_PER_LOSS,
                         env.clocks().steadyMs(),
                         contention),
-                this::addressOfLeader);
+                shard -> BusRouter.shardAddress(shard, leaderOf(ShardNumbers.home(shard))));
     }
 
     /** Completes when every shard is open and has a leader; fails with the cause when a log cannot be opened. */
@@ -176,18 +177,17 @@ public final class ShardNode implements QueueGroups {
     }
 
     /** While no leader is known, a replica that says so: this node's own, if it has one. */
-    private String addressOfLeader(int shard) {
+    private String leaderOf(int shard) {
         if (shard >= env.placement().shardCount()) {
             // It was added a moment ago. What is sent to this node fails, and is sent again.
-            return BusRouter.shardAddress(
-                    shard, leadersElsewhere.getOrDefault(shard, env.node().id()));
+            return leadersElsewhere.getOrDefault(shard, env.node().id());
         }
         ReplicatedLog log = shards.get(shard);
         if (log == null || !env.placement().of(shard).contains(env.node().id())) {
             String first = env.placement().of(shard).get(0);
-            return BusRouter.shardAddress(shard, leadersElsewhere.getOrDefault(shard, first));
+            return leadersElsewhere.getOrDefault(shard, first);
         }
         String leader = log.leader();
-        return BusRouter.shardAddress(shard, leader.isEmpty() ? env.node().id() : leader);
+        return leader.isEmpty() ? env.node().id() : leader;
     }
 }

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.shard;
 
 import io.sluice.config.LogSettings;
+import io.sluice.config.ShardNumbers;
 import io.sluice.log.api.LogClock;
 import io.sluice.log.api.ReplicatedLog;
 import io.sluice.protocol.FormatVersion;
@@ -98,7 +99,9 @@ final class ShardParts {
         this.relocator = newRelocator();
         this.versions = newVersionRaiser();
         this.requests = new ShardRequests(context, replica, node, leader, internalAnswers);
-        ShardMeters.watch(env.meters(), shard, machine);
+        if (!ShardNumbers.isTwin(shard)) {
+            ShardMeters.watch(env.meters(), shard, machine);
+        }
     }
 
     /** Connects these parts to the machine; blocks while an entry is being applied. */
@@ -117,7 +120,7 @@ final class ShardParts {
     /** Called about once a second. */
     void housekeeping() {
         if (leader.leads()) {
-            relocator.step(shardFigures.liveBytes());
+            relocate();
         }
         raiseVersion();
         lookAround();
@@ -130,9 +133,14 @@ final class ShardParts {
         }
     }
 
+    void relocate() {
+        relocator.step(shardFigures.liveBytes());
+    }
+
     void lookAround() {
-        boolean tooFewHaveRoom =
-                node.disks().areTooFewLeft(env.placement().of(shard), env.node().id());
+        boolean tooFewHaveRoom = !ShardNumbers.isTwin(shard)
+                && node.disks()
+                        .areTooFewLeft(env.placement().of(shard), env.node().id());
         leader.lookAround(log.status().freeDiskBytes(), tooFewHaveRoom);
     }
 
@@ -173,10 +181,13 @@ final class ShardParts {
         return new VersionRaiser(
                 FormatVersion.NEWEST,
                 machine::machineVersion,
-                () -> env.placement().of(shard),
+                () -> env.placement().of(ShardNumbers.home(shard)),
                 holder -> env.vertx()
                         .eventBus()
-                        .<Integer>request(BusRouter.shardAddress(shard, holder), new ShardAsk.Versions(), options)
+                        .<Integer>request(
+                                BusRouter.shardAddress(ShardNumbers.home(shard), holder),
+                                new ShardAsk.Versions(),
+                                options)
                         .map(Message::body)
                         // Else a shard that is added while a holder is away would stay at version 1, and take no group.
                         .otherwise(silent -> env.tenants().clusterVersion()),

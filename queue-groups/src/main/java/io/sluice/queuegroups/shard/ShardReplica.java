@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.shard;
 
+import io.sluice.config.ShardNumbers;
 import io.sluice.log.api.LogClock;
 import io.sluice.log.api.LogMembers;
 import io.sluice.log.api.ReplicatedLog;
@@ -27,10 +28,10 @@ record ShardReplica(int shard, ReplicatedLog log, ShardStateMachine machine, Log
     }
 
     static String name(int shard) {
-        return "shard-" + shard;
+        return (ShardNumbers.isTwin(shard) ? "memory-" : "shard-") + ShardNumbers.home(shard);
     }
 
-    private static MachineLimits limits(QueueGroupsEnvironment env) {
+    static MachineLimits limits(QueueGroupsEnvironment env) {
         long heapBytes = Runtime.getRuntime().maxMemory() / env.placement().shardCount();
         MachineLimits rest = MachineLimits.DEFAULT;
         long fitting = Math.max(LEAST_LOOSE_RUNS, heapBytes / HEAP_BYTES_PER_LOOSE_RUN);

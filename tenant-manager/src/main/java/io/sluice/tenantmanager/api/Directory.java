@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.api;
 
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -53,4 +54,19 @@ public interface Directory {
      * own context). Returns a way to stop.
      */
     AutoCloseable onChange(Consumer<TenantChange> listener);
+
+    /** Rises after each change of a tenant. */
+    default long changeCount() {
+        return 0;
+    }
+
+    /** The groups of a shard or twin, also those that it has not confirmed yet. Goes through all tenants. */
+    default List<GroupDefinition> groupsIn(int shard) {
+        return List.of();
+    }
+
+    /** Whether several nodes hold the shard. */
+    default boolean isReplicated(int shard) {
+        return false;
+    }
 }

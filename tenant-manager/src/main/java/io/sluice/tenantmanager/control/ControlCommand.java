@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.control;
 
+import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOptions;
 import java.util.Collections;
@@ -353,9 +354,18 @@ public interface ControlCommand {
         }
     }
 
-    record GroupSpec(String name, @Nullable GroupForm form, List<QueueSpec> queues) {
+    record GroupSpec(
+            String name,
+            @Nullable GroupForm form,
+            List<QueueSpec> queues,
+            @Nullable GroupStorage storage) {
+        public GroupSpec(String name, @Nullable GroupForm form, List<QueueSpec> queues) {
+            this(name, form, queues, null);
+        }
+
         int since() {
             int since = form == null ? 1 : form.since();
+            since = storage == null ? since : Math.max(since, ShardNumbers.TWINS_SINCE);
             for (QueueSpec queue : queues) {
                 since = Math.max(since, queue.since());
             }

@@ -91,7 +91,7 @@ final class GroupRules {
             pending.tenant = tenant.withGroup(group, pending.timeMs());
         }
         define(pending, tenant, group, before == null, changed);
-        return null;
+        return StorageRules.apply(pending, tenant, group, spec.storage(), field);
     }
 
     /** A tenant's groups live together: a flood stays in one shard. The next tenant gets the next one. */
@@ -102,7 +102,8 @@ final class GroupRules {
                 .mapToInt(GroupRecord::shard)
                 .findFirst()
                 .orElseGet(() -> pending.nextShard(shardCount));
-        return new GroupRecord(pending.nextId(), spec.name(), form, shard, false, new TreeMap<>());
+        GroupStorage storage = spec.storage() == null ? GroupStorage.DISK : spec.storage();
+        return new GroupRecord(pending.nextId(), spec.name(), form, storage.in(shard), false, new TreeMap<>());
     }
 
     /** {@code changed}: names of the queues that are new or different, with their position in the request. */
@@ -115,7 +116,7 @@ final class GroupRules {
             String address = base.name() + "/" + spec.name();
             QueueRecord before = queues.get(spec.name());
             QueueOptions options = (before == null
-                            ? QueueRules.defaults(base, spec, deadLetterQueues)
+                            ? StorageRules.defaults(base, QueueRules.defaults(base, spec, deadLetterQueues))
                             : before.options())
                     .with(spec.options());
             SortedMap<String, String> labels = labels(before, spec);

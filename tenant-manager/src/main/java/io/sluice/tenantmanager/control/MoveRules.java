@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.control;
 
+import io.sluice.config.ShardNumbers;
 import io.sluice.tenantmanager.control.ControlResult.Change;
 import io.sluice.tenantmanager.control.ControlResult.Refused;
 import java.util.List;
@@ -26,9 +27,11 @@ final class MoveRules {
         Refused refused = check(pending, group, move.shard(), shards);
         if (refused == null) {
             pending.tenant = tenant;
-            pending.moveGroup(tenant, group, move.shard());
+            pending.moveGroup(tenant, group, GroupStorage.of(group.shard()).in(move.shard()));
             pending.changes.add(Change.update(
-                    "shard of group " + group.name(), String.valueOf(group.shard()), String.valueOf(move.shard())));
+                    "shard of group " + group.name(),
+                    String.valueOf(ShardNumbers.home(group.shard())),
+                    String.valueOf(move.shard())));
         }
         return refused;
     }
@@ -50,7 +53,7 @@ final class MoveRules {
         if (moving != null) {
             return moving;
         }
-        return shard == group.shard()
+        return shard == ShardNumbers.home(group.shard())
                 ? Refused.conflict("shard", "group '" + group.name() + "' is in shard " + shard + " already")
                 : null;
     }

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.control;
 
+import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOptions;
 
@@ -92,6 +93,11 @@ public record ShardTask(
     public String describe() {
         String what = kind.name().toLowerCase(java.util.Locale.ROOT).replace('_', ' ');
         return what + " " + group + (queue.isEmpty() ? "" : "/" + queue)
-                + (kind == Kind.MOVE_GROUP ? " to shard " + toShard : "");
+                + (kind == Kind.MOVE_GROUP ? " to " + destination() : "");
+    }
+
+    private String destination() {
+        GroupStorage storage = GroupStorage.of(toShard);
+        return storage == GroupStorage.of(shard) ? "shard " + ShardNumbers.home(toShard) : storage.label();
     }
 }

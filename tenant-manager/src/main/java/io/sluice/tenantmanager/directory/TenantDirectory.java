@@ -4,6 +4,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.api.AuthResult;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.Directory;
+import io.sluice.tenantmanager.api.GroupDefinition;
 import io.sluice.tenantmanager.api.KnownKey;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.api.TenantView;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -40,6 +42,7 @@ public final class TenantDirectory implements Directory {
     private final ConcurrentHashMap<String, TenantEntry.Signer> byAccessKeyId = new ConcurrentHashMap<>();
     private final CopyOnWriteArrayList<Consumer<TenantChange>> listeners = new CopyOnWriteArrayList<>();
     private final RevokedKeys revoked = new RevokedKeys();
+    private final AtomicLong changeCount = new AtomicLong();
     private volatile boolean caughtUp;
     private volatile boolean stale;
 
@@ -58,6 +61,22 @@ public final class TenantDirectory implements Directory {
     @Override
     public int version() {
         return Math.max(1, state.cluster().version());
+    }
+
+    @Override
+    public long changeCount() {
+        return changeCount.get();
+    }
+
+    @Override
+    public List<GroupDefinition> groupsIn(int shard) {
+        return byId.values().stream().flatMap(entry -> entry.groupsIn(shard)).toList();
+    }
+
+    @Override
+    public boolean isReplicated(int shard) {
+        var replicas = state.cluster().replicas();
+        return shard < replicas.size() && replicas.get(shard).size() > 1;
     }
 
     public boolean isCaughtUp() {
@@ -183,6 +202,7 @@ public final class TenantDirectory implements Directory {
             byName.put(name, after);
             differences(before == null ? null : before.tenant(), now, changes);
         }
+        changeCount.incrementAndGet();
         changes.forEach(this::tell);
     }
 

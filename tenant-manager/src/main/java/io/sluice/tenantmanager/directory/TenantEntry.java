@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.directory;
 
 import io.sluice.tenantmanager.api.AuthResult;
+import io.sluice.tenantmanager.api.GroupDefinition;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.KnownKey;
 import io.sluice.tenantmanager.api.Principal;
@@ -10,6 +11,7 @@ import io.sluice.tenantmanager.control.Bounds;
 import io.sluice.tenantmanager.control.GroupRecord;
 import io.sluice.tenantmanager.control.Key;
 import io.sluice.tenantmanager.control.LimitSettings;
+import io.sluice.tenantmanager.control.QueueRecord;
 import io.sluice.tenantmanager.control.TenantRecord;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -18,6 +20,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -109,5 +112,21 @@ record TenantEntry(TenantRecord tenant, TenantView view, List<Credential> creden
             }
         }
         return found;
+    }
+
+    Stream<GroupDefinition> groupsIn(int shard) {
+        return tenant.groups().values().stream()
+                .filter(group -> group.shard() == shard)
+                .map(this::definition);
+    }
+
+    private GroupDefinition definition(GroupRecord group) {
+        List<GroupDefinition.DefinedQueue> queues = new ArrayList<>();
+        for (QueueRecord queue : group.queues().values()) {
+            QueueRecord dead = group.queues().get(queue.deadLetterQueue());
+            queues.add(new GroupDefinition.DefinedQueue(
+                    queue.revision(), queue.id(), dead == null ? 0 : dead.id(), queue.name(), queue.options()));
+        }
+        return new GroupDefinition(tenant.id(), tenant.name(), group.id(), group.name(), group.form(), queues);
     }
 }

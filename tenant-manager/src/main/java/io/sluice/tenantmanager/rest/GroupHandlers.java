@@ -1,10 +1,12 @@
 package io.sluice.tenantmanager.rest;
 
+import io.sluice.config.ShardNumbers;
 import io.sluice.tenantmanager.control.ControlCommand;
 import io.sluice.tenantmanager.control.ControlCommand.PutQueue;
 import io.sluice.tenantmanager.control.ControlResult.Done;
 import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.control.GroupRecord;
+import io.sluice.tenantmanager.control.GroupStorage;
 import io.sluice.tenantmanager.control.QueueRecord;
 import io.sluice.tenantmanager.control.TenantRecord;
 import io.sluice.tenantmanager.directory.KeyMaterial;
@@ -52,12 +54,22 @@ final class GroupHandlers {
 
     private void putGroup(Request request, boolean mustExist) {
         String name = request.path("group");
-        ControlCommand command = new ControlCommand.PutGroup(
+        ControlCommand.PutGroup command = new ControlCommand.PutGroup(
                 request.path("tenant"),
                 new RequestReader(material).group(name, request.body(), ""),
                 mustExist,
                 shards.count());
-        changes.run(request, command, done -> groupNow(done, name));
+        changes.run(request, command, done -> groupNow(done, name), done -> keptStorage(done, command.group()));
+    }
+
+    private @Nullable Problem keptStorage(Done done, ControlCommand.GroupSpec wanted) {
+        GroupRecord group = current(done, wanted.name());
+        if (group == null || wanted.storage() == null || wanted.storage() == GroupStorage.of(group.shard())) {
+            return null;
+        }
+        return Problem.unavailable(
+                "the group keeps storage '" + GroupStorage.of(group.shard()).label()
+                        + "': its messages do not fit, or a leader changed (the audit log says which); consume messages and retry");
     }
 
     void delete(Request request) {
@@ -80,11 +92,11 @@ final class GroupHandlers {
 
     private @Nullable Problem stayed(Done done, String name, int shard) {
         GroupRecord group = current(done, name);
-        if (group == null || group.shard() == shard) {
+        if (group == null || ShardNumbers.home(group.shard()) == shard) {
             return null;
         }
-        return Problem.unavailable(
-                "the group stays in shard " + group.shard() + ": the move was called off, and GET /v1/audit says why");
+        return Problem.unavailable("the group stays in shard " + ShardNumbers.home(group.shard())
+                + ": the move was called off, and GET /v1/audit says why");
     }
 
     void listQueues(Request request) {

@@ -6,6 +6,7 @@ import io.sluice.tenantmanager.control.Amount;
 import io.sluice.tenantmanager.control.ControlCommand.GroupSpec;
 import io.sluice.tenantmanager.control.ControlCommand.KeySpec;
 import io.sluice.tenantmanager.control.ControlCommand.QueueSpec;
+import io.sluice.tenantmanager.control.GroupStorage;
 import io.sluice.tenantmanager.control.Key;
 import io.sluice.tenantmanager.control.LimitName;
 import io.sluice.tenantmanager.control.LimitPatch;
@@ -109,7 +110,16 @@ final class RequestReader {
             queues.add(queue(queue.getString("name"), queue));
         }
         String form = body.getString("form");
-        return new GroupSpec(name, form == null ? null : GroupForm.valueOf(form.toUpperCase(Locale.ROOT)), queues);
+        String label = body.getString("storage");
+        GroupStorage storage = label == null ? null : GroupStorage.valueOf(label.toUpperCase(Locale.ROOT));
+        if (!"transient".equals(form)) {
+            return new GroupSpec(name, form == null ? null : GroupForm.ofLabel(form), queues, storage);
+        }
+        if (storage == GroupStorage.DISK) {
+            throw new InvalidRequest(
+                    field + "storage", "form 'transient' is always in memory: use form 'topic' for storage 'disk'");
+        }
+        return new GroupSpec(name, GroupForm.TOPIC, queues, GroupStorage.MEMORY);
     }
 
     QueueSpec queue(String name, JsonObject body) {

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.rest;
 
+import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.RedriveState;
 import io.sluice.tenantmanager.control.Amount;
@@ -7,6 +8,7 @@ import io.sluice.tenantmanager.control.AuditRecord;
 import io.sluice.tenantmanager.control.ControlResult.Change;
 import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.control.GroupRecord;
+import io.sluice.tenantmanager.control.GroupStorage;
 import io.sluice.tenantmanager.control.Key;
 import io.sluice.tenantmanager.control.LimitName;
 import io.sluice.tenantmanager.control.LimitSettings;
@@ -74,7 +76,8 @@ final class Views {
         return new JsonObject()
                 .put("name", group.name())
                 .put("form", group.form().label())
-                .put("shard", group.shard())
+                .put("storage", GroupStorage.of(group.shard()).label())
+                .put("shard", ShardNumbers.home(group.shard()))
                 .put("status", group.ready() ? "ready" : "pending")
                 .put("queues", array(group.queues().values(), Views::queue));
     }
@@ -173,7 +176,7 @@ final class Views {
         return new JsonObject()
                 .put("tenant", task.tenant())
                 .put("what", task.describe())
-                .put("shard", task.shard())
+                .put("shard", ShardNumbers.home(task.shard()))
                 .put("since", time(task.sinceMs()));
     }
 

@@ -87,7 +87,8 @@ final class SimNode {
                 vertx.vertx(),
                 new Logs(started),
                 LOG,
-                new GroupSettings(16 << 20, 0, 1000, 3_600_000, 16 << 20, 10_000, 10_000, cluster.moveBytesPerSecond),
+                new GroupSettings(
+                        16 << 20, 0, 1000, 3_600_000, 16 << 20, 10_000, 10_000, 12, cluster.moveBytesPerSecond),
                 startedMeters,
                 new Names(),
                 new NodeIdentity(id, number, boot),

@@ -7,6 +7,7 @@ import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.shard.append.FairQueue;
 import io.sluice.queuegroups.shard.append.Pending;
 import io.sluice.queuegroups.shard.figures.NodeFigures;
+import io.sluice.queuegroups.shard.memory.MemoryRoom;
 
 /**
  * Decides what becomes of a command that arrives at a shard's leader: it waits for the log, it waits as a refusal that
@@ -22,6 +23,12 @@ public final class Intake {
     private final Bounds bounds;
     private final NodeFigures figures;
     private String diskShort = "";
+    private Room room = (tenantId, pendingBytes) -> true;
+
+    /** Whether a twin has memory for another publish of a tenant, after those that wait. */
+    public interface Room {
+        boolean admits(long tenantId, long pendingBytes);
+    }
 
     /**
      * @param maxPendingBytes cost of a tenant's waiting commands beyond which its PUBLISH commands are refused; other
@@ -49,6 +56,10 @@ public final class Intake {
         } else {
             diskShort = tooFewHaveRoom ? "disk reserve: too few nodes have disk space left; retry later" : "";
         }
+    }
+
+    void limit(Room memory) {
+        room = memory;
     }
 
     boolean isShortOfDisk() {
@@ -81,6 +92,8 @@ public final class Intake {
         } else if (figures.memory().isExceededBy(publish.tenantId())) {
             String message = "backlog memory: this tenant holds too much; consume messages, or shorten dedupeWindowMs";
             refuse(publish, ErrorCode.THROTTLED, message, failed);
+        } else if (!room.admits(publish.tenantId(), queue.pendingBytes(publish.tenantId()))) {
+            refuse(publish, ErrorCode.THROTTLED, MemoryRoom.FULL, failed);
         } else if (exceeds(publish, publishBytes())) {
             refuse(publish, ErrorCode.THROTTLED, "too much waits for the log already; retry later", failed);
         } else {

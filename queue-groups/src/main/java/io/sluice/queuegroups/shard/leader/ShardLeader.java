@@ -87,6 +87,11 @@ public final class ShardLeader implements Proposer.Listener, Recovery.Leader {
         this.fanOuts = new FanOuts(machine, this::propose);
     }
 
+    /** Refuses publishes from now on for which a twin has no memory. */
+    public void limitPublishes(Intake.Room room) {
+        intake.limit(room);
+    }
+
     /** Commands of a gateway loop. */
     public void accept(CommandBatch batch) {
         boolean leads = leads();

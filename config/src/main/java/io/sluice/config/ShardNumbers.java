@@ -1,0 +1,25 @@
+package io.sluice.config;
+
+/** Tells shards from their twins. The twin of shard {@code n} holds its groups in memory, as shard {@code 64 + n}. */
+public final class ShardNumbers {
+    /** All numbers of shards and twins are below this. */
+    public static final int COUNT = 2 * LogSettings.MAX_SHARDS;
+
+    /** The format version that brought twins. */
+    public static final int TWINS_SINCE = 3;
+
+    private ShardNumbers() {}
+
+    public static boolean isTwin(int shard) {
+        return shard >= LogSettings.MAX_SHARDS;
+    }
+
+    /** The shard itself, or the shard of a twin. People see only this number. */
+    public static int home(int shard) {
+        return shard % LogSettings.MAX_SHARDS;
+    }
+
+    public static int twin(int shard) {
+        return home(shard) + LogSettings.MAX_SHARDS;
+    }
+}

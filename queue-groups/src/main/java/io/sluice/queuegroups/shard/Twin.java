@@ -1,0 +1,152 @@
+package io.sluice.queuegroups.shard;
+
+import io.sluice.config.ShardNumbers;
+import io.sluice.log.api.LogClock;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.MoveOrder;
+import io.sluice.queuegroups.api.MoveStatus;
+import io.sluice.queuegroups.api.QueueGroupsEnvironment;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.command.ForgetImportCommand;
+import io.sluice.queuegroups.api.command.RaiseVersionCommand;
+import io.sluice.queuegroups.bus.ShardAsk;
+import io.sluice.queuegroups.shard.append.Pending;
+import io.sluice.queuegroups.shard.memory.MemoryRoom;
+import io.sluice.queuegroups.shard.memory.TwinDefinitions;
+import io.sluice.queuegroups.shard.memory.TwinLog;
+import io.sluice.queuegroups.shard.replica.ShardStateMachine;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.eventbus.Message;
+import it.unimi.dsi.fastutil.longs.Long2LongOpenHashMap;
+
+/**
+ * The groups in memory of one shard, for one term of its leader: the parts of a shard over a {@link TwinLog}.
+ *
+ * <p><em>Invariants:</em> it serves no request before it has its definitions, and continues no move of an earlier twin.
+ * <em>Confined to:</em> the shard's context.
+ */
+final class Twin {
+    /** Twins of nearby terms use different indexes, so that a move cannot mix up their messages. */
+    private static final int INDEX_RANGES = 16;
+
+    private static final int INDEX_RANGE_BITS = 32;
+
+    private final NodeParts node;
+    private final ShardStateMachine machine;
+    private final TwinLog log;
+    private final MemoryRoom room;
+    private final ShardParts parts;
+    private final TwinDefinitions definitions;
+    private final Future<?> defined;
+
+    /** The last move of each group that is known not to be mixed with an earlier twin's. */
+    private final Long2LongOpenHashMap checkedMoves = new Long2LongOpenHashMap();
+
+    Twin(ShardReplica home, long term, NodeParts node, Context context, Context deployer) {
+        QueueGroupsEnvironment env = node.env();
+        int shard = ShardNumbers.twin(home.shard());
+        long capacityBytes = Runtime.getRuntime().maxMemory()
+                / 100
+                * env.groups().memoryPercent()
+                / env.placement().shardCount();
+        LogClock clock = new LogClock(ShardReplica.name(shard), home.clock());
+        this.node = node;
+        this.machine = new ShardStateMachine(
+                ShardReplica.limits(env), clock, env.clocks().steadyNs());
+        this.log = new TwinLog(
+                ShardReplica.name(shard),
+                machine,
+                () -> home.machine().term() == term,
+                env.fatal(),
+                (term % INDEX_RANGES) << INDEX_RANGE_BITS,
+                capacityBytes);
+        this.room = new MemoryRoom(log, machine);
+        this.parts = new ShardParts(new ShardReplica(shard, log, machine, clock), node, context, deployer);
+        this.definitions = new TwinDefinitions(shard, env.tenants(), this::propose);
+        parts.leader().limitPublishes(this::admits);
+        parts.attach();
+        machine.onLeading(term);
+        int version = Math.max(ShardNumbers.TWINS_SINCE, env.tenants().clusterVersion());
+        this.defined = propose(new RaiseVersionCommand(version).forShard()).compose(raised -> definitions.copy());
+    }
+
+    private Future<Void> propose(ShardCommand command) {
+        Promise<Void> logged = Promise.promise();
+        parts.leader().propose(new Pending(command, failure -> logged.complete(null, failure)));
+        return logged.future();
+    }
+
+    private boolean admits(long tenantId, long pendingBytes) {
+        if (log.isCrowded()) {
+            parts.relocate();
+        }
+        return room.admits(tenantId, pendingBytes);
+    }
+
+    boolean leads() {
+        return log.isLeader();
+    }
+
+    long heldBytes() {
+        return log.heldBytes();
+    }
+
+    void received(Message<Object> message) {
+        defined.onComplete(done -> serve(message));
+    }
+
+    private void serve(Message<Object> message) {
+        Object body = message.body();
+        if (body instanceof ShardAsk.Define define && !room.admitsMove(define.command())) {
+            message.fail(ErrorCode.QUOTA_EXCEEDED.wire(), MemoryRoom.FULL);
+        } else if (body instanceof ShardAsk.Define define && define.command().type() == CommandType.LEAVE_GROUP) {
+            // The machine refuses this if the group left an earlier twin. Then there is nothing to release.
+            propose(define.command()).onComplete(left -> message.reply(0L), failure -> unavailable(message, failure));
+        } else if (body instanceof ShardAsk.Move move) {
+            endEarlierAttempt(move.order())
+                    .onComplete(ended -> parts.requests().received(message), failure -> unavailable(message, failure));
+        } else {
+            parts.requests().received(message);
+        }
+    }
+
+    /** Has the target forget a partial copy that an earlier twin made. The move is then called off. */
+    private Future<Void> endEarlierAttempt(MoveOrder order) {
+        if (checkedMoves.get(order.groupId()) == order.moveId()) {
+            return Future.succeededFuture();
+        }
+        ShardCommand forget = new ForgetImportCommand(order.moveId()).forGroup(order.tenantId(), order.groupId());
+        return node.router()
+                .moveStatus(order.toShard(), order.groupId(), order.moveId())
+                .compose(there -> there.stage() == MoveStatus.Stage.ARRIVING
+                        ? node.router().tell(order.toShard(), forget)
+                        : Future.<Void>succeededFuture())
+                .onSuccess(ended -> checkedMoves.put(order.groupId(), order.moveId()));
+    }
+
+    private static void unavailable(Message<Object> message, Throwable failure) {
+        message.fail(ErrorCode.UNAVAILABLE.wire(), String.valueOf(failure.getMessage()));
+    }
+
+    /** Called about once a second. */
+    void housekeeping() {
+        log.age();
+        parts.housekeeping();
+        // A group must not be defined while it arrives.
+        if (defined.isComplete() && machine.fixedFrom() == Long.MAX_VALUE) {
+            definitions.copy();
+        }
+    }
+
+    void lookAfterGateways() {
+        parts.leader().lookAfterGateways();
+    }
+
+    void close() {
+        parts.leader().close();
+        parts.close();
+    }
+}

@@ -1,0 +1,129 @@
+package io.sluice.queuegroups.shard;
+
+import io.sluice.config.ShardNumbers;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.Sharing;
+import io.sluice.queuegroups.bus.BusRouter;
+import io.sluice.queuegroups.bus.CommandBatch;
+import io.sluice.queuegroups.bus.LoopReport;
+import io.sluice.queuegroups.bus.ShardAsk;
+import io.sluice.queuegroups.shard.dispatch.EventOutbox;
+import io.vertx.core.Context;
+import io.vertx.core.eventbus.Message;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the {@link Twin} of a shard while this replica leads, from the moment that a group needs it.
+ *
+ * <p><em>Confined to:</em> the shard's context.
+ */
+final class TwinHost {
+    private static final Logger LOG = LoggerFactory.getLogger(TwinHost.class);
+    private static final String NO_LEADER = "the queue group's shard does not lead here; retry";
+
+    private final ShardReplica home;
+    private final NodeParts node;
+    private final Context context;
+    private final Context deployer;
+    private final int shard;
+    private final EventOutbox refusals;
+    private final AtomicLong heldBytes = new AtomicLong();
+    private @Nullable Twin twin;
+    private long lookedTerm;
+    private boolean closed;
+
+    TwinHost(ShardReplica home, NodeParts node, Context context, Context deployer) {
+        this.home = home;
+        this.node = node;
+        this.context = context;
+        this.deployer = deployer;
+        this.shard = ShardNumbers.twin(home.shard());
+        this.refusals = new EventOutbox(
+                context.owner().eventBus(), shard, () -> 0, () -> ShardNumbers.TWINS_SINCE, () -> Sharing.UNKNOWN);
+        node.env()
+                .meters()
+                .gauge(
+                        "sluice_shard_memory_bytes",
+                        "Heap that holds the messages of groups in memory",
+                        heldBytes::get,
+                        "shard",
+                        Integer.toString(home.shard()));
+    }
+
+    String address() {
+        return BusRouter.shardAddress(shard, node.env().node().id());
+    }
+
+    /** Takes a bus message for the twin. */
+    void received(Message<Object> message) {
+        Twin serving = started();
+        if (serving != null) {
+            serving.received(message);
+        } else if (message.body() instanceof CommandBatch batch) {
+            for (ShardCommand command : batch.commands()) {
+                refusals.add(
+                        batch.origin(),
+                        new ShardEvent.Failed(command.sender(), command.type(), ErrorCode.UNAVAILABLE, NO_LEADER));
+            }
+            refusals.flush();
+        } else if (message.body() instanceof ShardAsk) {
+            message.fail(ErrorCode.UNAVAILABLE.wire(), NO_LEADER);
+        }
+    }
+
+    /** Sees a bus message for the shard itself. A gateway's keep-alive counts for both. */
+    void observe(Message<Object> message) {
+        if (message.body() instanceof LoopReport report && report.asks().isEmpty()) {
+            ifRunning(running -> running.received(message));
+        }
+    }
+
+    /** Runs the task if the twin runs. A new leader starts it here if it has groups, so that their clients hear of it. */
+    void ifRunning(Consumer<Twin> task) {
+        long term = home.machine().term();
+        boolean needed = term != 0
+                && term != lookedTerm
+                && !node.env().tenants().groupsIn(shard).isEmpty();
+        lookedTerm = term;
+        Twin running = needed ? started() : current();
+        if (running != null) {
+            task.accept(running);
+        }
+        heldBytes.set(running == null ? 0 : running.heldBytes());
+    }
+
+    private @Nullable Twin started() {
+        long term = home.machine().term();
+        if (current() == null && term != 0 && !closed) {
+            twin = new Twin(home, term, node, context, deployer);
+        }
+        return twin;
+    }
+
+    private @Nullable Twin current() {
+        if (twin != null && !twin.leads()) {
+            drop();
+        }
+        return twin;
+    }
+
+    private void drop() {
+        if (twin != null) {
+            LOG.info("shard {} no longer leads here: its groups in memory lose their messages", home.shard());
+            twin.close();
+            twin = null;
+            heldBytes.set(0);
+        }
+    }
+
+    void close() {
+        closed = true;
+        drop();
+    }
+}

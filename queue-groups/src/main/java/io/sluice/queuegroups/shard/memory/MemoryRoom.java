@@ -1,0 +1,47 @@
+package io.sluice.queuegroups.shard.memory;
+
+import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.shard.replica.ShardStateMachine;
+import it.unimi.dsi.fastutil.longs.Long2LongOpenHashMap;
+
+/**
+ * Shares the memory of a twin among tenants. Live messages may fill half of the log, and a tenant may take as much of
+ * that as is still free. So the tenant with the most is refused first.
+ *
+ * <p><em>Confined to:</em> the shard's context.
+ */
+public final class MemoryRoom {
+    public static final String FULL = "group memory: the tenant's groups in memory are full; consume messages,"
+            + " use storage 'disk', or raise groups.memoryPercent";
+
+    private final TwinLog log;
+    private final ShardStateMachine machine;
+
+    /** Of groups that are moving in, by tenant. The machine charges them only when it adopts them. */
+    private final Long2LongOpenHashMap arrivingBytes = new Long2LongOpenHashMap();
+
+    public MemoryRoom(TwinLog log, ShardStateMachine machine) {
+        this.log = log;
+        this.machine = machine;
+    }
+
+    /** @param pendingBytes of the tenant's commands that were admitted, and are not applied yet */
+    public boolean admits(long tenantId, long pendingBytes) {
+        long ownBytes = machine.read(now -> now.usage(tenantId).storageBytes());
+        long freeBytes = log.capacityBytes() / 2 - log.liveBytes();
+        return ownBytes + pendingBytes < freeBytes && log.heldBytes() + pendingBytes < log.capacityBytes();
+    }
+
+    /** Counts what a move brings; returns false if that does not fit. Other commands always fit. */
+    public boolean admitsMove(ShardCommand command) {
+        long tenantId = command.tenantId();
+        if (command.type() == CommandType.IMPORT_MESSAGES) {
+            return admits(tenantId, arrivingBytes.addTo(tenantId, command.sizeBytes()));
+        }
+        if (command.type() == CommandType.ADOPT_GROUP || command.type() == CommandType.FORGET_IMPORT) {
+            arrivingBytes.remove(tenantId);
+        }
+        return true;
+    }
+}

@@ -1,0 +1,88 @@
+package io.sluice.queuegroups.shard.memory;
+
+import io.sluice.queuegroups.api.GroupBlueprint;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.TenantLookup;
+import io.sluice.queuegroups.api.command.DefineQueueCommand;
+import io.sluice.queuegroups.api.command.DeleteGroupCommand;
+import io.sluice.queuegroups.api.command.HoldGroupCommand;
+import io.sluice.queuegroups.api.command.HoldGroupCommand.Step;
+import io.sluice.queuegroups.api.command.LeaveGroupCommand;
+import io.sluice.queuegroups.api.command.Payload;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies the definitions of a twin's groups from this node's control state. That state may lag behind what an earlier
+ * twin was told, so the copy follows its changes. The machine ignores definitions that are older than its own.
+ *
+ * <p><em>Confined to:</em> the shard's context.
+ */
+public final class TwinDefinitions {
+    /** Below the id of every real move, so the machine refuses it for a group that took part in one. */
+    private static final long EVICTION = 1;
+
+    private final int shard;
+    private final TenantLookup tenants;
+    private final Function<ShardCommand, Future<Void>> log;
+    private Map<Long, GroupBlueprint> copied = new LinkedHashMap<>();
+    private long copiedChangeCount = -1;
+
+    /** @param log logs the commands of a tenant in order; succeeds also if the machine refuses one */
+    public TwinDefinitions(int shard, TenantLookup tenants, Function<ShardCommand, Future<Void>> log) {
+        this.shard = shard;
+        this.tenants = tenants;
+        this.log = log;
+    }
+
+    /** Logs what changed since the last call. */
+    public Future<?> copy() {
+        long changeCount = tenants.changeCount();
+        if (changeCount == copiedChangeCount) {
+            return Future.succeededFuture();
+        }
+        copiedChangeCount = changeCount;
+        Map<Long, GroupBlueprint> before = copied;
+        copied = new LinkedHashMap<>();
+        List<Future<Void>> logged = new ArrayList<>();
+        for (GroupBlueprint group : tenants.groupsIn(shard)) {
+            copied.put(group.groupId(), group);
+            changes(before.remove(group.groupId()), group).forEach(payload -> logged.add(log(group, payload)));
+        }
+        for (GroupBlueprint gone : before.values()) {
+            removal(gone).forEach(payload -> logged.add(log(gone, payload)));
+        }
+        return Future.join(logged);
+    }
+
+    private static List<Payload> changes(@Nullable GroupBlueprint before, GroupBlueprint now) {
+        List<Payload> changes = new ArrayList<>();
+        if (before == null) {
+            changes.add(now.group());
+        }
+        Set<DefineQueueCommand> known = before == null ? Set.of() : new HashSet<>(before.queues());
+        now.queues().stream().filter(queue -> !known.contains(queue)).forEach(changes::add);
+        return changes;
+    }
+
+    /** A group that an earlier twin moved away leaves as by a move, so that it can come back. */
+    private List<Payload> removal(GroupBlueprint group) {
+        return tenants.hasGroup(group.tenantId(), group.groupId())
+                ? List.of(
+                        new HoldGroupCommand(EVICTION, Step.HOLD),
+                        new HoldGroupCommand(EVICTION, Step.SEAL),
+                        new LeaveGroupCommand(EVICTION))
+                : List.of(new DeleteGroupCommand(Long.MAX_VALUE));
+    }
+
+    private Future<Void> log(GroupBlueprint group, Payload payload) {
+        return log.apply(payload.forGroup(group.tenantId(), group.groupId()));
+    }
+}
