@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.sluice.protocol.FormatVersion;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,8 +20,8 @@ class GoldenFramesTest {
     void everyFrameHasTheBytesOfItsRelease() throws IOException {
         List<String> golden = new ArrayList<>();
         for (int version = 1; version <= FormatVersion.NEWEST; version++) {
-            Path file = Path.of("src/test/resources/releases/format-" + version + "/frames.hex");
-            golden.addAll(Files.exists(file) ? Files.readAllLines(file) : List.of());
+            Path folder = Path.of("src/test/resources/releases/format-" + version);
+            golden.addAll(Files.exists(folder) ? lines(folder, "frames{,-*}.hex") : List.of());
         }
         List<String> written = new ArrayList<>();
         for (FrameType type : FrameType.values()) {
@@ -31,6 +32,21 @@ class GoldenFramesTest {
                 written.add(type + " " + ByteBufUtil.hexDump(bytes));
             }
         }
+        List<String> unpinned =
+                written.stream().filter(line -> !golden.contains(line)).toList();
+        assertThat(unpinned)
+                .withFailMessage("no golden file has the lines%n%s", String.join("\n", unpinned))
+                .isEmpty();
         assertThat(written).containsExactlyInAnyOrderElementsOf(golden);
+    }
+
+    private static List<String> lines(Path folder, String glob) throws IOException {
+        List<String> lines = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, glob)) {
+            for (Path file : files) {
+                lines.addAll(Files.readAllLines(file));
+            }
+        }
+        return lines;
     }
 }

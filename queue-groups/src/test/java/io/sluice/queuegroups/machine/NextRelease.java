@@ -36,7 +36,7 @@ final class NextRelease {
                 SOURCES,
                 "CommandType.java",
                 "SET_LIMITS(36)",
-                "SET_LIMITS(36, 1, " + VERSION + "), PAINT(60, " + VERSION + ")");
+                "SET_LIMITS(36, 1, " + VERSION + "), PAINT(127, " + VERSION + ")");
         patch(SOURCES, "CommandCheck.java", "case SET_LIMITS ->", "case SET_LIMITS, PAINT ->");
         patch(
                 SOURCES,

@@ -2,6 +2,7 @@ package io.sluice.queuegroups.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.Effect;
@@ -109,15 +110,15 @@ final class Simulation {
         step(List.of(new Action(define)));
     }
 
-    /** Both shards go to format version 2. */
+    /** Both shards go to the newest format version. */
     void raise() {
         for (int shard = 0; shard < 2; shard++) {
-            raw(new RaiseVersionCommand(2).forShard());
+            raw(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
             swap();
         }
         ModelQueue delaying = model.queues.get(15L);
         delayMs = delaying == null ? 0 : delaying.options.get(QueueOption.DELAY_MS);
-        model.version = 2;
+        model.version = FormatVersion.NEWEST;
         model.raisedMs = model.nowMs;
     }
 

@@ -27,7 +27,9 @@ class GoldenControlTest {
     Path folder;
 
     static IntStream versions() {
-        return IntStream.rangeClosed(1, FormatVersion.NEWEST);
+        // The newest version gets its log with its first new entry, or when it is released.
+        return IntStream.rangeClosed(1, FormatVersion.NEWEST)
+                .filter(version -> version < FormatVersion.NEWEST || Files.exists(release(version)));
     }
 
     private static Path release(int version) {

@@ -93,8 +93,13 @@ class CommandLayoutsTest {
                 new ReceiveCommand(List.of(new ReceiveCommand.Request(1, 2, "s", 3, 4, 5, 6, true))));
     }
 
+    static Stream<Payload> ofVersionThree() {
+        Stream.Builder<Payload> samples = Stream.builder();
+        return samples.build();
+    }
+
     @ParameterizedTest
-    @MethodSource({"payloads", "ofVersionTwo"})
+    @MethodSource({"payloads", "ofVersionTwo", "ofVersionThree"})
     void eachPayloadReadsWhatItWrites(Payload payload) throws ReflectiveOperationException {
         ShardCommand command = payload.from(1, 2, 3, 4);
         assertThat(command.type().knows(command.layout(), command.flags())).isTrue();
@@ -121,7 +126,9 @@ class CommandLayoutsTest {
     @Test
     void eachTypeIsTriedHere() {
         Set<CommandType> tried = EnumSet.of(CommandType.TICK, CommandType.FAN_OUT, CommandType.SET_LIMITS);
-        Stream.concat(payloads(), ofVersionTwo()).forEach(payload -> tried.add(payload.type()));
+        Stream.of(payloads(), ofVersionTwo(), ofVersionThree())
+                .flatMap(samples -> samples)
+                .forEach(payload -> tried.add(payload.type()));
         assertThat(tried).containsExactlyInAnyOrder(CommandType.values());
     }
 
