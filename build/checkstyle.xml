@@ -23,12 +23,6 @@
     <property name="id" value="terminal"/>
   </module>
 
-  <!-- Known debt, not a licence: these contracts want a value for (tenant, group, control index). Add no file here. -->
-  <module name="SuppressionSingleFilter">
-    <property name="files" value="queuegroups[\\/]api[\\/]Commands\.java|tenantmanager[\\/]spi[\\/]DataShards\.java"/>
-    <property name="checks" value="ParameterNumber"/>
-  </module>
-
   <module name="TreeWalker">
     <module name="MethodLength">
       <property name="max" value="50"/>

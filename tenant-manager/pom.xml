@@ -31,6 +31,10 @@
     </dependency>
     <dependency>
       <groupId>io.sluice</groupId>
+      <artifactId>sluice-queue-groups</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
       <artifactId>sluice-config</artifactId>
     </dependency>
     <dependency>
@@ -95,6 +99,7 @@
                     <include>io.sluice:sluice-protocol</include>
                     <include>io.sluice:sluice-archive</include>
                     <include>io.sluice:sluice-log</include>
+                    <include>io.sluice:sluice-queue-groups</include>
                     <include>io.sluice:sluice-config</include>
                     <include>io.sluice:sluice-metrics</include>
                   </includes>

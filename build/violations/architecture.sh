@@ -23,6 +23,9 @@ source_file queue-groups io.sluice.queuegroups.shard.Deep \
   <<<'package io.sluice.queuegroups.shard; /** Planted. */ public final class Deep {}'
 breaks LayeringTest.modulesSeeOnlyWhatOthersShow queue-groups io.sluice.queuegroups.Peeks 'io.sluice.log.Inside f;'
 breaks LayeringTest.modulesSeeOnlyWhatOthersShow app io.sluice.app.PeeksDeep 'io.sluice.queuegroups.shard.Deep f;'
+breaks LayeringTest.tenantManagerSeesOnlyValuesOfQueueGroups tenant-manager io.sluice.tenantmanager.RoutesItself \
+  'io.sluice.queuegroups.api.ShardRouter f;'
+breaks LayeringTest.gatewaySpiHoldsNoImplementation gateway io.sluice.gateway.spi.Works ''
 dependency gateway com.hazelcast:hazelcast
 breaks LayeringTest.onlyAppNamesHazelcast gateway io.sluice.gateway.NamesHazelcast \
   'com.hazelcast.core.HazelcastInstance f;'

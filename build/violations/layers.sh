@@ -4,8 +4,8 @@
 OFF="$(only_check enforcer)"
 must_pass "the tree's layers" validate $OFF
 
-for arrow in config:protocol metrics:config protocol:metrics log:protocol queue-groups:tenant-manager \
-  tenant-manager:queue-groups gateway:log client:config testkit/local:client cli:app app:client \
+for arrow in config:protocol metrics:config protocol:metrics log:protocol queue-groups:archive \
+  tenant-manager:client gateway:log client:config testkit/local:client cli:app app:client \
   verification/benchmark:gateway verification/system-tests:cli; do
   from=${arrow%:*}
   to=${arrow#*:}

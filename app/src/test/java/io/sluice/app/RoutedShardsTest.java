@@ -6,18 +6,17 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.RedriveState;
 import io.sluice.queuegroups.api.QueueCounters;
 import io.sluice.queuegroups.api.QueueDetails;
+import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.RedriveStatus;
 import io.sluice.queuegroups.api.ShardRouter;
-import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class RoutedShardsTest {
@@ -55,27 +54,6 @@ class RoutedShardsTest {
                 new QueueDetails(stats, lanes, new RedriveStatus("paid", 20, 21, 22, 23, RedriveState.STOPPED));
         QueueReports.Report report = new QueueReports.Report(details, 1.5, 2.5, true);
         RoutedShards shards = answering(Future.succeededFuture(new QueueReports(Map.of(7L, report))));
-        Map<String, Long> dropped =
-                Map.of("expired", 10L, "overflow", 11L, "purged", 12L, "discarded", 13L, "unrouted", 14L);
-        DataShards.Stats expected = new DataShards.Stats(
-                100,
-                91,
-                2,
-                3,
-                4,
-                5,
-                6,
-                7,
-                8,
-                9,
-                15,
-                new TreeMap<>(dropped),
-                1.5,
-                2.5,
-                true,
-                List.of(new DataShards.Lane(16, 17, 18, 19)),
-                new DataShards.RedriveProgress("paid", 20, 21, 22, 23, RedriveState.STOPPED));
-        assertThat(shards.stats(0, List.of(new DataShards.QueueId(1, 7))).result())
-                .containsExactly(Map.entry(7L, expected));
+        assertThat(shards.stats(0, List.of(new QueueId(1, 7))).result()).containsExactly(Map.entry(7L, report));
     }
 }

@@ -47,6 +47,34 @@ final class LayeringTest {
     }
 
     @Test
+    void tenantManagerSeesOnlyValuesOfQueueGroups() {
+        Ours.obey(classes().should(new OnOtherModules("reach the data shards only through DataShards") {
+            @Override
+            boolean isAllowed(Module from, Module to, JavaClass target) {
+                return from != Module.TENANT_MANAGER
+                        || to != Module.QUEUE_GROUPS
+                        || target.isRecord()
+                        || target.isEnum();
+            }
+        }));
+    }
+
+    @Test
+    void gatewaySpiHoldsNoImplementation() {
+        Ours.obey(classes()
+                .that()
+                .resideInAPackage("io.sluice.gateway.spi")
+                .and()
+                .areTopLevelClasses()
+                .should()
+                .beInterfaces()
+                .orShould()
+                .beRecords()
+                .orShould()
+                .beEnums());
+    }
+
+    @Test
     void onlyAppNamesHazelcast() {
         Ours.obey(noClasses()
                 .that()

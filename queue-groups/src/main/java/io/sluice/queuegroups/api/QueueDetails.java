@@ -1,6 +1,9 @@
 package io.sluice.queuegroups.api;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,16 +11,27 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lanes those whose oldest ready message waits longest, the slowest first; empty where the queue has none
  * @param redrive that runs or ran last, null where there was none
+ * @param figures that only some queues have, by their names in the admin API
  */
 public record QueueDetails(
-        QueueStats stats, List<Lane> lanes, @Nullable RedriveStatus redrive) {
+        QueueStats stats, List<Lane> lanes, @Nullable RedriveStatus redrive, SortedMap<String, Long> figures) {
+    public QueueDetails(QueueStats stats, List<Lane> lanes, @Nullable RedriveStatus redrive) {
+        this(stats, lanes, redrive, Collections.emptySortedMap());
+    }
+
+    /** Adds a figure. It reaches the admin API under this name, which {@code openapi.yaml} must list. */
+    public QueueDetails with(String name, long figure) {
+        SortedMap<String, Long> more = new TreeMap<>(figures);
+        more.put(name, figure);
+        return new QueueDetails(stats, lanes, redrive, Collections.unmodifiableSortedMap(more));
+    }
 
     /** The figures so much later, if nothing happened. */
     public QueueDetails after(long ms) {
         List<Lane> older = lanes.stream()
                 .map(lane -> new Lane(lane.position, lane.oldestAgeMs + ms, lane.ready, lane.unacked))
                 .toList();
-        return new QueueDetails(stats.after(ms), older, redrive);
+        return new QueueDetails(stats.after(ms), older, redrive, figures);
     }
 
     /**

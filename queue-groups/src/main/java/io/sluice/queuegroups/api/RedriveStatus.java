@@ -11,4 +11,8 @@ import io.sluice.protocol.RedriveState;
  * @param moved messages that went
  * @param wanted messages that were to go
  */
-public record RedriveStatus(String to, int perSecond, long startedMs, long moved, long wanted, RedriveState state) {}
+public record RedriveStatus(String to, int perSecond, long startedMs, long moved, long wanted, RedriveState state) {
+    public boolean running() {
+        return state == RedriveState.RUNNING;
+    }
+}

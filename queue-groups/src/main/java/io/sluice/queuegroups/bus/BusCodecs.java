@@ -22,11 +22,11 @@ public final class BusCodecs {
         bus.registerCodec(new LocalCodec<>(COMMANDS, new CommandWire()));
         bus.registerCodec(new LocalCodec<>(EVENTS, new EventWire()));
         bus.registerCodec(new LocalCodec<>(ASK, new AskWire()));
-        bus.registerCodec(new LocalCodec<>(REPORT, new LoopReportWire()));
+        bus.registerCodec(new LocalCodec<>(REPORT, RecordWire.LOOP_REPORT));
         bus.registerCodec(new LocalCodec<>(STATS, new QueueReportsWire()));
-        bus.registerCodec(new LocalCodec<>(MOVE_STATUS, new MoveStatusWire()));
-        bus.registerCodec(new LocalCodec<>(MOVE_PROGRESS, new MoveProgressWire()));
-        bus.registerCodec(new LocalCodec<>(PEEKED, new PeekedWire()));
+        bus.registerCodec(new LocalCodec<>(MOVE_STATUS, RecordWire.MOVE_STATUS));
+        bus.registerCodec(new LocalCodec<>(MOVE_PROGRESS, RecordWire.MOVE_PROGRESS));
+        bus.registerCodec(new LocalCodec<>(PEEKED, RecordWire.PEEKED));
         bus.registerCodec(new LocalCodec<>(SUBSCRIPTIONS, new SubscriptionsWire()));
     }
 

@@ -12,7 +12,6 @@ import java.util.Map;
  */
 final class QueueReportsWire implements LocalCodec.WireForm<QueueReports> {
     private static final byte VERSION = 1;
-    private static final int HEAD_BYTES = 29;
 
     private final StatsWire stats = new StatsWire();
 
@@ -23,8 +22,8 @@ final class QueueReportsWire implements LocalCodec.WireForm<QueueReports> {
             Buffer figures = Buffer.buffer();
             stats.write(figures, report.details());
             target.appendLong(queueId).appendDouble(report.in()).appendDouble(report.out());
-            target.appendByte((byte) (report.stopped() ? 1 : 0)).appendInt(figures.length());
-            target.appendBuffer(figures);
+            target.appendByte((byte) (report.stopped() ? 1 : 0));
+            RecordLayout.writeBytes(target, figures);
         });
     }
 
@@ -32,15 +31,13 @@ final class QueueReportsWire implements LocalCodec.WireForm<QueueReports> {
     public QueueReports read(Buffer source, int position) {
         CommandWire.requireVersion(source.getByte(position), VERSION);
         Map<Long, Report> reports = new HashMap<>();
-        int at = position + 5;
-        for (int left = source.getInt(position + 1); left > 0; left--) {
-            Report report = new Report(
-                    stats.read(source, at + HEAD_BYTES),
-                    source.getDouble(at + 8),
-                    source.getDouble(at + 16),
-                    source.getByte(at + 24) == 1);
-            reports.put(source.getLong(at), report);
-            at += HEAD_BYTES + source.getInt(at + 25);
+        WireCursor in = new WireCursor(source, position + 1);
+        for (int left = in.readInt(); left > 0; left--) {
+            long queueId = in.readLong();
+            double inPerSecond = in.readDouble();
+            double outPerSecond = in.readDouble();
+            boolean stopped = in.readByte() == 1;
+            reports.put(queueId, new Report(stats.read(in.readBytes(), 0), inPerSecond, outPerSecond, stopped));
         }
         return new QueueReports(reports);
     }

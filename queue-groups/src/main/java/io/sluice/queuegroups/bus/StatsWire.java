@@ -1,47 +1,31 @@
 package io.sluice.queuegroups.bus;
 
 import io.sluice.protocol.RedriveState;
-import io.sluice.queuegroups.api.QueueCounters;
 import io.sluice.queuegroups.api.QueueDetails;
-import io.sluice.queuegroups.api.QueueDetails.Lane;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.RedriveStatus;
 import io.vertx.core.buffer.Buffer;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A queue's figures between nodes: {@code u8 version}, then the record's fields in order. */
+/**
+ * A queue's figures between nodes: {@code u8 version}, the common figures, the lanes and the redrive. Named figures
+ * follow up to the end of the buffer, each as {@code u16 length, name, u64 value}; earlier releases skip them.
+ */
 final class StatsWire implements LocalCodec.WireForm<QueueDetails> {
     private static final byte VERSION = 1;
-    private static final int COUNTERS_AT = 77;
-    private static final int COUNTERS_BYTES = 56;
-    private static final int LANE_BYTES = 32;
+    private static final RecordLayout<Head> HEAD = new RecordLayout<>(Head.class);
+
+    record Head(QueueStats stats, List<QueueDetails.Lane> lanes) {}
 
     @Override
     public void write(Buffer target, QueueDetails details) {
-        QueueStats stats = details.stats();
-        target.appendByte(VERSION)
-                .appendLong(stats.accepted())
-                .appendLong(stats.left())
-                .appendLong(stats.ready())
-                .appendLong(stats.delayed())
-                .appendLong(stats.unacked());
-        target.appendInt(stats.consumers()).appendLong(stats.bytes()).appendLong(stats.oldestAgeMs());
-        target.appendLong(stats.failing()).appendLong(stats.blockedKeys());
-        QueueCounters counters = stats.counters();
-        target.appendLong(counters.expired()).appendLong(counters.overflowed()).appendLong(counters.purged());
-        target.appendLong(counters.discarded())
-                .appendLong(counters.unrouted())
-                .appendLong(counters.deadLettered())
-                .appendLong(counters.deadLettersRefused());
-        target.appendInt(details.lanes().size());
-        for (Lane lane : details.lanes()) {
-            target.appendLong(lane.position()).appendLong(lane.oldestAgeMs());
-            target.appendLong(lane.ready()).appendLong(lane.unacked());
-        }
+        HEAD.write(target.appendByte(VERSION), new Head(details.stats(), details.lanes()));
         writeRedrive(target, details.redrive());
+        details.figures().forEach((name, figure) -> {
+            RecordLayout.writeName(target, name);
+            target.appendLong(figure);
+        });
     }
 
     private static void writeRedrive(Buffer target, @Nullable RedriveStatus redrive) {
@@ -49,68 +33,32 @@ final class StatsWire implements LocalCodec.WireForm<QueueDetails> {
             target.appendByte((byte) 0);
             return;
         }
-        byte[] to = redrive.to().getBytes(StandardCharsets.UTF_8);
-        target.appendByte((byte) (1 + redrive.state().ordinal()))
-                .appendInt(redrive.perSecond())
-                .appendLong(redrive.startedMs())
-                .appendLong(redrive.moved())
-                .appendLong(redrive.wanted());
-        target.appendShort((short) to.length).appendBytes(to);
+        target.appendByte((byte) (1 + redrive.state().ordinal())).appendInt(redrive.perSecond());
+        target.appendLong(redrive.startedMs()).appendLong(redrive.moved()).appendLong(redrive.wanted());
+        RecordLayout.writeName(target, redrive.to());
     }
 
     @Override
     public QueueDetails read(Buffer source, int position) {
-        CommandWire.requireVersion(source.getByte(position), VERSION);
-        int at = position + COUNTERS_AT + COUNTERS_BYTES;
-        List<Lane> lanes = new ArrayList<>();
-        for (int left = source.getInt(at); left > 0; left--) {
-            lanes.add(lane(source, at + 4 + LANE_BYTES * lanes.size()));
+        WireCursor in = new WireCursor(source, position);
+        CommandWire.requireVersion(in.readByte(), VERSION);
+        Head head = HEAD.read(in);
+        QueueDetails details = new QueueDetails(head.stats(), head.lanes(), readRedrive(in));
+        while (in.hasMore()) {
+            details = details.with(in.readName(), in.readLong());
         }
-        return new QueueDetails(stats(source, position), lanes, redrive(source, at + 4 + LANE_BYTES * lanes.size()));
+        return details;
     }
 
-    private static Lane lane(Buffer source, int at) {
-        return new Lane(source.getLong(at), source.getLong(at + 8), source.getLong(at + 16), source.getLong(at + 24));
-    }
-
-    private static @Nullable RedriveStatus redrive(Buffer source, int at) {
-        int state = source.getByte(at);
+    private static @Nullable RedriveStatus readRedrive(WireCursor in) {
+        int state = in.readByte();
         if (state == 0) {
             return null;
         }
-        int toBytes = source.getShort(at + 29);
-        return new RedriveStatus(
-                new String(source.getBytes(at + 31, at + 31 + toBytes), StandardCharsets.UTF_8),
-                source.getInt(at + 1),
-                source.getLong(at + 5),
-                source.getLong(at + 13),
-                source.getLong(at + 21),
-                RedriveState.values()[state - 1]);
-    }
-
-    private static QueueStats stats(Buffer source, int position) {
-        return new QueueStats(
-                source.getLong(position + 1),
-                source.getLong(position + 9),
-                source.getLong(position + 17),
-                source.getLong(position + 25),
-                source.getLong(position + 33),
-                source.getInt(position + 41),
-                source.getLong(position + 45),
-                source.getLong(position + 53),
-                source.getLong(position + 61),
-                source.getLong(position + 69),
-                counters(source, position + COUNTERS_AT));
-    }
-
-    private static QueueCounters counters(Buffer source, int position) {
-        return new QueueCounters(
-                source.getLong(position),
-                source.getLong(position + 8),
-                source.getLong(position + 16),
-                source.getLong(position + 24),
-                source.getLong(position + 32),
-                source.getLong(position + 40),
-                source.getLong(position + 48));
+        int perSecond = in.readInt();
+        long startedMs = in.readLong();
+        long moved = in.readLong();
+        long wanted = in.readLong();
+        return new RedriveStatus(in.readName(), perSecond, startedMs, moved, wanted, RedriveState.values()[state - 1]);
     }
 }

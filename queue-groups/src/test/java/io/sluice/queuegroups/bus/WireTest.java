@@ -71,7 +71,7 @@ class WireTest {
                         new InspectedMessage(1, 2, 3, 4, 5, 6, DEAD_LETTER, content),
                         new InspectedMessage(7, 8, 9, 10, 11, 12, null, content)),
                 13);
-        assertThat(roundTrip(new PeekedWire(), peeked)).isEqualTo(peeked);
+        assertThat(roundTrip("PeekedWire", RecordWire.PEEKED, peeked)).isEqualTo(peeked);
     }
 
     @Test
@@ -131,6 +131,30 @@ class WireTest {
     }
 
     @Test
+    void namedFiguresFollowTheBytesThatEarlierReleasesRead() {
+        QueueDetails plain =
+                new QueueDetails(new QueueStats(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, QueueCounters.NONE), List.of(), null);
+        QueueDetails named = plain.with("größe", 5).with("keys", -1);
+        Buffer before = Buffer.buffer();
+        Buffer after = Buffer.buffer();
+        new StatsWire().write(before, plain);
+        new StatsWire().write(after, named);
+        assertThat(after.getBytes()).startsWith(before.getBytes());
+
+        QueueReports.Report report = new QueueReports.Report(named, 0, 0, false);
+        QueueReports both = new QueueReports(Map.of(7L, report, 8L, report));
+        Buffer bytes = Buffer.buffer();
+        new QueueReportsWire().write(bytes, both);
+        assertThat(new QueueReportsWire().read(bytes, 0)).isEqualTo(both);
+    }
+
+    @Test
+    void anOrderOnTheWireMustNameEveryComponent() {
+        assertThatThrownBy(() -> new RecordLayout<>(QueueId.class, "queueId", "queueId"))
+                .hasMessageContaining("[groupId, queueId]");
+    }
+
+    @Test
     void questionsAboutOneQueueArriveAsTheyWereSent() {
         ShardAsk look = new ShardAsk.Look(new Peek(1, 2, 3, Peek.Part.UNACKED, 4, 5, true));
         assertThat(roundTrip(new AskWire(), look)).isEqualTo(look);
@@ -152,16 +176,17 @@ class WireTest {
         ShardAsk state = new ShardAsk.MoveState(1, 2);
         assertThat(roundTrip(new AskWire(), state)).isEqualTo(state);
         MoveStatus status = new MoveStatus(MoveStatus.Stage.ARRIVING, 5, 6);
-        assertThat(roundTrip(new MoveStatusWire(), status)).isEqualTo(status);
+        assertThat(roundTrip("MoveStatusWire", RecordWire.MOVE_STATUS, status)).isEqualTo(status);
         MoveProgress progress = new MoveProgress(MoveProgress.State.CALLED_OFF, "größer");
-        assertThat(roundTrip(new MoveProgressWire(), progress)).isEqualTo(progress);
+        assertThat(roundTrip("MoveProgressWire", RecordWire.MOVE_PROGRESS, progress))
+                .isEqualTo(progress);
     }
 
     @Test
     void reportsArriveAsTheyWereSent() {
         LoopReport report = new LoopReport(
                 ORIGIN, List.of(new ConsumerAsk(1, 2, 3, 4, ConsumerAsk.NO_TAG), new ConsumerAsk(5, 6, 7, 8, 9)));
-        assertThat(roundTrip(new LoopReportWire(), report)).isEqualTo(report);
+        assertThat(roundTrip("LoopReportWire", RecordWire.LOOP_REPORT, report)).isEqualTo(report);
     }
 
     @Test
@@ -174,9 +199,9 @@ class WireTest {
                 new AskWire(),
                 new StatsWire(),
                 new QueueReportsWire(),
-                new LoopReportWire(),
-                new MoveStatusWire(),
-                new MoveProgressWire())) {
+                RecordWire.LOOP_REPORT,
+                RecordWire.MOVE_STATUS,
+                RecordWire.MOVE_PROGRESS)) {
             assertThatThrownBy(() -> form.read(bytes, 0))
                     .as(form.getClass().getSimpleName())
                     .isInstanceOf(IllegalArgumentException.class)
@@ -225,10 +250,14 @@ class WireTest {
     }
 
     private static <T> T roundTrip(LocalCodec.WireForm<T> form, T value) {
+        return roundTrip(form.getClass().getSimpleName(), form, value);
+    }
+
+    private static <T> T roundTrip(String pinnedAs, LocalCodec.WireForm<T> form, T value) {
         Buffer buffer = Buffer.buffer().appendString("before");
         int position = buffer.length();
         form.write(buffer, value);
-        Golden.assertPinned("bus.hex", form.getClass().getSimpleName(), buffer.getBytes(position, buffer.length()));
+        Golden.assertPinned("bus.hex", pinnedAs, buffer.getBytes(position, buffer.length()));
         return form.read(buffer, position);
     }
 

@@ -1,14 +1,13 @@
 package io.sluice.tenantmanager.rest;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.queuegroups.api.InspectedMessage;
+import io.sluice.queuegroups.api.Peek;
+import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.tenantmanager.admission.AdmissionControl;
 import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.spi.DataShards;
-import io.sluice.tenantmanager.spi.DataShards.Part;
-import io.sluice.tenantmanager.spi.DataShards.Peek;
-import io.sluice.tenantmanager.spi.DataShards.Peeked;
-import io.sluice.tenantmanager.spi.DataShards.StoredMessage;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -47,7 +46,7 @@ final class MessageHandlers {
                 tenantId,
                 at.group().id(),
                 at.queue().id(),
-                Part.valueOf(request.parameter("state", "ready").toUpperCase(Locale.ROOT)),
+                Peek.Part.valueOf(request.parameter("state", "ready").toUpperCase(Locale.ROOT)),
                 request.longParameter("after", 0),
                 request.intParameter("limit", DEFAULT_MESSAGES),
                 !request.caller().isOperator());
@@ -73,7 +72,7 @@ final class MessageHandlers {
     }
 
     /** What was read counts as delivered, or looking would be a way around the tenant's rates. */
-    private void pay(Peek peek, List<StoredMessage> messages) {
+    private void pay(Peek peek, List<InspectedMessage> messages) {
         if (!peek.content()) {
             return;
         }
@@ -89,9 +88,9 @@ final class MessageHandlers {
         }
     }
 
-    private static JsonObject page(Peek peek, Peeked peeked) {
+    private static JsonObject page(Peek peek, PeekedMessages peeked) {
         // What is delayed has no position yet, and what consumers have cannot be picked.
-        boolean placed = peek.part() == Part.READY;
+        boolean placed = peek.part() == Peek.Part.READY;
         JsonObject page = new JsonObject()
                 .put("messages", Views.array(peeked.messages(), message -> MessageView.of(message, placed)));
         return page.put("next", peeked.next() == 0 ? null : peeked.next());

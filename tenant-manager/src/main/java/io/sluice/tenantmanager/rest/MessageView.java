@@ -4,7 +4,7 @@ import io.sluice.protocol.DeadLetter;
 import io.sluice.protocol.JsonBody;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageReader;
-import io.sluice.tenantmanager.spi.DataShards.StoredMessage;
+import io.sluice.queuegroups.api.InspectedMessage;
 import io.vertx.core.json.JsonObject;
 import java.nio.ByteBuffer;
 
@@ -13,7 +13,7 @@ final class MessageView {
     private MessageView() {}
 
     /** @param placed whether the message can be named by its position */
-    static JsonObject of(StoredMessage message, boolean placed) {
+    static JsonObject of(InspectedMessage message, boolean placed) {
         JsonObject json = new JsonObject()
                 .put("published", Views.time(message.publishedMs()))
                 .put("deliveries", message.deliveries())

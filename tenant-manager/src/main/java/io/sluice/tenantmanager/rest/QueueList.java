@@ -1,6 +1,8 @@
 package io.sluice.tenantmanager.rest;
 
 import io.sluice.protocol.QueueOption;
+import io.sluice.queuegroups.api.QueueId;
+import io.sluice.queuegroups.api.QueueReports.Report;
 import io.sluice.tenantmanager.admission.AdmissionControl;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.control.ControlState;
@@ -8,8 +10,6 @@ import io.sluice.tenantmanager.control.GroupRecord;
 import io.sluice.tenantmanager.control.QueueRecord;
 import io.sluice.tenantmanager.control.TenantRecord;
 import io.sluice.tenantmanager.spi.DataShards;
-import io.sluice.tenantmanager.spi.DataShards.QueueId;
-import io.sluice.tenantmanager.spi.DataShards.Stats;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -65,13 +65,13 @@ final class QueueList {
     }
 
     /** Of those that their shards answer for. One that does not answer must not hide the queues of the others. */
-    private Future<Map<Long, Stats>> figures(List<Place> page) {
+    private Future<Map<Long, Report>> figures(List<Place> page) {
         Map<Integer, List<QueueId>> byShard = new TreeMap<>();
         page.stream()
                 .filter(place -> place.queue().ready())
                 .forEach(place -> byShard.computeIfAbsent(place.group().shard(), shard -> new ArrayList<>())
                         .add(new QueueId(place.group().id(), place.queue().id())));
-        Map<Long, Stats> figures = new ConcurrentHashMap<>();
+        Map<Long, Report> figures = new ConcurrentHashMap<>();
         List<Future<Boolean>> asked = new ArrayList<>();
         byShard.forEach((shard, queues) -> asked.add(ask(shard, queues, 0, figures)));
         return asked.isEmpty()
@@ -80,7 +80,7 @@ final class QueueList {
     }
 
     /** A few at a time, since each question holds up the shard for a moment. */
-    private Future<Boolean> ask(int shard, List<QueueId> queues, int from, Map<Long, Stats> figures) {
+    private Future<Boolean> ask(int shard, List<QueueId> queues, int from, Map<Long, Report> figures) {
         if (from >= queues.size()) {
             return Future.succeededFuture(true);
         }
@@ -93,9 +93,9 @@ final class QueueList {
                 });
     }
 
-    private static JsonObject row(Place place, Map<Long, Stats> figures) {
+    private static JsonObject row(Place place, Map<Long, Report> figures) {
         JsonObject row = new JsonObject().put("queue", place.address());
-        Stats stats = figures.get(place.queue().id());
+        Report stats = figures.get(place.queue().id());
         if (stats == null) {
             return row.put("status", place.queue().ready() ? "unavailable" : "pending");
         }

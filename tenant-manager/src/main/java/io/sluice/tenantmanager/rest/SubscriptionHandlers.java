@@ -1,10 +1,10 @@
 package io.sluice.tenantmanager.rest;
 
+import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.tenantmanager.control.ControlCommand;
 import io.sluice.tenantmanager.control.ControlResult.Refused;
 import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.spi.DataShards;
-import io.sluice.tenantmanager.spi.DataShards.Subscription;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -37,14 +37,14 @@ final class SubscriptionHandlers {
                 .onFailure(failure -> at.shardFailed(request, failure));
     }
 
-    private static JsonObject page(List<Subscription> found, int limit) {
-        List<Subscription> page = found.subList(0, Math.min(limit, found.size()));
+    private static JsonObject page(List<SubscriptionStats> found, int limit) {
+        List<SubscriptionStats> page = found.subList(0, Math.min(limit, found.size()));
         return new JsonObject()
                 .put("subscriptions", Views.array(page, SubscriptionHandlers::view))
                 .put("next", found.size() > limit ? page.get(limit - 1).name() : null);
     }
 
-    private static JsonObject view(Subscription subscription) {
+    private static JsonObject view(SubscriptionStats subscription) {
         return new JsonObject()
                 .put("name", subscription.name())
                 .put("filter", subscription.filter())

@@ -3,6 +3,12 @@ package io.sluice.tenantmanager.rest;
 import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.RedriveState;
+import io.sluice.queuegroups.api.DropReason;
+import io.sluice.queuegroups.api.QueueCounters;
+import io.sluice.queuegroups.api.QueueDetails;
+import io.sluice.queuegroups.api.QueueReports.Report;
+import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.api.RedriveStatus;
 import io.sluice.tenantmanager.control.Amount;
 import io.sluice.tenantmanager.control.AuditRecord;
 import io.sluice.tenantmanager.control.ControlResult.Change;
@@ -16,14 +22,13 @@ import io.sluice.tenantmanager.control.Plan;
 import io.sluice.tenantmanager.control.QueueRecord;
 import io.sluice.tenantmanager.control.ShardTask;
 import io.sluice.tenantmanager.control.TenantRecord;
-import io.sluice.tenantmanager.spi.DataShards;
-import io.sluice.tenantmanager.spi.DataShards.RedriveProgress;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /** What the interface shows; numeric ids and log indexes stay inside. */
@@ -91,13 +96,15 @@ final class Views {
                 : view.put("labels", new JsonObject(new LinkedHashMap<>(queue.labels())));
     }
 
-    static JsonObject queue(QueueRecord queue, DataShards.Stats stats) {
+    static JsonObject queue(QueueRecord queue, Report stats) {
         return figures(queue(queue), stats);
     }
 
-    static JsonObject figures(JsonObject queue, DataShards.Stats stats) {
-        queue.put("in", stats.in())
-                .put("out", stats.out())
+    static JsonObject figures(JsonObject queue, Report report) {
+        QueueDetails details = report.details();
+        QueueStats stats = details.stats();
+        queue.put("in", stats.accepted())
+                .put("out", stats.left())
                 .put("depth", stats.ready() + stats.delayed())
                 .put("ready", stats.ready())
                 .put("delayed", stats.delayed())
@@ -107,19 +114,30 @@ final class Views {
                 .put("oldestAgeMs", stats.oldestAgeMs())
                 .put("failing", stats.failing())
                 .put("blockedKeys", stats.blockedKeys())
-                .put("deadLettered", stats.deadLettered())
-                .put("dropped", new JsonObject(new LinkedHashMap<>(stats.dropped())))
-                .put("inPerSecond", rounded(stats.inPerSecond()))
-                .put("outPerSecond", rounded(stats.outPerSecond()))
-                .put("stopped", stats.stopped());
-        if (!stats.lanes().isEmpty()) {
-            queue.put("lanes", array(stats.lanes(), Views::lane));
+                .put("deadLettered", stats.counters().deadLettered())
+                .put("dropped", dropped(stats.counters()))
+                .put("inPerSecond", rounded(report.in()))
+                .put("outPerSecond", rounded(report.out()))
+                .put("stopped", report.stopped());
+        details.figures().forEach(queue::put);
+        if (!details.lanes().isEmpty()) {
+            queue.put("lanes", array(details.lanes(), Views::lane));
         }
-        RedriveProgress redrive = stats.redrive();
+        RedriveStatus redrive = details.redrive();
         return redrive == null ? queue : queue.put("redrive", redrive(redrive));
     }
 
-    private static JsonObject lane(DataShards.Lane lane) {
+    private static JsonObject dropped(QueueCounters counters) {
+        JsonObject byReason = new JsonObject(new TreeMap<>());
+        for (DropReason reason : DropReason.values()) {
+            if (reason != DropReason.DELETED) {
+                byReason.put(reason.label(), counters.dropped(reason));
+            }
+        }
+        return byReason;
+    }
+
+    private static JsonObject lane(QueueDetails.Lane lane) {
         return new JsonObject()
                 .put("position", lane.position())
                 .put("oldestAgeMs", lane.oldestAgeMs())
@@ -127,7 +145,7 @@ final class Views {
                 .put("unacked", lane.unacked());
     }
 
-    private static JsonObject redrive(RedriveProgress redrive) {
+    private static JsonObject redrive(RedriveStatus redrive) {
         return new JsonObject()
                 .put("to", redrive.to().isEmpty() ? null : redrive.to())
                 .put("messagesPerSecond", redrive.perSecond() == 0 ? null : redrive.perSecond())

@@ -119,6 +119,7 @@ public final class ClientQueues implements QueueAdmin {
                 ClientQueues::none,
                 () -> shards.stats(group.shard(), group.groupId(), view.queueId())
                         .timeout(ChangeRequests.CONFIRM_WAIT_MS, TimeUnit.MILLISECONDS)
+                        .map(report -> report.details().stats())
                         .map(stats -> new Counts(Verdict.ADMITTED, stats.ready(), stats.delayed(), stats.unacked()))
                         .otherwise(
                                 silent -> none(refused(ErrorCode.UNAVAILABLE, "queue " + queue + " did not answer"))));

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.service;
 
 import io.sluice.protocol.QueueAddress;
+import io.sluice.queuegroups.api.RedriveStatus;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.QueueAdmin.LastRedrive;
 import io.sluice.tenantmanager.api.QueueAdmin.Redrive;
@@ -14,7 +15,6 @@ import io.sluice.tenantmanager.control.TenantRecord;
 import io.sluice.tenantmanager.service.Redrives.Order;
 import io.sluice.tenantmanager.service.Redrives.Outcome;
 import io.sluice.tenantmanager.service.Redrives.Source;
-import io.sluice.tenantmanager.spi.DataShards.RedriveProgress;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -62,7 +62,7 @@ public final class ClientRedrives {
                                 ClientQueues.verdict(requester.unanswered(source.group(), failure)), null));
     }
 
-    private static @Nullable Redrive view(@Nullable RedriveProgress progress) {
+    private static @Nullable Redrive view(@Nullable RedriveStatus progress) {
         return progress == null
                 ? null
                 : new Redrive(

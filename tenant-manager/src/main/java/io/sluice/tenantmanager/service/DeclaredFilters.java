@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.service;
 
 import io.sluice.protocol.KeyFilter;
 import io.sluice.protocol.QueueOption;
+import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.tenantmanager.control.ControlCommand;
 import io.sluice.tenantmanager.control.ControlResult.Done;
 import io.sluice.tenantmanager.control.ControlResult.Reason;
@@ -89,11 +90,11 @@ final class DeclaredFilters {
             return name.substring(0, last) + (char) (name.charAt(last) - 1) + '~';
         }
 
-        boolean differsFrom(DataShards.Subscription found) {
+        boolean differsFrom(SubscriptionStats found) {
             return found.name().equals(name) && !found.filter().equals(filter);
         }
 
-        Refused refusal(DataShards.Subscription found) {
+        Refused refusal(SubscriptionStats found) {
             return new Refused(
                     Reason.CONFLICT,
                     "subscriptions",

@@ -1,5 +1,8 @@
 package io.sluice.tenantmanager.service;
 
+import io.sluice.queuegroups.api.MoveOrder;
+import io.sluice.queuegroups.api.command.DefineGroupCommand;
+import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.control.ShardTask;
 import io.sluice.tenantmanager.spi.DataShards;
@@ -222,20 +225,18 @@ final class Reconciler implements AutoCloseable {
                         task.shard(),
                         task.tenantId(),
                         task.groupId(),
-                        task.controlIndex(),
-                        task.form(),
-                        task.tenant(),
-                        task.group());
+                        new DefineGroupCommand(task.controlIndex(), task.form(), task.tenant(), task.group()));
             case DEFINE_QUEUE ->
                 shards.defineQueue(
                         task.shard(),
                         task.tenantId(),
                         task.groupId(),
-                        task.controlIndex(),
-                        task.queueId(),
-                        task.queue(),
-                        task.options(),
-                        task.deadLetterQueueId());
+                        new DefineQueueCommand(
+                                task.controlIndex(),
+                                task.queueId(),
+                                task.deadLetterQueueId(),
+                                task.queue(),
+                                task.options()));
             case DELETE_QUEUE ->
                 shards.deleteQueue(task.shard(), task.tenantId(), task.groupId(), task.controlIndex(), task.queueId());
             case DELETE_GROUP -> shards.deleteGroup(task.shard(), task.tenantId(), task.groupId(), task.controlIndex());
@@ -248,10 +249,14 @@ final class Reconciler implements AutoCloseable {
 
     /** Called off, it is settled by that. */
     private Future<Boolean> move(ShardTask task) {
-        return shards.moveGroup(task.shard(), task.tenantId(), task.groupId(), task.controlIndex(), task.toShard())
-                .compose(moved -> moved.whyNot().isEmpty()
-                        ? Future.succeededFuture(moved.ended())
-                        : callOff.apply(task, moved.whyNot()).map(true));
+        MoveOrder order = new MoveOrder(task.tenantId(), task.groupId(), task.controlIndex(), task.toShard());
+        return shards.moveGroup(task.shard(), order).compose(progress -> switch (progress.state()) {
+            case WORKING -> Future.succeededFuture(false);
+            case ADOPTED -> Future.succeededFuture(true);
+            case CALLED_OFF ->
+                callOff.apply(task, progress.message().isEmpty() ? "called off" : progress.message())
+                        .map(true);
+        });
     }
 
     private void flush() {

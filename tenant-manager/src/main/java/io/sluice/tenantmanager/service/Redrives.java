@@ -1,6 +1,9 @@
 package io.sluice.tenantmanager.service;
 
 import io.sluice.protocol.GroupForm;
+import io.sluice.queuegroups.api.RedriveStatus;
+import io.sluice.queuegroups.api.command.PickMessagesCommand;
+import io.sluice.queuegroups.api.command.RedriveCommand;
 import io.sluice.tenantmanager.control.ControlCommand.Note;
 import io.sluice.tenantmanager.control.ControlResult.Reason;
 import io.sluice.tenantmanager.control.ControlResult.Refused;
@@ -8,9 +11,6 @@ import io.sluice.tenantmanager.control.GroupRecord;
 import io.sluice.tenantmanager.control.QueueRecord;
 import io.sluice.tenantmanager.control.TenantRecord;
 import io.sluice.tenantmanager.spi.DataShards;
-import io.sluice.tenantmanager.spi.DataShards.Pick;
-import io.sluice.tenantmanager.spi.DataShards.Redrive;
-import io.sluice.tenantmanager.spi.DataShards.RedriveProgress;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Objects;
@@ -68,8 +68,8 @@ public final class Redrives {
         QueueRecord to = order.to() == null ? null : from.group().queues().get(order.to());
         long toQueueId = to == null ? 0 : to.id();
         Future<Outcome> sent = order.positions().isEmpty()
-                ? begin(from, new Redrive(from.queue().id(), toQueueId, order.most(), order.perSecond()))
-                : pick(from, new Pick(from.queue().id(), false, toQueueId, order.positions()));
+                ? begin(from, new RedriveCommand(from.queue().id(), toQueueId, order.most(), order.perSecond()))
+                : pick(from, new PickMessagesCommand(from.queue().id(), false, toQueueId, order.positions()));
         String where = order.to() == null ? "to where they came from" : "to " + order.to();
         return answer(from, requester, sent, "redrive", where);
     }
@@ -101,7 +101,7 @@ public final class Redrives {
                 .orElse(null);
     }
 
-    private Future<Outcome> begin(Source from, Redrive redrive) {
+    private Future<Outcome> begin(Source from, RedriveCommand redrive) {
         return progress(from).compose(last -> {
             if (last != null && last.running()) {
                 String busy = from.address() + " is sending messages back, " + last.moved() + " of " + last.wanted()
@@ -112,23 +112,23 @@ public final class Redrives {
         });
     }
 
-    private Future<Outcome> redrive(Source from, Redrive redrive) {
+    private Future<Outcome> redrive(Source from, RedriveCommand redrive) {
         return shards.redrive(
                         from.group().shard(), from.tenant().id(), from.group().id(), redrive)
                 .map(messages -> new Outcome(null, messages));
     }
 
-    private Future<Outcome> pick(Source from, Pick pick) {
+    private Future<Outcome> pick(Source from, PickMessagesCommand pick) {
         return shards.pick(
                         from.group().shard(), from.tenant().id(), from.group().id(), pick)
                 .map(messages -> new Outcome(null, messages));
     }
 
     /** How far the queue is that sends messages back, or did so last; null where it never did. */
-    public Future<@Nullable RedriveProgress> progress(Source from) {
+    public Future<@Nullable RedriveStatus> progress(Source from) {
         return shards.stats(
                         from.group().shard(), from.group().id(), from.queue().id())
-                .map(DataShards.Stats::redrive);
+                .map(report -> report.details().redrive());
     }
 
     /** Sends no more. */
@@ -136,7 +136,12 @@ public final class Redrives {
         Refused refused = requester.refuse(from.group().name(), from.queue().name());
         return refused != null
                 ? Future.succeededFuture(new Outcome(refused, 0))
-                : answer(from, requester, redrive(from, new Redrive(from.queue().id(), 0, 0, 0)), "redrive", "stopped");
+                : answer(
+                        from,
+                        requester,
+                        redrive(from, new RedriveCommand(from.queue().id(), 0, 0, 0)),
+                        "redrive",
+                        "stopped");
     }
 
     /** Drops single messages. */
@@ -147,7 +152,7 @@ public final class Redrives {
                 : answer(
                         from,
                         requester,
-                        pick(from, new Pick(from.queue().id(), true, 0, positions)),
+                        pick(from, new PickMessagesCommand(from.queue().id(), true, 0, positions)),
                         "discard",
                         positions.size() + " messages");
     }

@@ -4,11 +4,26 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sluice.protocol.DeadLetter;
 import io.sluice.protocol.DeadLetterReason;
-import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RedriveState;
+import io.sluice.queuegroups.api.InspectedMessage;
+import io.sluice.queuegroups.api.MoveOrder;
+import io.sluice.queuegroups.api.MoveProgress;
+import io.sluice.queuegroups.api.Peek;
+import io.sluice.queuegroups.api.PeekedMessages;
+import io.sluice.queuegroups.api.QueueCounters;
+import io.sluice.queuegroups.api.QueueDetails;
+import io.sluice.queuegroups.api.QueueId;
+import io.sluice.queuegroups.api.QueueReports.Report;
+import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.api.RedriveStatus;
+import io.sluice.queuegroups.api.SubscriptionStats;
+import io.sluice.queuegroups.api.command.DefineGroupCommand;
+import io.sluice.queuegroups.api.command.DefineQueueCommand;
+import io.sluice.queuegroups.api.command.PickMessagesCommand;
+import io.sluice.queuegroups.api.command.RedriveCommand;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -17,7 +32,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -45,7 +59,8 @@ public final class RecordingShards implements DataShards {
     private volatile boolean failing;
     private volatile RedriveState redriveState = RedriveState.ENDED;
     private volatile int failingShard = -1;
-    private volatile Supplier<Future<Moved>> moves = () -> Future.succeededFuture(new Moved(true, ""));
+    private volatile Supplier<Future<MoveProgress>> moves =
+            () -> Future.succeededFuture(new MoveProgress(MoveProgress.State.ADOPTED, ""));
     private volatile Message stored = Message.of("four").withKey("k").withHeader("colour", "blue");
 
     public List<Call> calls() {
@@ -108,23 +123,31 @@ public final class RecordingShards implements DataShards {
     }
 
     @Override
-    public Future<Void> defineGroup(
-            int shard, long tenantId, long groupId, long controlIndex, GroupForm form, String tenant, String group) {
-        return call(new Call("defineGroup", shard, tenantId, groupId, controlIndex, 0, group, QueueOptions.DEFAULT, 0));
+    public Future<Void> defineGroup(int shard, long tenantId, long groupId, DefineGroupCommand group) {
+        return call(new Call(
+                "defineGroup",
+                shard,
+                tenantId,
+                groupId,
+                group.controlIndex(),
+                0,
+                group.group(),
+                QueueOptions.DEFAULT,
+                0));
     }
 
     @Override
-    public Future<Void> defineQueue(
-            int shard,
-            long tenantId,
-            long groupId,
-            long controlIndex,
-            long queueId,
-            String name,
-            QueueOptions options,
-            long deadLetterQueueId) {
+    public Future<Void> defineQueue(int shard, long tenantId, long groupId, DefineQueueCommand queue) {
         return confirm(call(new Call(
-                "defineQueue", shard, tenantId, groupId, controlIndex, queueId, name, options, deadLetterQueueId)));
+                "defineQueue",
+                shard,
+                tenantId,
+                groupId,
+                queue.controlIndex(),
+                queue.queueId(),
+                queue.name(),
+                queue.options(),
+                queue.deadLetterQueueId())));
     }
 
     @Override
@@ -146,14 +169,23 @@ public final class RecordingShards implements DataShards {
     }
 
     /** What shards say when they are asked to move a group away. */
-    public void answerMoves(Supplier<Future<Moved>> answers) {
+    public void answerMoves(Supplier<Future<MoveProgress>> answers) {
         moves = answers;
     }
 
     @Override
-    public Future<Moved> moveGroup(int shard, long tenantId, long groupId, long moveId, int toShard) {
-        String to = String.valueOf(toShard);
-        return call(new Call("moveGroup", shard, tenantId, groupId, moveId, 0, to, QueueOptions.DEFAULT, 0))
+    public Future<MoveProgress> moveGroup(int shard, MoveOrder order) {
+        String to = String.valueOf(order.toShard());
+        return call(new Call(
+                        "moveGroup",
+                        shard,
+                        order.tenantId(),
+                        order.groupId(),
+                        order.moveId(),
+                        0,
+                        to,
+                        QueueOptions.DEFAULT,
+                        0))
                 .compose(called -> moves.get());
     }
 
@@ -168,34 +200,20 @@ public final class RecordingShards implements DataShards {
     }
 
     @Override
-    public Future<Map<Long, Stats>> stats(int shard, List<QueueId> queues) {
+    public Future<Map<Long, Report>> stats(int shard, List<QueueId> queues) {
         if (failing) {
             return Future.failedFuture("shard has no leader");
         }
-        TreeMap<String, Long> dropped = new TreeMap<>(Map.of("expired", 5L));
-        Stats same = new Stats(
-                20,
-                14,
-                3,
-                1,
-                2,
-                1,
-                400,
-                50,
-                1,
-                6,
-                7,
-                dropped,
-                1.5,
-                2.5,
-                false,
-                List.of(new Lane(7, 50, 2, 1)),
-                new RedriveProgress("paid", 100, 1_000, 2, 5, redriveState));
+        QueueDetails details = new QueueDetails(
+                new QueueStats(20, 14, 3, 1, 2, 1, 400, 50, 1, 6, new QueueCounters(5, 0, 0, 0, 0, 7, 0)),
+                List.of(new QueueDetails.Lane(7, 50, 2, 1)),
+                new RedriveStatus("paid", 100, 1_000, 2, 5, redriveState));
+        Report same = new Report(details, 1.5, 2.5, false);
         return Future.succeededFuture(queues.stream().collect(Collectors.toMap(QueueId::queueId, queue -> same)));
     }
 
     @Override
-    public Future<Long> redrive(int shard, long tenantId, long groupId, Redrive redrive) {
+    public Future<Long> redrive(int shard, long tenantId, long groupId, RedriveCommand redrive) {
         calls.add(new Call(
                 "redrive",
                 shard,
@@ -210,7 +228,7 @@ public final class RecordingShards implements DataShards {
     }
 
     @Override
-    public Future<Long> pick(int shard, long tenantId, long groupId, Pick pick) {
+    public Future<Long> pick(int shard, long tenantId, long groupId, PickMessagesCommand pick) {
         String what = (pick.discard() ? "discard " : "send back ") + pick.positions();
         calls.add(new Call(
                 what, shard, tenantId, groupId, 0, pick.queueId(), "", QueueOptions.DEFAULT, pick.toQueueId()));
@@ -218,10 +236,11 @@ public final class RecordingShards implements DataShards {
     }
 
     @Override
-    public Future<List<Subscription>> subscriptions(int shard, long groupId, long queueId, String after, int most) {
-        List<Subscription> all = List.of(
-                new Subscription("audit", "#", true, false, 0, 9, 900, 80, 0, 4),
-                new Subscription("billing", "orders.#", true, false, 2, 1, 100, 70, 3, 0));
+    public Future<List<SubscriptionStats>> subscriptions(
+            int shard, long groupId, long queueId, String after, int most) {
+        List<SubscriptionStats> all = List.of(
+                new SubscriptionStats("audit", "#", true, false, 0, 9, 900, 80, 0, 4),
+                new SubscriptionStats("billing", "orders.#", true, false, 2, 1, 100, 70, 3, 0));
         return Future.succeededFuture(all.stream()
                 .filter(subscription -> subscription.name().compareTo(after) > 0)
                 .limit(most)
@@ -250,11 +269,11 @@ public final class RecordingShards implements DataShards {
     }
 
     @Override
-    public Future<Peeked> peek(int shard, Peek peek) {
+    public Future<PeekedMessages> peek(int shard, Peek peek) {
         ByteBuf content = Unpooled.buffer();
         MessageWriter.write(stored, content);
         ByteBuffer shown = peek.content() ? content.nioBuffer() : ByteBuffer.allocate(0);
-        return Future.succeededFuture(
-                new Peeked(List.of(new StoredMessage(7, 2, 1, 1_000, 0, shown.remaining(), DEAD_LETTER, shown)), 7));
+        return Future.succeededFuture(new PeekedMessages(
+                List.of(new InspectedMessage(7, 2, 1, 1_000, 0, shown.remaining(), DEAD_LETTER, shown)), 7));
     }
 }

@@ -3,11 +3,11 @@ package io.sluice.tenantmanager.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.AdminServer.Answer;
 import io.sluice.tenantmanager.fakes.MemoryLog;
 import io.sluice.tenantmanager.fakes.RecordingShards;
-import io.sluice.tenantmanager.spi.DataShards.Moved;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -176,9 +176,9 @@ class ReconcilerIT {
         try (AdminServer server = new AdminServer(vertx, new MemoryLog())) {
             server.put("/tenants/acme", BODY);
             server.asynchronous();
-            BlockingQueue<Promise<Moved>> asked = new LinkedBlockingQueue<>();
+            BlockingQueue<Promise<MoveProgress>> asked = new LinkedBlockingQueue<>();
             server.shards.answerMoves(() -> {
-                Promise<Moved> answer = Promise.promise();
+                Promise<MoveProgress> answer = Promise.promise();
                 asked.add(answer);
                 return answer.future();
             });
@@ -192,8 +192,8 @@ class ReconcilerIT {
             assertThat(server.shards.calls("defineQueue"))
                     .extracting(RecordingShards.Call::name, RecordingShards.Call::shard)
                     .containsExactly(tuple("new", 0), tuple("late", 0));
-            asked.take().complete(new Moved(false, ""));
-            asked.take().complete(new Moved(true, ""));
+            asked.take().complete(new MoveProgress(MoveProgress.State.WORKING, ""));
+            asked.take().complete(new MoveProgress(MoveProgress.State.ADOPTED, ""));
             awaitNothingPending(server);
             assertThat(server.shards.calls("leaveGroup")).hasSize(1);
         }
@@ -203,7 +203,8 @@ class ReconcilerIT {
     void aMoveThatTheShardsCallOffIsAnsweredSo(Vertx vertx) throws Exception {
         try (AdminServer server = new AdminServer(vertx, new MemoryLog())) {
             server.put("/tenants/acme", BODY);
-            server.shards.answerMoves(() -> Future.succeededFuture(new Moved(true, "shard 3 is full")));
+            server.shards.answerMoves(
+                    () -> Future.succeededFuture(new MoveProgress(MoveProgress.State.CALLED_OFF, "shard 3 is full")));
             Answer answer = server.post("/tenants/acme/groups/orders/move", "{'shard':3}");
             assertThat(answer.status()).isEqualTo(503);
             assertThat(answer.json().getString("detail")).contains("stays in shard 0", "/v1/audit");

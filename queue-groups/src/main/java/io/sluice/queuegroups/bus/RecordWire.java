@@ -1,0 +1,33 @@
+package io.sluice.queuegroups.bus;
+
+import io.sluice.queuegroups.api.MoveProgress;
+import io.sluice.queuegroups.api.MoveStatus;
+import io.sluice.queuegroups.api.PeekedMessages;
+import io.vertx.core.buffer.Buffer;
+
+/** A record as a message between nodes: {@code u8 version}, then its {@link RecordLayout}. Immutable. */
+final class RecordWire<T> implements LocalCodec.WireForm<T> {
+    static final RecordWire<LoopReport> LOOP_REPORT = new RecordWire<>(LoopReport.class);
+    static final RecordWire<MoveStatus> MOVE_STATUS = new RecordWire<>(MoveStatus.class);
+    static final RecordWire<MoveProgress> MOVE_PROGRESS = new RecordWire<>(MoveProgress.class);
+    static final RecordWire<PeekedMessages> PEEKED = new RecordWire<>(PeekedMessages.class, "next", "messages");
+
+    private static final byte VERSION = 1;
+
+    private final RecordLayout<T> layout;
+
+    RecordWire(Class<T> type, String... order) {
+        this.layout = new RecordLayout<>(type, order);
+    }
+
+    @Override
+    public void write(Buffer target, T value) {
+        layout.write(target.appendByte(VERSION), value);
+    }
+
+    @Override
+    public T read(Buffer source, int position) {
+        CommandWire.requireVersion(source.getByte(position), VERSION);
+        return layout.read(new WireCursor(source, position + 1));
+    }
+}
