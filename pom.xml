@@ -75,6 +75,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <aws.version>2.59.7</aws.version>
     <lz4.version>1.13.0</lz4.version>
+    <artemis.version>2.56.0</artemis.version>
     <picocli.version>4.7.7</picocli.version>
     <lit-html.version>3.3.2</lit-html.version>
     <uplot.version>1.6.30</uplot.version>
@@ -547,6 +548,26 @@
         <groupId>at.yawk.lz4</groupId>
         <artifactId>lz4-java</artifactId>
         <version>${lz4.version}</version>
+      </dependency>
+      <!-- The reference for selectors, in tests only. -->
+      <dependency>
+        <groupId>org.apache.artemis</groupId>
+        <artifactId>artemis-selector</artifactId>
+        <version>${artemis.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>commons-beanutils</groupId>
+            <artifactId>commons-beanutils</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>commons-logging</groupId>
+            <artifactId>commons-logging</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>io.netty</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <!-- With the plainest of its HTTP clients: another one brings a second Netty. -->
       <dependency>

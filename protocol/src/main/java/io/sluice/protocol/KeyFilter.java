@@ -56,4 +56,21 @@ public final class KeyFilter {
     public static boolean isAnyWord(String word) {
         return word.equals(ANY_WORD);
     }
+
+    /** @param words of a filter @param key empty for none */
+    public static boolean matches(List<String> words, String key) {
+        int at = key.isEmpty() ? 1 : 0;
+        for (String word : words) {
+            if (word.equals(ALL)) {
+                return true;
+            }
+            int separator = key.indexOf(SEPARATOR, at);
+            int end = separator < 0 ? key.length() : separator;
+            if (at > end || !(isAnyWord(word) || end - at == word.length() && key.startsWith(word, at))) {
+                return false;
+            }
+            at = end + 1;
+        }
+        return at > key.length();
+    }
 }

@@ -44,8 +44,14 @@ final class MachinePurityTest {
                                 && !resideInAnyPackage(
                                                 "io.sluice.queuegroups.machine..",
                                                 "io.sluice.queuegroups.api..",
-                                                "io.sluice.protocol")
+                                                "io.sluice.protocol",
+                                                "io.sluice.protocol.selector")
                                         .test(type))));
+    }
+
+    @Test
+    void machineParsesNoXml() {
+        Ours.obey(noMachine().should().dependOnClassesThat().haveSimpleName("XmlMatcher"));
     }
 
     @Test

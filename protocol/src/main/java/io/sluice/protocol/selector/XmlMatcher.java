@@ -1,0 +1,60 @@
+package io.sluice.protocol.selector;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import javax.xml.XMLConstants;
+import javax.xml.parsers.ParserConfigurationException;
+import javax.xml.parsers.SAXParser;
+import javax.xml.parsers.SAXParserFactory;
+import org.xml.sax.SAXException;
+
+/**
+ * Evaluates the XPATH conditions of selectors on message bodies. It uses the JDK's XML parser, so no replica may.
+ *
+ * <p><em>Invariants:</em> a DOCTYPE ends the parse, so a body can define no entity and name no file or address.
+ * <em>Confined to:</em> one thread at a time. The parser remembers all names: do not keep a matcher for long.
+ */
+public final class XmlMatcher {
+    public static final int MAX_BODY_BYTES = 256 << 10;
+
+    private static final String MAX_ATTRIBUTES = "200";
+
+    private final SAXParser parser;
+
+    /** UNDECIDED: the body is not XML, or a limit was exceeded. */
+    public enum Result {
+        MATCH,
+        NO_MATCH,
+        UNDECIDED
+    }
+
+    public XmlMatcher() {
+        try {
+            SAXParserFactory factory = SAXParserFactory.newDefaultInstance();
+            factory.setFeature(XMLConstants.FEATURE_SECURE_PROCESSING, true);
+            factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
+            parser = factory.newSAXParser();
+            parser.setProperty(XMLConstants.ACCESS_EXTERNAL_DTD, "");
+            parser.setProperty("jdk.xml.elementAttributeLimit", MAX_ATTRIBUTES);
+        } catch (ParserConfigurationException | SAXException e) {
+            throw new IllegalStateException("the JDK's XML parser cannot be secured", e);
+        }
+    }
+
+    /** @param body not compressed */
+    public Result match(Selector selector, byte[] body) {
+        if (body.length > MAX_BODY_BYTES) {
+            return Result.UNDECIDED;
+        }
+        XmlDocument document = new XmlDocument();
+        try {
+            parser.parse(new ByteArrayInputStream(body), document);
+        } catch (SAXException | IOException | RuntimeException e) {
+            // The parser answers some damaged documents with unchecked exceptions.
+            return Result.UNDECIDED;
+        }
+        XpathEvaluator evaluator = new XpathEvaluator(document);
+        boolean matches = selector.paths().stream().allMatch(evaluator::holds);
+        return evaluator.isOverrun() ? Result.UNDECIDED : matches ? Result.MATCH : Result.NO_MATCH;
+    }
+}
