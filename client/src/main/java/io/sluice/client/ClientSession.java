@@ -1,12 +1,16 @@
 package io.sluice.client;
 
+import io.sluice.protocol.Durability;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.Close;
 import io.sluice.protocol.frame.Connected;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.GoAway;
+import io.sluice.protocol.frame.GroupDurability;
 import io.sluice.protocol.frame.Heartbeat;
+import io.sluice.protocol.frame.Replied;
+import io.sluice.protocol.frame.RepliesOpened;
 import io.sluice.protocol.frame.Throttled;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
@@ -16,6 +20,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +47,8 @@ final class ClientSession {
     private final NodeRotation endpoints;
     private final JitteredBackoff backoff;
     private final Router router = new Router();
+    private final ReplyChannel replies = new ReplyChannel(this);
+    private final Map<String, Durability> durabilities = new ConcurrentHashMap<>();
     private final Set<Channel> channels = new LinkedHashSet<>();
     private final Map<Integer, PendingRequest> requests = new HashMap<>();
     private final Promise<Void> firstConnection = Promise.promise();
@@ -66,6 +73,7 @@ final class ClientSession {
         this.callbacks = callbacks;
         this.dialer = new Dialer(vertx, loop, options);
         this.key = options.key();
+        channels.add(replies);
         this.endpoints = new NodeRotation(options.seeds());
         this.backoff = new JitteredBackoff(
                 options.minBackoffMs(),
@@ -118,6 +126,22 @@ final class ClientSession {
 
     void later(long delayMs, Runnable task) {
         vertx.setTimer(Math.max(1, delayMs), id -> task.run());
+    }
+
+    /** As {@link #later}; returns a way to cancel it. */
+    Runnable timer(long delayMs, Runnable task) {
+        long id = vertx.setTimer(delayMs, fired -> task.run());
+        return () -> vertx.cancelTimer(id);
+    }
+
+    /** Any thread. */
+    ReplyChannel replies() {
+        return replies;
+    }
+
+    /** Any thread: what the server last said of the group. */
+    Durability durability(String group) {
+        return durabilities.getOrDefault(group, Durability.UNKNOWN);
     }
 
     void register(Channel channel) {
@@ -279,6 +303,10 @@ final class ClientSession {
             case SUBSCRIBED -> answered(((io.sluice.protocol.frame.Subscribed) frame).requestId(), frame);
             case RECEIVED -> answered(((io.sluice.protocol.frame.Received) frame).requestId(), frame);
             case RECEIPTS_SETTLED -> answered(((io.sluice.protocol.frame.ReceiptsSettled) frame).requestId(), frame);
+            case REPLIES_OPENED -> answered(((RepliesOpened) frame).requestId(), frame);
+            case REPLIED -> replies.replied((Replied) frame);
+            case DURABILITY ->
+                durabilities.put(((GroupDurability) frame).group(), ((GroupDurability) frame).durability());
             case ERROR -> refused((Failure) frame);
             case GOAWAY -> goAway((GoAway) frame);
             case THROTTLED -> throttled((Throttled) frame);

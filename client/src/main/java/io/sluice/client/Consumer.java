@@ -193,6 +193,10 @@ public final class Consumer implements AutoCloseable {
         }
     }
 
+    ReplyChannel replies() {
+        return session.replies();
+    }
+
     int maxBodyBytes() {
         return session.options().maxBodyBytes();
     }

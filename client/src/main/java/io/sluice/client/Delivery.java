@@ -1,10 +1,12 @@
 package io.sluice.client;
 
 import io.sluice.protocol.DeadLetter;
+import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageReader;
 import io.sluice.protocol.frame.Nack;
 import io.sluice.protocol.frame.Nack.Outcome;
+import io.sluice.protocol.frame.SendReply;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -100,6 +102,16 @@ public final class Delivery {
     /** Number of this delivery to its consumer. */
     public long tag() {
         return tag;
+    }
+
+    /**
+     * Answers a request, at most once and without blocking. This does not ack the request. If the server refuses the
+     * reply, the client's listener is told.
+     *
+     * @throws IllegalArgumentException if this message has no header {@code reply-to}
+     */
+    public void reply(Message reply) {
+        consumer.replies().reply(headers().get(SendReply.HEADER), reply);
     }
 
     /** The message is done. */

@@ -5,7 +5,10 @@ import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.Names;
 import io.sluice.protocol.frame.Publish;
+import io.sluice.protocol.frame.SendReply;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +68,36 @@ public final class Publisher implements AutoCloseable {
     public Transaction transaction() {
         int most = Math.min(Publish.MAX_SECTIONS, options.windowMessages());
         return new Transaction(this, most, Math.max(1, session.maxMessageBytes() / 2));
+    }
+
+    /**
+     * Publishes a request, and completes with the first reply. Never blocks. Dependents run on the client's event loop
+     * and must not block.
+     *
+     * @return fails with {@link TimeoutException} if no reply comes in time, with {@link PublishRejectedException} if
+     *     the request is rejected, and with {@link SluiceException} if the connection ends first
+     */
+    public CompletableFuture<ReplyMessage> request(String queue, Message message, long timeoutMs) {
+        return requestMany(queue, message, 1, timeoutMs)
+                .thenCompose(replies -> replies.isEmpty()
+                        ? CompletableFuture.failedFuture(
+                                new TimeoutException("no reply from " + queue + " within " + timeoutMs + " ms"))
+                        : CompletableFuture.completedFuture(replies.get(0)));
+    }
+
+    /** As {@link #request}, but completes with {@code count} replies, or with fewer or none when the time is over. */
+    public CompletableFuture<List<ReplyMessage>> requestMany(String queue, Message message, int count, long timeoutMs) {
+        Message toSend = compressed(message);
+        return session.replies()
+                .ask(
+                        count,
+                        timeoutMs,
+                        (address, callback) -> publish(queue, toSend.withHeader(SendReply.HEADER, address), callback));
+    }
+
+    /** As {@link #requestMany}, with all replies that come in the time, up to 10,000. */
+    public CompletableFuture<List<ReplyMessage>> requestAll(String queue, Message message, long timeoutMs) {
+        return requestMany(queue, message, ReplyChannel.MOST_REPLIES, timeoutMs);
     }
 
     Message compressed(Message message) {

@@ -1,6 +1,8 @@
 package io.sluice.client;
 
+import io.sluice.protocol.Durability;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Message;
 import io.sluice.protocol.Names;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.SubscriptionSpec;
@@ -181,6 +183,23 @@ public final class SluiceClient implements AutoCloseable {
         CompletableFuture<Void> used = new CompletableFuture<>();
         session.useKey(key).future().onComplete(used::complete, used::completeExceptionally);
         await(used, 2 * options.connectTimeoutMs(), "no connection with the new key");
+    }
+
+    /**
+     * What a confirm means in a group that this client publishes to or consumes. It follows changes of the group's
+     * storage, and is {@link Durability#UNKNOWN} for other groups.
+     */
+    public Durability durability(String group) {
+        return session.durability(group);
+    }
+
+    /**
+     * As {@link Delivery#reply}, for a request that was pulled or passed on.
+     *
+     * @param address the request's header {@code reply-to}
+     */
+    public void reply(String address, Message reply) {
+        session.replies().reply(address, reply);
     }
 
     private void await(CompletableFuture<Void> future, long timeoutMs, String late) {

@@ -79,7 +79,7 @@ final class BinaryLink implements ClientLink {
         int before = buffer.readableBytes();
         encoder.accept(frame, buffer);
         int bytes = buffer.readableBytes() - before;
-        if (frame.type() == FrameType.DELIVER) {
+        if (frame.type() == FrameType.DELIVER || frame.type() == FrameType.REPLIED) {
             outflow.deliver(bytes);
         } else {
             outflow.answer(bytes);

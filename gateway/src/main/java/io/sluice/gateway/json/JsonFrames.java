@@ -12,6 +12,7 @@ import io.sluice.protocol.frame.Deliver;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.GoAway;
+import io.sluice.protocol.frame.GroupDurability;
 import io.sluice.protocol.frame.ReceiptsSettled;
 import io.sluice.protocol.frame.Received;
 import io.sluice.protocol.frame.Settled;
@@ -85,6 +86,11 @@ final class JsonFrames {
             return refused("unsubscribed", null, closed.code(), closed.message())
                     .put("consumer", closed.handle());
         }
+        if (frame instanceof GroupDurability told) {
+            return op("durability", null)
+                    .put("group", told.group())
+                    .put("durability", told.durability().label());
+        }
         if (frame instanceof GoAway goAway) {
             return refused("goaway", null, goAway.code(), goAway.message())
                     .put("endpoints", new JsonArray(goAway.endpoints()));
@@ -147,7 +153,7 @@ final class JsonFrames {
                 .put("timestampMs", letter.timestampMs());
     }
 
-    private static void message(ByteBuffer messages, int position, JsonObject json) {
+    static void message(ByteBuffer messages, int position, JsonObject json) {
         int flags = MessageFormat.flags(messages, position);
         if ((flags & MessageFormat.HAS_KEY) != 0) {
             json.put("key", MessageFormat.key(messages, position));

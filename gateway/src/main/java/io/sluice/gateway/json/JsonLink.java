@@ -17,6 +17,8 @@ import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.ReceiptsSettled;
 import io.sluice.protocol.frame.Received;
+import io.sluice.protocol.frame.Replied;
+import io.sluice.protocol.frame.RepliesOpened;
 import io.sluice.protocol.frame.Subscribed;
 import io.vertx.core.json.JsonObject;
 import it.unimi.dsi.fastutil.ints.Int2ObjectOpenHashMap;
@@ -86,6 +88,8 @@ final class JsonLink implements ClientLink, HeldPublishers.Answers {
             case DELIVER -> deliver((Deliver) frame);
             case RECEIVED -> received((Received) frame);
             case RECEIPTS_SETTLED -> receiptsSettled((ReceiptsSettled) frame);
+            case REPLIES_OPENED -> write(JsonReplies.opened((RepliesOpened) frame, ids));
+            case REPLIED -> write(JsonReplies.replied((Replied) frame), outflow::deliver);
             case ERROR -> failure((Failure) frame);
             default -> write(JsonFrames.toJson(frame));
         }

@@ -44,6 +44,7 @@ final class JsonRequests implements WireReceiver {
     private final HeldPublishers publishers;
     private final JsonRequestIds ids;
     private final JsonPulls pulls;
+    private final JsonReplies replies;
     private final LinkMeters meters;
     private final MessagePace pace;
     private boolean connected;
@@ -59,6 +60,7 @@ final class JsonRequests implements WireReceiver {
         this.link = link;
         this.publishers = publishers;
         this.ids = ids;
+        this.replies = new JsonReplies(connection, ids);
         this.pulls = new JsonPulls(connection, ids);
         this.meters = meters;
         this.pace = pace;
@@ -123,12 +125,14 @@ final class JsonRequests implements WireReceiver {
             case "receive" -> pulls.receive(fields);
             case "cancelReceive" -> pulls.cancel(fields);
             case "settleReceipts" -> pulls.settle(fields);
+            case "openReplies" -> replies.open(fields);
+            case "reply" -> replies.reply(fields);
             case "heartbeat" -> heartbeat(fields);
             case "close" -> connection.accept(new Close());
             default ->
                 fields.fail("there is no such op; there are connect, openProducer, publish, closeProducer, subscribe,"
                         + " resumeConsumer, ack, nack, unsubscribe, receive, cancelReceive, settleReceipts, heartbeat"
-                        + " and close");
+                        + ", openReplies, reply and close");
         }
     }
 
@@ -146,7 +150,10 @@ final class JsonRequests implements WireReceiver {
         Connect connect = new Connect(
                 Connect.VERSION,
                 Connect.VERSION,
-                (resumable ? Features.SETTLED : 0) | Features.SUBSCRIPTION_OPTIONS,
+                (resumable ? Features.SETTLED : 0)
+                        | Features.REPLIES
+                        | (fields.flag("durability", false) ? Features.DURABILITY : 0)
+                        | Features.SUBSCRIPTION_OPTIONS,
                 heartbeatMs,
                 fields.required("tenant"),
                 fields.required("key"),

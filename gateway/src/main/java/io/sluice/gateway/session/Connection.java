@@ -398,4 +398,10 @@ final class Connection implements ClientConnection {
             session.tenantChanged();
         }
     }
+
+    void memoryLost(int twin) {
+        if (session != null && state == State.OPEN) {
+            session.memoryLost(twin);
+        }
+    }
 }

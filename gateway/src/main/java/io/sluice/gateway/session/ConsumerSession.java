@@ -160,10 +160,15 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
      */
     private boolean isCurrent(int epoch) {
         if (state == State.ACTIVE && epoch > settles.epoch()) {
-            scope.link.send(new ConsumerClosed(handle, ErrorCode.UNAVAILABLE, GIVEN_UP));
-            end(0, false);
+            giveUp(GIVEN_UP);
         }
         return state == State.ACTIVE && epoch == settles.epoch();
+    }
+
+    /** Ends it from this side; the client subscribes again. */
+    void giveUp(String reason) {
+        scope.link.send(new ConsumerClosed(handle, ErrorCode.UNAVAILABLE, reason));
+        end(0, false);
     }
 
     private void delivered(ShardEvent.Delivered delivered) {

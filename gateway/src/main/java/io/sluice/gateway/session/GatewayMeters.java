@@ -24,6 +24,8 @@ public final class GatewayMeters {
     private final Counter displacedConnections;
     final Counter refusedConnections;
     final Counter badFrames;
+    final Counter sentReplies;
+    final Counter deliveredReplies;
     final Counter stalledConnections;
 
     public GatewayMeters(Meters meters) {
@@ -35,6 +37,8 @@ public final class GatewayMeters {
                 "Sockets without a session that were closed to make room for new ones");
         refusedConnections = meters.counter(
                 "gateway.connections.refused", "Deprecated: displaced sockets, and logins without room on the node");
+        sentReplies = meters.counter("gateway.replies.sent", "Replies taken from clients");
+        deliveredReplies = meters.counter("gateway.replies.delivered", "Replies written to the clients that asked");
         badFrames = meters.counter("gateway.frames.bad", "Connections closed for what they sent");
         stalledConnections = meters.counter(
                 "gateway.connections.stalled", "Connections closed because the client was silent or did not read");

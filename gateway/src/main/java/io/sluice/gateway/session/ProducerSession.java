@@ -369,7 +369,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
     }
 
     /** Ends it from this side. The client learns outcomes that it has not received when it opens the producer again. */
-    private void close(ErrorCode code, String message) {
+    void close(ErrorCode code, String message) {
         if (state == State.OPEN || state == State.CLOSING) {
             log.flush();
             scope.link.send(new ProducerClosed(handle, code, message));

@@ -12,10 +12,12 @@ import io.sluice.protocol.frame.CloseProducer;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.Nack;
 import io.sluice.protocol.frame.OpenProducer;
+import io.sluice.protocol.frame.OpenReplies;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.PublishCredit;
 import io.sluice.protocol.frame.Receive;
 import io.sluice.protocol.frame.ResumeConsumer;
+import io.sluice.protocol.frame.SendReply;
 import io.sluice.protocol.frame.SetPrefetch;
 import io.sluice.protocol.frame.SettleReceipts;
 import io.sluice.protocol.frame.Subscribe;
@@ -50,6 +52,8 @@ final class Session {
     private final Handles<ProducerSession> producers = new Handles<>(this::nextHandle);
     private final Handles<ConsumerSession> consumers = new Handles<>(this::nextHandle);
     private final PullSession pulls;
+    private final ReplySession replies;
+    private final DurabilityNotices durabilities;
     private int lastHandle;
 
     /** @param earlierOrigin packed, of the loop that the connection was on which this one continues, or null */
@@ -57,6 +61,8 @@ final class Session {
         this.scope = scope;
         this.earlierOrigin = earlierOrigin;
         this.pulls = new PullSession(scope);
+        this.replies = new ReplySession(scope);
+        this.durabilities = new DurabilityNotices(scope);
     }
 
     private int nextHandle() {
@@ -77,6 +83,8 @@ final class Session {
             case RECEIVE -> receive((Receive) frame);
             case SETTLE_RECEIPTS -> pulls.settle((SettleReceipts) frame);
             case CANCEL_RECEIVE -> pulls.cancel(((CancelReceive) frame).requestId());
+            case OPEN_REPLIES -> replies.open((OpenReplies) frame);
+            case REPLY -> replies.send((SendReply) frame);
             default -> scope.violated(frame.type() + " is not for this side or not for this moment");
         }
     }
@@ -99,6 +107,7 @@ final class Session {
             String message = "key " + scope.principal.keyName() + " may not publish in queue group " + group.name();
             scope.refuse(open.requestId(), ErrorCode.FORBIDDEN, message);
         } else {
+            durabilities.tell(group);
             producers.opening(new ProducerSession(scope, producers, open, group));
         }
     }
@@ -189,6 +198,7 @@ final class Session {
             scope.refuse(requestId, ErrorCode.NOT_FOUND, "there is no queue " + address);
             return null;
         }
+        durabilities.tell(group);
         return new QueueRef(parsed.group(), parsed.queue(), group.shard(), group.groupId(), queue.queueId());
     }
 
@@ -277,7 +287,23 @@ final class Session {
         return name.length() <= Names.MAX_CHARS ? name : name.substring(0, Names.MAX_CHARS) + "…";
     }
 
+    /** Closes what the twin no longer knows. Idle clients would else learn of it only by a failure. */
+    void memoryLost(int twin) {
+        String reason = "the queue group is in memory, and lost its messages with its leader; open it again";
+        for (ProducerSession producer : producers.open()) {
+            if (producer.route().shard() == twin) {
+                producer.close(ErrorCode.UNAVAILABLE, reason);
+            }
+        }
+        for (ConsumerSession consumer : consumers.open()) {
+            if (consumer.route().shard() == twin) {
+                consumer.giveUp(reason);
+            }
+        }
+    }
+
     void tenantChanged() {
+        durabilities.tenantChanged();
         producers.open().forEach(producer -> producer.closeIfReplaced(group(producer.route().group)));
     }
 
@@ -342,5 +368,6 @@ final class Session {
         consumers.open().forEach(consumer -> consumer.end(graceMs, crashed));
         consumers.opening().forEach(consumer -> consumer.end(0, false));
         pulls.end();
+        replies.end();
     }
 }

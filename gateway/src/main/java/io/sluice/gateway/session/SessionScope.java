@@ -26,6 +26,7 @@ final class SessionScope {
     final ConsumerIds consumerIds;
     final Rate published;
     final Rate delivered;
+    final boolean wantsDurability;
     private final Consumer<Refusal> fatal;
     private final boolean wantsSettled;
     private int toldPublishEpisode;
@@ -44,6 +45,7 @@ final class SessionScope {
         this.published = new Rate(nowNs);
         this.delivered = new Rate(nowNs);
         this.fatal = fatal;
+        this.wantsDurability = (opened.connected().features() & Features.DURABILITY) != 0;
         this.wantsSettled = (opened.connected().features() & Features.SETTLED) != 0;
     }
 

@@ -13,6 +13,7 @@ import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.TenantChange;
 import it.unimi.dsi.fastutil.ints.Int2ObjectOpenHashMap;
 import java.util.List;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -29,6 +30,7 @@ public final class ShardLink {
     private final ConsumerProbe consumerProbe;
     private final Routes routes;
     private final Int2ObjectOpenHashMap<Sharing> sharing = new Int2ObjectOpenHashMap<>();
+    private IntConsumer memoryLost = shard -> {};
 
     /**
      * Call it on the loop.
@@ -53,6 +55,8 @@ public final class ShardLink {
             consumerProbe.askAll(regained.shard());
         } else if (events.size() == 1 && events.get(0) instanceof ShardEvent.SharingChanged changed) {
             sharing.put(changed.shard(), changed.sharing());
+        } else if (events.size() == 1 && events.get(0) instanceof ShardEvent.MemoryLost lost) {
+            memoryLost.accept(lost.shard());
         } else {
             senders.dispatch(events);
         }
@@ -62,6 +66,20 @@ public final class ShardLink {
         timers.after(RetransmissionQueue.SWEEP_MS, this::sweep);
         retransmissions.sweep();
         consumerProbe.sweep();
+    }
+
+    /** @param listener told of a twin that has forgotten its messages, producers and consumers */
+    public void whenMemoryLost(IntConsumer listener) {
+        memoryLost = listener;
+    }
+
+    /** Sends a reply to a connection of any loop. Returns false if too many are on their way there. */
+    public boolean reply(long toOrigin, long tenantId, ShardEvent.Delivered reply) {
+        if (toOrigin != origin().pack()) {
+            return port.reply(toOrigin, tenantId, reply);
+        }
+        senders.dispatch(List.of(reply));
+        return true;
     }
 
     public void send(int shard, ShardCommand command) {

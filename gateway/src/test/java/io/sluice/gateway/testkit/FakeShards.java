@@ -281,6 +281,11 @@ public final class FakeShards implements ShardRouter {
         }
 
         @Override
+        public boolean reply(long toOrigin, long tenantId, ShardEvent.Delivered reply) {
+            throw new UnsupportedOperationException("these shards carry nothing between loops");
+        }
+
+        @Override
         public void ask(int shard, List<ConsumerAsk> questions) {
             synchronized (FakeShards.this) {
                 asks++;

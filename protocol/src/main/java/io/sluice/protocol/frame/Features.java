@@ -11,8 +11,14 @@ public final class Features {
     /** SUBSCRIBE and RECEIVE may have options, UNSUBSCRIBE may delete, and a PUBLISH may be mandatory. */
     public static final long SUBSCRIPTION_OPTIONS = 4;
 
+    /** The server takes {@link OpenReplies} and {@link SendReply}. */
+    public static final long REPLIES = 1024;
+
+    /** The server sends {@link GroupDurability}. */
+    public static final long DURABILITY = 2048;
+
     /** The bits that each format version brought, from version 1 on. */
-    private static final long[] BROUGHT = {SETTLED | LZ4, 0, SUBSCRIPTION_OPTIONS};
+    private static final long[] BROUGHT = {SETTLED | LZ4, 0, REPLIES | DURABILITY | SUBSCRIPTION_OPTIONS};
 
     private Features() {}
 

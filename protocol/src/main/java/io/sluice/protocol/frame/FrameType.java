@@ -20,6 +20,8 @@ public enum FrameType {
     SETTLE_RECEIPTS(13, Sender.CLIENT, SettleReceipts::read),
     CANCEL_RECEIVE(14, Sender.CLIENT, CancelReceive::read),
 
+    OPEN_REPLIES(24, Sender.CLIENT, OpenReplies::read),
+    REPLY(25, Sender.CLIENT, SendReply::read),
     HEARTBEAT(48, Sender.BOTH, in -> new Heartbeat()),
 
     CONNECTED(64, Sender.SERVER, Connected::read),
@@ -37,7 +39,10 @@ public enum FrameType {
     GOAWAY(76, Sender.SERVER, GoAway::read),
     CLOSED(77, Sender.SERVER, in -> new Closed()),
     RECEIVED(78, Sender.SERVER, Received::read),
-    RECEIPTS_SETTLED(79, Sender.SERVER, ReceiptsSettled::read);
+    RECEIPTS_SETTLED(79, Sender.SERVER, ReceiptsSettled::read),
+    REPLIES_OPENED(88, Sender.SERVER, RepliesOpened::read),
+    REPLIED(89, Sender.SERVER, Replied::read),
+    DURABILITY(90, Sender.SERVER, GroupDurability::read);
 
     /** A peer that does not know a type with this bit set skips the frame; any other unknown type is an error. */
     public static final int SKIPPABLE = 0x80;

@@ -2,6 +2,7 @@ package io.sluice.protocol.frame;
 
 import io.sluice.protocol.DeadLetter;
 import io.sluice.protocol.DeadLetterReason;
+import io.sluice.protocol.Durability;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
@@ -49,6 +50,8 @@ final class SampleFrames {
                 new SettleReceipts(
                         u31(), SettleReceipts.Action.values()[random.nextInt(5)], u31(), List.of(bytes(), bytes()));
             case CANCEL_RECEIVE -> new CancelReceive(u31());
+            case OPEN_REPLIES -> new OpenReplies(u31());
+            case REPLY -> new SendReply(u31(), text(), messages(1));
             case HEARTBEAT -> new Heartbeat();
             default -> ofServer(type);
         };
@@ -85,6 +88,9 @@ final class SampleFrames {
             case PRODUCER_CLOSED -> new ProducerClosed(u31(), code(), text());
             case ERROR -> new Failure(u31(), code(), text());
             case GOAWAY -> new GoAway(code(), text(), List.of(text(), text()));
+            case REPLIES_OPENED -> new RepliesOpened(u31(), text());
+            case REPLIED -> new Replied(u63(), messages(1));
+            case DURABILITY -> new GroupDurability(text(), Durability.ofWire(random.nextInt(4)));
             case CLOSED -> new Closed();
             case RECEIVED -> new Received(u31(), List.of(item(), item()));
             case RECEIPTS_SETTLED -> new ReceiptsSettled(u31(), List.of(ReceiptsSettled.State.values()));

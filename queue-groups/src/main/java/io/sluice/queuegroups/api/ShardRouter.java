@@ -62,5 +62,8 @@ public interface ShardRouter {
 
         /** Asks the shard's leader about consumers of this loop, outside of the log; the question may be lost. */
         void ask(int shard, List<ConsumerAsk> asks);
+
+        /** Sends a reply to another gateway loop, at most once. Returns false if too many are on their way there. */
+        boolean reply(long toOrigin, long tenantId, ShardEvent.Delivered reply);
     }
 }

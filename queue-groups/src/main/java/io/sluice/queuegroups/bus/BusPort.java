@@ -44,6 +44,7 @@ final class BusPort implements ShardPort {
     private final Sharing[] sharing;
     private final KeepAlives keepAlives;
     private final Contention contention;
+    private final ReplyOutbox replies;
     private final long timerId;
     private boolean flushing;
 
@@ -59,6 +60,7 @@ final class BusPort implements ShardPort {
         this.packedOrigin = origin.pack();
         this.addressOfShard = addressOfShard;
         this.events = events;
+        this.replies = new ReplyOutbox(context);
         this.contention = around.contention();
         this.shardCount = around.shards();
         int shards = ShardNumbers.COUNT;
@@ -97,6 +99,11 @@ final class BusPort implements ShardPort {
             flushing = true;
             context.runOnContext(done -> flush());
         }
+    }
+
+    @Override
+    public boolean reply(long toOrigin, long tenantId, ShardEvent.Delivered reply) {
+        return replies.send(toOrigin, tenantId, reply);
     }
 
     void close() {

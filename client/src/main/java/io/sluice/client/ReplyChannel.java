@@ -1,0 +1,235 @@
+package io.sluice.client;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Message;
+import io.sluice.protocol.MessageFormat;
+import io.sluice.protocol.MessageReader;
+import io.sluice.protocol.MessageValidator;
+import io.sluice.protocol.MessageWriter;
+import io.sluice.protocol.frame.OpenReplies;
+import io.sluice.protocol.frame.Replied;
+import io.sluice.protocol.frame.RepliesOpened;
+import io.sluice.protocol.frame.SendReply;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests of a client that wait for replies, and the replies that it sends.
+ *
+ * <p>An address ends with its connection, so requests that were published fail then. The others wait for the next one.
+ * <em>Confined to:</em> the event loop, except where a method says otherwise.
+ */
+final class ReplyChannel implements Channel {
+    static final int MOST_REPLIES = 10_000;
+    private static final int MOST_REQUESTS = 65_536;
+    private static final long MOST_TIMEOUT_MS = 86_400_000;
+
+    /** No pending request has this number, so the refusal of a reply goes to the client's listener. */
+    private static final int UNTRACKED = Integer.MAX_VALUE;
+
+    private final ClientSession session;
+    private final Map<Long, Question> questions = new LinkedHashMap<>();
+    private final MessageValidator validator = new MessageValidator(Integer.MAX_VALUE);
+    private @Nullable Link link;
+    private @Nullable String address;
+    private @Nullable SluiceException end;
+    private boolean opening;
+    private long lastNumber;
+
+    private static final class Question {
+        final CompletableFuture<List<ReplyMessage>> result = new CompletableFuture<>();
+        final List<ReplyMessage> replies = new ArrayList<>(1);
+        final BiConsumer<String, PublishCallback> publish;
+        final int wantedCount;
+        Runnable cancelTimeout = () -> {};
+
+        Question(BiConsumer<String, PublishCallback> publish, int wantedCount) {
+            this.publish = publish;
+            this.wantedCount = wantedCount;
+        }
+    }
+
+    ReplyChannel(ClientSession session) {
+        this.session = session;
+    }
+
+    /**
+     * Any thread.
+     *
+     * @param publish publishes the request with the given address
+     */
+    CompletableFuture<List<ReplyMessage>> ask(int count, long timeoutMs, BiConsumer<String, PublishCallback> publish) {
+        if (count < 1 || count > MOST_REPLIES) {
+            throw new IllegalArgumentException("count: must be 1 to " + MOST_REPLIES + ", is " + count);
+        }
+        if (timeoutMs < 1 || timeoutMs > MOST_TIMEOUT_MS) {
+            throw new IllegalArgumentException("timeoutMs: must be 1 to " + MOST_TIMEOUT_MS + ", is " + timeoutMs);
+        }
+        Question question = new Question(publish, count);
+        session.onLoop(() -> begin(question, timeoutMs));
+        if (session.callbacks().isClosed()) {
+            question.result.completeExceptionally(ClientSession.closed());
+        }
+        return question.result;
+    }
+
+    private void begin(Question question, long timeoutMs) {
+        if (end != null || questions.size() >= MOST_REQUESTS) {
+            question.result.completeExceptionally(
+                    end != null
+                            ? end
+                            : new SluiceException(
+                                    ErrorCode.THROTTLED,
+                                    MOST_REQUESTS + " requests wait for replies already; send fewer at once"));
+            return;
+        }
+        long number = ++lastNumber;
+        questions.put(number, question);
+        question.cancelTimeout = session.timer(
+                timeoutMs,
+                () -> finish(
+                        number,
+                        address != null
+                                ? null
+                                : new SluiceException(
+                                        ErrorCode.UNAVAILABLE,
+                                        "the request could not be sent within " + timeoutMs + " ms")));
+        if (address == null) {
+            open();
+        } else {
+            publish(number, question);
+        }
+    }
+
+    private void open() {
+        if (link == null || opening || questions.isEmpty()) {
+            return;
+        }
+        opening = true;
+        session.request(
+                link,
+                new PendingRequest(frame -> opened((RepliesOpened) frame), refusal -> {
+                    opening = false;
+                    failAll(new SluiceException(refusal.code(), refusal.message()));
+                }),
+                OpenReplies::new);
+    }
+
+    private void opened(RepliesOpened frame) {
+        address = frame.address();
+        new LinkedHashMap<>(questions).forEach(this::publish);
+    }
+
+    private void publish(long number, Question question) {
+        question.publish.accept(address + "." + number, (sequence, rejection) -> {
+            if (rejection != null) {
+                session.onLoop(() -> finish(number, rejection));
+            }
+        });
+    }
+
+    /** Late replies are dropped. */
+    void replied(Replied frame) {
+        Question question = questions.get(frame.number());
+        if (question == null) {
+            return;
+        }
+        try {
+            question.replies.add(read(frame.messages()));
+        } catch (DamagedBodyException damaged) {
+            session.callbacks().error(damaged);
+        }
+        if (question.replies.size() == question.wantedCount) {
+            finish(frame.number(), null);
+        }
+    }
+
+    private ReplyMessage read(ByteBuffer message) {
+        int at = message.position();
+        String problem = validator.checkOne(message, at, message.limit());
+        if (problem != null) {
+            throw new DamagedBodyException("a damaged reply: " + problem, null);
+        }
+        byte[] body = MessageReader.body(message, at);
+        if ((MessageFormat.flags(message, at) & MessageFormat.COMPRESSED_LZ4) != 0) {
+            body = BodyCodec.decompress(
+                    body,
+                    MessageFormat.uncompressedBytes(message, at),
+                    session.options().maxBodyBytes());
+        }
+        return new ReplyMessage(body, MessageFormat.key(message, at), MessageReader.headers(message, at));
+    }
+
+    private void finish(long number, @Nullable Throwable failure) {
+        Question question = questions.remove(number);
+        if (question == null) {
+            return;
+        }
+        question.cancelTimeout.run();
+        if (failure == null) {
+            question.result.complete(List.copyOf(question.replies));
+        } else {
+            question.result.completeExceptionally(failure);
+        }
+    }
+
+    private void failAll(SluiceException reason) {
+        List.copyOf(questions.keySet()).forEach(number -> finish(number, reason));
+    }
+
+    /** Any thread. */
+    void reply(@Nullable String to, Message message) {
+        if (to == null || to.length() > SendReply.MAX_ADDRESS_CHARS) {
+            throw new IllegalArgumentException("the message is no request: it has no address in its header reply-to");
+        }
+        String problem = MessageWriter.problem(message);
+        if (problem != null) {
+            throw new IllegalArgumentException(problem);
+        }
+        ByteBuffer bytes = MessageWriter.toBuffer(message);
+        if (bytes.remaining() > session.maxMessageBytes()) {
+            throw new SluiceException(
+                    ErrorCode.TOO_LARGE,
+                    "reply of " + bytes.remaining() + " bytes, the server takes at most " + session.maxMessageBytes());
+        }
+        session.onLoop(() -> {
+            if (link == null) {
+                session.callbacks()
+                        .error(new SluiceException(
+                                ErrorCode.UNAVAILABLE, "a reply was dropped: there is no connection"));
+            } else {
+                link.send(new SendReply(UNTRACKED, to, bytes));
+            }
+        });
+    }
+
+    @Override
+    public void connected(Link newLink) {
+        link = newLink;
+        open();
+    }
+
+    @Override
+    public void disconnected() {
+        if (address != null) {
+            failAll(new SluiceException(
+                    ErrorCode.UNAVAILABLE,
+                    "the connection ended before the replies came; the request may have been handled"));
+        }
+        link = null;
+        address = null;
+        opening = false;
+    }
+
+    @Override
+    public void ended(SluiceException reason) {
+        end = reason;
+        failAll(reason);
+    }
+}

@@ -1,0 +1,50 @@
+package io.sluice.gateway.session;
+
+import io.sluice.config.ShardNumbers;
+import io.sluice.protocol.Durability;
+import io.sluice.protocol.frame.GroupDurability;
+import io.sluice.tenantmanager.api.GroupView;
+import io.sluice.tenantmanager.api.TenantView;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Tells a client what confirms mean in the groups that it uses. <em>Confined to:</em> the connection's event loop. */
+final class DurabilityNotices {
+    private final SessionScope scope;
+    private final Map<String, Durability> told = new HashMap<>(0);
+
+    DurabilityNotices(SessionScope scope) {
+        this.scope = scope;
+    }
+
+    /** The client is about to use the group. */
+    void tell(GroupView group) {
+        if (scope.wantsDurability) {
+            Durability now = of(group.shard());
+            if (told.put(group.name(), now) != now) {
+                scope.link.send(new GroupDurability(group.name(), now));
+            }
+        }
+    }
+
+    /** Runs in the same turn as the change of routes, so the client hears of it before the next confirm. */
+    void tenantChanged() {
+        TenantView tenant = scope.loop.directory().tenant(scope.principal.tenantId());
+        for (String name : List.copyOf(told.keySet())) {
+            GroupView group = tenant == null ? null : tenant.groups().get(name);
+            if (group == null) {
+                told.remove(name);
+            } else {
+                tell(group);
+            }
+        }
+    }
+
+    private Durability of(int shard) {
+        if (ShardNumbers.isTwin(shard)) {
+            return Durability.MEMORY;
+        }
+        return scope.loop.directory().isReplicated(shard) ? Durability.MAJORITY : Durability.DISK;
+    }
+}

@@ -1,0 +1,118 @@
+package io.sluice.gateway.session;
+
+import io.sluice.gateway.flow.Refusal;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.frame.Failure;
+import io.sluice.protocol.frame.OpenReplies;
+import io.sluice.protocol.frame.Replied;
+import io.sluice.protocol.frame.RepliesOpened;
+import io.sluice.protocol.frame.SendReply;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.tenantmanager.api.Verdict;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replies that one session sends and receives. They pass through no queue and no log: a reply travels as a delivery
+ * from loop to loop, and its tag is the number behind the address.
+ *
+ * <p><em>Confined to:</em> the connection's event loop.
+ */
+final class ReplySession {
+    /** Written to a client that has stopped reading; further replies are dropped. */
+    private static final int MOST_UNREAD_BYTES = 4 << 20;
+
+    private final SessionScope scope;
+    private final ReplyAddresses addresses;
+    private long sender;
+    private long unreadBytes;
+
+    ReplySession(SessionScope scope) {
+        this.scope = scope;
+        this.addresses = new ReplyAddresses(scope.loop.keys(), scope.principal.tenantId());
+    }
+
+    void open(OpenReplies open) {
+        if (scope.supports(open.requestId(), open) && scope.takeOperations(open.requestId(), 1)) {
+            if (sender == 0) {
+                sender = scope.shards.senders().addSecretly(this::received);
+            }
+            scope.link.send(new RepliesOpened(
+                    open.requestId(), addresses.seal(scope.shards.origin().pack(), sender)));
+        }
+    }
+
+    void send(SendReply reply) {
+        Refusal refusal = forward(reply);
+        if (refusal == null) {
+            scope.published.add(1);
+            scope.loop.meters().sentReplies.add(1);
+        } else {
+            scope.flow.operations.charge(1);
+            scope.flow.figures.rejected(refusal.code()).add(1);
+            scope.link.send(new Failure(reply.requestId(), refusal.code(), refusal.message(), refusal.retryAfterMs()));
+        }
+    }
+
+    private @Nullable Refusal forward(SendReply reply) {
+        ReplyAddresses.Asker asker = addresses.open(reply.address());
+        if (asker == null) {
+            return Refusal.of(
+                    ErrorCode.NOT_FOUND,
+                    "that is no reply address of this tenant: use the header reply-to of the request as it is");
+        }
+        ByteBuffer message = reply.messages();
+        Refusal refusal = admit(message);
+        if (refusal != null) {
+            return refusal;
+        }
+        // A view would keep all that was read with it on the heap.
+        ByteBuffer copy = ByteBuffer.allocate(message.remaining())
+                .put(message.duplicate())
+                .flip();
+        ShardEvent.Delivered event =
+                new ShardEvent.Delivered(asker.sender(), 0, 0, asker.number(), 1, 1, 0, 0, 0, null, copy);
+        return scope.shards.reply(asker.origin(), scope.principal.tenantId(), event)
+                ? null
+                : Refusal.of(
+                        ErrorCode.THROTTLED,
+                        "too many replies are on their way to the asking client's node; send fewer at once");
+    }
+
+    private @Nullable Refusal admit(ByteBuffer message) {
+        int bytes = message.remaining();
+        String problem = scope.loop
+                .validator()
+                .check(message, message.position(), bytes, 1)
+                .problem();
+        if (problem != null) {
+            return Refusal.of(ErrorCode.BAD_FRAME, "REPLY: " + problem);
+        }
+        // A reply is not stored, so a full storage quota does not stop it.
+        if (scope.flow.gate.checkPublish(1, 0, bytes) instanceof Verdict.Refused refused
+                && refused.code() != ErrorCode.QUOTA_EXCEEDED) {
+            return Refusal.of(refused);
+        }
+        scope.flow.figures.publishedBytes.add(bytes);
+        return scope.flow.gate.takePublish(1, bytes, false) instanceof Verdict.Refused refused
+                ? Refusal.of(refused)
+                : null;
+    }
+
+    private void received(ShardEvent event) {
+        ShardEvent.Delivered reply = (ShardEvent.Delivered) event;
+        int bytes = reply.messages().remaining();
+        unreadBytes = scope.peer.writable() ? 0 : unreadBytes + bytes;
+        if (unreadBytes == 0
+                || unreadBytes <= MOST_UNREAD_BYTES
+                        && !scope.peer.memory().unsent().isShortOf(bytes)) {
+            scope.delivered.add(1);
+            scope.loop.meters().deliveredReplies.add(1);
+            scope.link.send(new Replied(reply.firstTag(), reply.messages()));
+        }
+    }
+
+    void end() {
+        scope.shards.senders().remove(sender);
+    }
+}

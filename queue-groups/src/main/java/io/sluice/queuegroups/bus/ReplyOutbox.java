@@ -1,0 +1,71 @@
+package io.sluice.queuegroups.bus;
+
+import io.sluice.queuegroups.api.Origin;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.Sharing;
+import io.vertx.core.Context;
+import io.vertx.core.eventbus.DeliveryOptions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Carries replies from one gateway loop to others, one bus message a turn for each loop and tenant.
+ *
+ * <p>The bus has no back-pressure, so each loop and tenant has a window. <em>Confined to:</em> the loop's context.
+ */
+final class ReplyOutbox {
+    static final int WINDOW_BYTES = 4 << 20;
+    private static final int REPLY_OVERHEAD_BYTES = 128;
+    private static final long RECEIPT_TIMEOUT_MS = 2_000;
+
+    private final Context context;
+    private final DeliveryOptions options = BusCodecs.forEvents().setSendTimeout(RECEIPT_TIMEOUT_MS);
+    private final Map<Way, Window> windows = new HashMap<>();
+
+    private record Way(long origin, long tenantId) {}
+
+    private static final class Window {
+        final List<ShardEvent> gathered = new ArrayList<>();
+        long gatheredBytes;
+        long untakenBytes;
+    }
+
+    ReplyOutbox(Context context) {
+        this.context = context;
+    }
+
+    /** Returns false, and drops the reply, if its window is full. */
+    boolean send(long origin, long tenantId, ShardEvent.Delivered reply) {
+        Way way = new Way(origin, tenantId);
+        Window window = windows.computeIfAbsent(way, any -> new Window());
+        if (window.untakenBytes + window.gatheredBytes >= WINDOW_BYTES) {
+            return false;
+        }
+        if (window.gathered.isEmpty()) {
+            context.runOnContext(now -> flush(way, window));
+        }
+        window.gathered.add(reply);
+        window.gatheredBytes += reply.messages().remaining() + REPLY_OVERHEAD_BYTES;
+        return true;
+    }
+
+    private void flush(Way way, Window window) {
+        // With term 0 and version 1, the batch says nothing about the shard that it names.
+        EventBatch batch = new EventBatch(way.origin, 0, 0, 1, Sharing.UNKNOWN, List.copyOf(window.gathered));
+        long bytes = window.gatheredBytes;
+        window.gathered.clear();
+        window.gatheredBytes = 0;
+        window.untakenBytes += bytes;
+        context.owner()
+                .eventBus()
+                .request(Origin.unpack(way.origin).address(), batch, options)
+                .onComplete(taken -> {
+                    window.untakenBytes -= bytes;
+                    if (window.untakenBytes + window.gatheredBytes == 0) {
+                        windows.remove(way);
+                    }
+                });
+    }
+}
