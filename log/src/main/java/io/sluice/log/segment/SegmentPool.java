@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Files for segments to come: recycled ones first, new ones of set length (sparse) made ahead of need.
  *
  * <p>New files are not filled with zeros: forcing 32 MB of them made the log's own force wait for up to 29 ms, which
- * everybody who published meanwhile felt (docs/adr/0008 has the figures).
+ * everybody who published meanwhile felt (docs/adr/0008).
  *
  * <p>*Confined to:* any thread (synchronized around the list of spares; work on files is outside).
  */
