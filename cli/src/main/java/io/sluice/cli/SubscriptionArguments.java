@@ -37,7 +37,8 @@ final class SubscriptionArguments {
     SubscriptionSpec spec(String name) {
         long expireAfterMs = Durations.toMs("--expire-after", expireAfter);
         try {
-            return new SubscriptionSpec(name, filter, false, where, StartPosition.parse(start), expireAfterMs, false);
+            return new SubscriptionSpec(
+                    name, filter, false, where, StartPosition.parse(start), expireAfterMs, false, false);
         } catch (IllegalArgumentException e) {
             throw CliException.usage("--" + e.getMessage());
         }

@@ -7,7 +7,11 @@ public enum GroupForm implements Versioned {
     /** Competing consumers share one queue; a message is released when acked, expired or dead-lettered. */
     WORK(1, 1),
     /** Each subscription gets every message that matches its filter; released when all of them are done with it. */
-    TOPIC(2, 1);
+    TOPIC(2, 1),
+    /** As a topic, but messages have offsets and stay until retention ends, so they can be read again. */
+    STREAM(3, 3),
+    /** Keeps the newest message of each key. */
+    STATE(4, 3);
 
     private final int wire;
     private final int since;

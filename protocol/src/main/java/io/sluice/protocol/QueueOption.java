@@ -14,6 +14,8 @@ public final class QueueOption<T> {
     /** The {@link FormatVersion} that brought an option. */
     private static final int V1 = 1;
 
+    private static final int V3 = 3;
+
     /** Most messages held, ready and unacked together; 0 for no bound. */
     public static final QueueOption<Long> MAX_MESSAGES = number(V1, 1, "maxMessages", 0);
 
@@ -46,7 +48,7 @@ public final class QueueOption<T> {
     /** Upper bound of that delay. */
     public static final QueueOption<Long> MAX_REDELIVERY_DELAY_MS = number(V1, 9, "maxRedeliveryDelayMs", 60_000);
 
-    /** Who gets a message. It cannot change. */
+    /** Who gets a message, and how long it is kept. */
     public static final QueueOption<GroupForm> FORM =
             new QueueOption<>(V1, 10, "form", GroupForm.class, GroupForm.WORK, GroupForm::ofLabel);
 
@@ -93,6 +95,13 @@ public final class QueueOption<T> {
     public static final QueueOption<Boolean> PAUSED =
             new QueueOption<>(V1, 21, "paused", Boolean.class, false, QueueOption::parseFlag);
 
+    /** How long a stream keeps a message, in ms; 0 for no limit. */
+    public static final QueueOption<Long> MAX_AGE_MS = number(V3, 22, "maxAgeMs", 0);
+
+    /** The durable subscription that consumers join if they name none. It is the one that a work queue has. */
+    public static final QueueOption<String> DEFAULT_SUBSCRIPTION =
+            new QueueOption<>(V3, 23, "defaultSubscription", String.class, "", Function.identity());
+
     /** Every option, by ascending tag. */
     public static final List<QueueOption<?>> ALL = List.of(
             MAX_MESSAGES,
@@ -115,7 +124,9 @@ public final class QueueOption<T> {
             PRIORITY,
             PRIORITY_AGE_MS,
             ACK_TIMEOUT_MS,
-            PAUSED);
+            PAUSED,
+            MAX_AGE_MS,
+            DEFAULT_SUBSCRIPTION);
 
     private final int since;
     private final int tag;

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param start where it begins if it is new
  * @param expireAfterMs how long a durable one stays while nobody uses it; 0 leaves that as it is, at first for ever
  * @param exclusive whether this consumer must be the only one for as long as it stays
+ * @param seek whether a subscription of a stream moves to {@code start} also if it exists
  */
 public record SubscriptionSpec(
         String name,
@@ -22,7 +23,8 @@ public record SubscriptionSpec(
         String where,
         StartPosition start,
         long expireAfterMs,
-        boolean exclusive) {
+        boolean exclusive,
+        boolean seek) {
     public static final SubscriptionSpec NONE = new SubscriptionSpec("", "", false);
 
     /** The {@link FormatVersion} that brought {@link #options}. */
@@ -32,39 +34,47 @@ public record SubscriptionSpec(
 
     /** One without {@link #options}. */
     public SubscriptionSpec(String name, String filter, boolean durable) {
-        this(name, filter, durable, "", StartPosition.DEFAULT, 0, false);
+        this(name, filter, durable, "", StartPosition.DEFAULT, 0, false, false);
     }
 
     public SubscriptionSpec withName(String value) {
-        return new SubscriptionSpec(value, filter, durable, where, start, expireAfterMs, exclusive);
+        return new SubscriptionSpec(value, filter, durable, where, start, expireAfterMs, exclusive, seek);
     }
 
     public SubscriptionSpec withFilter(String value) {
-        return new SubscriptionSpec(name, value, durable, where, start, expireAfterMs, exclusive);
+        return new SubscriptionSpec(name, value, durable, where, start, expireAfterMs, exclusive, seek);
     }
 
     public SubscriptionSpec withDurable(boolean value) {
-        return new SubscriptionSpec(name, filter, value, where, start, expireAfterMs, exclusive);
+        return new SubscriptionSpec(name, filter, value, where, start, expireAfterMs, exclusive, seek);
     }
 
     public SubscriptionSpec withWhere(String value) {
-        return new SubscriptionSpec(name, filter, durable, value, start, expireAfterMs, exclusive);
+        return new SubscriptionSpec(name, filter, durable, value, start, expireAfterMs, exclusive, seek);
     }
 
     public SubscriptionSpec withStart(StartPosition value) {
-        return new SubscriptionSpec(name, filter, durable, where, value, expireAfterMs, exclusive);
+        return new SubscriptionSpec(name, filter, durable, where, value, expireAfterMs, exclusive, seek);
     }
 
     public SubscriptionSpec withExpireAfterMs(long value) {
-        return new SubscriptionSpec(name, filter, durable, where, start, value, exclusive);
+        return new SubscriptionSpec(name, filter, durable, where, start, value, exclusive, seek);
     }
 
     public SubscriptionSpec withExclusive(boolean value) {
-        return new SubscriptionSpec(name, filter, durable, where, start, expireAfterMs, value);
+        return new SubscriptionSpec(name, filter, durable, where, start, expireAfterMs, value, seek);
+    }
+
+    public SubscriptionSpec withSeek(boolean value) {
+        return new SubscriptionSpec(name, filter, durable, where, start, expireAfterMs, exclusive, value);
     }
 
     public boolean hasOptions() {
-        return !where.isEmpty() || start.kind() != StartPosition.Kind.DEFAULT || expireAfterMs != 0 || exclusive;
+        return !where.isEmpty()
+                || start.kind() != StartPosition.Kind.DEFAULT
+                || expireAfterMs != 0
+                || exclusive
+                || seek;
     }
 
     /** Whether it says more than a name. A pull receive then makes the subscription if that does not exist. */
@@ -79,6 +89,7 @@ public record SubscriptionSpec(
         set.put("start", start.toString());
         set.put("expireAfterMs", expireAfterMs == 0 ? "" : Long.toString(expireAfterMs));
         set.put("exclusive", exclusive ? "true" : "");
+        set.put("seek", seek ? "true" : "");
         set.values().removeIf(String::isEmpty);
         return new TextMap(set).toString();
     }
@@ -92,6 +103,7 @@ public record SubscriptionSpec(
                 case "where" -> spec.withWhere(value);
                 case "start" -> spec.withStart(StartPosition.parse(value));
                 case "expireAfterMs" -> spec.withExpireAfterMs(Long.parseLong(value));
+                case "seek" -> spec.withSeek(QueueOption.parseFlag(value));
                 case "exclusive" -> spec.withExclusive(QueueOption.parseFlag(value));
                 default -> throw new IllegalArgumentException("unknown subscription option " + option.getKey());
             };
@@ -101,6 +113,9 @@ public record SubscriptionSpec(
 
     /** As {@link #problem}, for a pull receive. Its subscription is durable if it has a name. */
     public @Nullable String pullProblem() {
+        if (seek) {
+            return "a pull receive cannot seek: use a consumer or the admin API";
+        }
         return exclusive
                 ? "a pull receive cannot be exclusive: use a consumer"
                 : withDurable(!name.isEmpty()).problem();
@@ -108,6 +123,9 @@ public record SubscriptionSpec(
 
     /** What is wrong with it, for people, or null. */
     public @Nullable String problem() {
+        if (seek && start.kind() == StartPosition.Kind.DEFAULT) {
+            return "seek needs a start: earliest, latest, an offset or a time";
+        }
         if (where.length() > MAX_WHERE_CHARS) {
             return "where has " + where.length() + " characters; the most are " + MAX_WHERE_CHARS;
         }

@@ -1606,7 +1606,7 @@ components:
     FormOfGroup:
       description: The form of new queues. `transient` is short for form `topic` with storage `memory`.
       type: string
-      enum: [work, topic, transient]
+      enum: [work, topic, stream, transient]
     Storage:
       description: >-
         Where a group keeps its messages; `disk` for a new group if not given. A group in `memory` loses its messages
@@ -1629,7 +1629,8 @@ components:
     Form:
       description: >-
         `work`: consumers compete for the messages. `topic`: each subscription gets every message that matches its
-        filter. A group's form is that of its new queues, dead-letter queues excepted. It cannot change afterwards.
+        filter. `stream`: as a topic, but messages have offsets and stay until retention ends.
+        A group's form is that of its new queues, dead-letter queues excepted. It cannot change afterwards.
       type: string
       enum: [work, topic]
     ConsumerMode:
@@ -1724,12 +1725,25 @@ components:
           $ref: "#/components/schemas/AckTimeoutMs"
         paused:
           $ref: "#/components/schemas/Paused"
+        maxAgeMs:
+          $ref: "#/components/schemas/MaxAgeMs"
+        defaultSubscription:
+          $ref: "#/components/schemas/DefaultSubscription"
     AckTimeoutMs:
       description: >-
         Time that a consumer has for the oldest of its messages; then that one returns as failed. 0 for no limit.
       type: integer
       minimum: 0
       maximum: 86400000
+    MaxAgeMs:
+      description: How long a stream keeps a message. 0 for no limit.
+      type: integer
+      minimum: 0
+    DefaultSubscription:
+      description: >-
+        The durable subscription that consumers join if they name none; empty for one of their own. When a queue
+        becomes a work queue, this subscription stays.
+      type: string
     Paused:
       description: Whether the queue takes messages and gives none out.
       type: boolean
@@ -1861,6 +1875,10 @@ components:
           $ref: "#/components/schemas/AckTimeoutMs"
         paused:
           $ref: "#/components/schemas/Paused"
+        maxAgeMs:
+          $ref: "#/components/schemas/MaxAgeMs"
+        defaultSubscription:
+          $ref: "#/components/schemas/DefaultSubscription"
     KeyRotation:
       type: object
       additionalProperties: false
@@ -2346,6 +2364,10 @@ components:
           type: integer
         paused:
           type: boolean
+        maxAgeMs:
+          type: integer
+        defaultSubscription:
+          type: string
     QueueFigures:
       type: object
       properties:

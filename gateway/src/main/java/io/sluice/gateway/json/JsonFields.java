@@ -169,7 +169,8 @@ final class JsonFields {
                 string("where", ""),
                 start("start"),
                 number("expireAfterMs", 0, 0, MessageValidator.MAX_DURATION_MS),
-                flag("exclusive", false));
+                flag("exclusive", false),
+                flag("seek", false));
     }
 
     /** An offset as a number, or a text that {@link StartPosition#parse} reads. */

@@ -13,14 +13,15 @@ import org.jspecify.annotations.Nullable;
  */
 public enum CommandType {
     /** Definition, from the control shard. */
-    DEFINE_GROUP(1),
-    DEFINE_QUEUE(2),
+    DEFINE_GROUP(1, 1, 3),
+    DEFINE_QUEUE(2, 1, 3),
     DELETE_QUEUE(3),
     DELETE_GROUP(4),
     PURGE_QUEUE(5),
     REDRIVE(6),
     CHANGE_SUBSCRIPTION(7),
     PICK_MESSAGES(8),
+    SEEK(12, 3),
     /** From an archive of tenants. */
     RESTORE_MESSAGES(9, 2),
     RESTORE_PRODUCER(10, 2),

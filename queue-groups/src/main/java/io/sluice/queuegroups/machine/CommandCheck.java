@@ -32,6 +32,7 @@ import io.sluice.queuegroups.api.command.RelocateCommand;
 import io.sluice.queuegroups.api.command.RestoreCountersCommand;
 import io.sluice.queuegroups.api.command.RestoreMessagesCommand;
 import io.sluice.queuegroups.api.command.RestoreProducerCommand;
+import io.sluice.queuegroups.api.command.SeekCommand;
 import io.sluice.queuegroups.api.command.SetPrefetchCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SettleReceiptsCommand;
@@ -105,6 +106,7 @@ public final class CommandCheck {
             case DELETE_GROUP -> DeleteGroupCommand.read(in);
             case PURGE_QUEUE -> PurgeQueueCommand.read(in);
             case REDRIVE -> RedriveCommand.read(in);
+            case SEEK -> SeekCommand.read(in);
             case CHANGE_SUBSCRIPTION -> ChangeSubscriptionCommand.read(in);
             case PICK_MESSAGES -> PickMessagesCommand.read(in);
             case RESTORE_MESSAGES -> checkRestore(RestoreMessagesCommand.read(in));

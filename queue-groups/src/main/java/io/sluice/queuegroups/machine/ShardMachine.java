@@ -29,9 +29,10 @@ import io.sluice.queuegroups.machine.group.QueueSearch;
 import io.sluice.queuegroups.machine.move.CopyPlan;
 import io.sluice.queuegroups.machine.move.GroupImage;
 import io.sluice.queuegroups.machine.move.Moves;
+import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.StoredMessage;
-import io.sluice.queuegroups.machine.queue.TopicQueue;
+import io.sluice.queuegroups.machine.queue.WorkBacklog;
 import io.sluice.queuegroups.machine.state.Snapshot;
 import io.sluice.queuegroups.machine.state.StateCapture;
 import io.sluice.queuegroups.machine.state.StateReader;
@@ -263,7 +264,11 @@ public final class ShardMachine {
     /** The same with what takes longer to find out, or null where there is no such queue. */
     public @Nullable QueueDetails details(long groupId, long queueId) {
         Queue queue = queue(groupId, queueId);
-        return queue == null ? null : queue.details();
+        if (queue == null) {
+            return null;
+        }
+        WorkBacklog backlog = queue.backlog();
+        return backlog == null ? new QueueDetails(queue.stats(), List.of(), null) : backlog.details();
     }
 
     /** Messages for somebody who only looks; null where there is no such queue. */
@@ -274,7 +279,9 @@ public final class ShardMachine {
 
     /** Figures of a topic's named subscriptions whose names follow {@code after}, by name. */
     public List<SubscriptionStats> subscriptions(long groupId, long queueId, String after, int most) {
-        return queue(groupId, queueId) instanceof TopicQueue topic ? topic.subscriptions(after, most) : List.of();
+        Queue queue = queue(groupId, queueId);
+        NamedSubscriptions named = queue == null ? null : queue.named();
+        return named == null ? List.of() : named.subscriptions(after, most);
     }
 
     /** As clients name it, for people: {@code group/queue}; the group alone where there is no such queue. */

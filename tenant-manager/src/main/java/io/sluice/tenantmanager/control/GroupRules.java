@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.control;
 
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.tenantmanager.control.ControlCommand.GroupSpec;
 import io.sluice.tenantmanager.control.ControlCommand.PutQueue;
@@ -115,10 +116,9 @@ final class GroupRules {
             QueueSpec spec = specs.get(i);
             String address = base.name() + "/" + spec.name();
             QueueRecord before = queues.get(spec.name());
-            QueueOptions options = (before == null
-                            ? StorageRules.defaults(base, QueueRules.defaults(base, spec, deadLetterQueues))
-                            : before.options())
-                    .with(spec.options());
+            QueueOptions options = before == null
+                    ? QueueRules.defaults(base, spec, deadLetterQueues).with(spec.options())
+                    : FormRules.changed(before.options(), spec.options());
             SortedMap<String, String> labels = labels(before, spec);
             if (before == null) {
                 long id = pending.nextId();
@@ -161,7 +161,10 @@ final class GroupRules {
             QueueRecord queue = Objects.requireNonNull(group.queues().get(entry.getKey()));
             GroupRecord before = tenant.groups().get(group.name());
             QueueRecord same = before == null ? null : before.queues().get(queue.name());
-            Refused refused = QueueRules.check(group, queue, same, field + "queues[" + entry.getValue() + "].");
+            String at = field + "queues[" + entry.getValue() + "].";
+            Refused refused = FormRules.checkChange(
+                    group, queue, same, pending.state().cluster().version(), at);
+            refused = refused == null ? QueueRules.check(group, queue, same, at) : refused;
             if (refused != null) {
                 return refused;
             }
@@ -265,6 +268,12 @@ final class GroupRules {
         QueueRecord queue = group == null ? null : group.queues().get(drop.queue());
         if (refused != null || queue == null || !drop.delete()) {
             return refused;
+        }
+        if (queue.options().get(QueueOption.DEFAULT_SUBSCRIPTION).equals(drop.subscription())) {
+            return Refused.conflict(
+                    "",
+                    "subscription '" + drop.subscription() + "' is the defaultSubscription of queue " + drop.group()
+                            + "/" + drop.queue() + ": change that option first");
         }
         return queue.declaredSubscriptions().containsKey(drop.subscription())
                 ? Refused.conflict(

@@ -32,6 +32,9 @@ final class QueueRules {
     static QueueOptions defaults(GroupRecord group, QueueSpec spec, Set<Object> deadLetterQueues) {
         Object form = spec.options().get(QueueOption.FORM.label());
         GroupForm inherited = deadLetterQueues.contains(spec.name()) ? GroupForm.WORK : group.form();
+        if (String.valueOf(form == null ? inherited : form).equals(GroupForm.STREAM.label())) {
+            return FormRules.adapted(QueueOptions.DEFAULT, GroupForm.STREAM);
+        }
         boolean topic = String.valueOf(form == null ? inherited : form).equals(GroupForm.TOPIC.label());
         return topic
                 ? QueueOptions.DEFAULT
@@ -77,13 +80,9 @@ final class QueueRules {
             }
         }
         String name = group.name() + "/" + queue.name();
-        if (before != null && before.form() != queue.form()) {
-            return Refused.conflict(
-                    field + "form",
-                    "queue " + name + " has form '" + before.form()
-                            + "', which cannot change: delete the queue and make it anew");
-        }
-        Refused refused = checkSubscriptions(queue, before, name, field);
+
+        Refused refused = FormRules.checkOptions(options, name, field);
+        refused = refused == null ? checkSubscriptions(queue, before, name, field) : refused;
         refused = refused == null ? checkDeadLetters(group, queue, field) : refused;
         if (refused != null) {
             return refused;
@@ -106,7 +105,7 @@ final class QueueRules {
     private static @Nullable Refused checkSubscriptions(
             QueueRecord queue, @Nullable QueueRecord before, String name, String field) {
         SortedMap<String, String> declared = queue.declaredSubscriptions();
-        if (!declared.isEmpty() && queue.form() != GroupForm.TOPIC) {
+        if (!declared.isEmpty() && queue.form() == GroupForm.WORK) {
             return Refused.invalid(
                     field + "subscriptions",
                     "queue " + name + " has form '" + queue.form() + "': only a topic has subscriptions with names");

@@ -6,6 +6,7 @@ import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.Storage;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * topic has its own for what it took from its line, and the topic counts what all of them count.
  */
 public final class Holdings {
-    private final Storage storage;
-    private final @Nullable Holdings all;
+    private Storage storage;
+    private @Nullable Holdings all;
     private QueueDefinition definition;
     private long messages;
     private long bytes;
@@ -35,6 +36,36 @@ public final class Holdings {
         this.storage = storage;
         this.definition = definition;
         this.all = all;
+    }
+
+    /** Those of a work queue become those of a topic's subscription. The topic takes the counters. */
+    public void joinTopic(Storage shared, Holdings topic) {
+        topic.copyCounters(this);
+        copyCounters(new Holdings(shared, definition));
+        storage = shared;
+        all = topic;
+    }
+
+    /** The way back. */
+    public void leaveTopic() {
+        Holdings topic = Objects.requireNonNull(all);
+        copyCounters(topic);
+        storage = topic.storage;
+        all = null;
+    }
+
+    private void copyCounters(Holdings from) {
+        acceptedCount = from.acceptedCount;
+        leftCount = from.leftCount;
+        deadLetteredCount = from.deadLetteredCount;
+        deadLettersRefusedCount = from.deadLettersRefusedCount;
+        System.arraycopy(from.droppedCounts, 0, droppedCounts, 0, droppedCounts.length);
+    }
+
+    /** Stored messages count here from now on, or elsewhere if the amounts are negative. */
+    public void shift(long moreMessages, long moreBytes) {
+        messages += moreMessages;
+        bytes += moreBytes;
     }
 
     public QueueDefinition definition() {

@@ -2,10 +2,12 @@ package io.sluice.queuegroups.machine.context;
 
 import io.sluice.protocol.ConsumerMode;
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.KeyFilter;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueBounds;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.machine.state.StateReader;
@@ -17,19 +19,13 @@ import io.sluice.queuegroups.machine.store.Ttl;
 /**
  * How a queue behaves, as the control shard defined it last.
  *
- * @param ttl its option {@code ttlMs}
+ * @param ttl its option {@code ttlMs}, or {@code maxAgeMs} of a stream
  */
 public record QueueDefinition(
         long controlIndex, long queueId, long deadLetterQueueId, String name, QueueOptions options, Ttl ttl) {
 
     public QueueDefinition(long controlIndex, long queueId, long deadLetterQueueId, String name, QueueOptions options) {
-        this(
-                controlIndex,
-                queueId,
-                deadLetterQueueId,
-                name,
-                options,
-                new Ttl(options.get(QueueOption.TTL_MS), Ttl.UNCHANGED));
+        this(controlIndex, queueId, deadLetterQueueId, name, options, new Ttl(lifeMs(options), Ttl.UNCHANGED));
     }
 
     /** This one as the successor of another, from format version 2 on. */
@@ -53,7 +49,7 @@ public record QueueDefinition(
     private void check() {
         boolean negative = maxMessages() < 0
                 || maxBytes() < 0
-                || options.get(QueueOption.TTL_MS) < 0
+                || ttl.ms() < 0
                 || delayMs() < 0
                 || dedupeWindowMs() < 0
                 || ackTimeoutMs() < 0
@@ -69,6 +65,33 @@ public record QueueDefinition(
         return options.get(QueueOption.FORM);
     }
 
+    public boolean isStream() {
+        return form() == GroupForm.STREAM;
+    }
+
+    /** Name of the subscription of consumers that name none, or empty. */
+    public String defaultSubscription() {
+        return options.get(QueueOption.DEFAULT_SUBSCRIPTION);
+    }
+
+    /** What a client asks for, in the terms of the present form: it may have been written for an earlier one. */
+    public SubscriptionSpec resolve(SubscriptionSpec spec) {
+        String standard = defaultSubscription();
+        if (standard.isEmpty() || !spec.filter().isEmpty() && !spec.filter().equals(KeyFilter.ALL)) {
+            return spec;
+        }
+        SubscriptionSpec plain = SubscriptionSpec.NONE.withExclusive(spec.exclusive());
+        if (form() == GroupForm.WORK) {
+            return spec.name().equals(standard) && !spec.seek() ? plain.withWhere(spec.where()) : spec;
+        }
+        return spec.equals(plain) ? spec.withName(standard) : spec;
+    }
+
+    private static long lifeMs(QueueOptions options) {
+        return options.get(
+                options.get(QueueOption.FORM) == GroupForm.STREAM ? QueueOption.MAX_AGE_MS : QueueOption.TTL_MS);
+    }
+
     public long maxMessages() {
         return options.get(QueueOption.MAX_MESSAGES);
     }
@@ -78,7 +101,7 @@ public record QueueDefinition(
     }
 
     public QueueBounds bounds() {
-        return new QueueBounds(maxMessages(), maxBytes(), options.get(QueueOption.TTL_MS));
+        return new QueueBounds(maxMessages(), maxBytes(), ttl.ms());
     }
 
     public ConsumerMode consumerMode() {

@@ -3,13 +3,11 @@ package io.sluice.queuegroups.machine.group;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.queuegroups.api.command.CloseProducerCommand;
-import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.DeleteGroupCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.machine.context.Changes;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
-import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.entry.CommandReader;
 import io.sluice.queuegroups.machine.entry.MessageArea;
 import io.sluice.queuegroups.machine.queue.Queue;
@@ -181,11 +179,12 @@ public final class GroupMachine {
                 producers.close(
                         ClientKey.of(command),
                         CloseProducerCommand.read(command.payload()).forget());
-            case DEFINE_QUEUE -> queues.define(QueueDefinition.of(DefineQueueCommand.read(command.payload())));
+            case DEFINE_QUEUE -> queueCommands.define(command);
             case DELETE_QUEUE -> queueCommands.delete(command);
             case PURGE_QUEUE -> queueCommands.purge(command);
             case REDRIVE -> queueCommands.redrive(command);
             case CHANGE_SUBSCRIPTION -> queueCommands.changeSubscription(command);
+            case SEEK -> queueCommands.seek(command);
             case FAN_OUT -> queues.touchWaiting();
             case PICK_MESSAGES -> queueCommands.pick(command);
             case RESTORE_MESSAGES -> restore().messages(command, area, firstOrdinal);
@@ -250,7 +249,7 @@ public final class GroupMachine {
     /** Every run that is alive. */
     public void rewriteAll(RunDeque.Rewriter rewriter) {
         for (Queue queue : queues.all()) {
-            queue.rewriteAll(rewriter);
+            queue.rewrite(chunk -> true, run -> true, rewriter);
             queues.noteDue(queue);
         }
     }

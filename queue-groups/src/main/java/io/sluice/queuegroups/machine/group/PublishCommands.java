@@ -17,6 +17,7 @@ import io.sluice.queuegroups.machine.queue.MessageScanner;
 import io.sluice.queuegroups.machine.queue.NewRun;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
+import io.sluice.queuegroups.machine.queue.WorkBacklog;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -233,7 +234,10 @@ final class PublishCommands {
         }
         // All before the first is asked: what one queue moves out may fill another.
         all.forEach((queue, newRuns) -> {
-            queue.prepare(newRuns);
+            WorkBacklog backlog = queue.backlog();
+            if (backlog != null) {
+                backlog.prepare(newRuns);
+            }
             queues.touch(queue);
         });
         for (Part part : parts) {

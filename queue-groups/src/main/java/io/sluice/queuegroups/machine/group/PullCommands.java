@@ -40,7 +40,8 @@ final class PullCommands {
                 refuse(client, ErrorCode.NOT_FOUND, "the queue does not exist");
                 continue;
             }
-            Subscription subscription = queue.pullFrom(request.spec(), (code, why) -> refuse(client, code, why));
+            Subscription subscription = queue.pullFrom(
+                    queue.definition().resolve(request.spec()), (code, why) -> refuse(client, code, why));
             if (subscription != null) {
                 receive(subscription.openPulls(), client, request);
                 queues.touch(queue, subscription);

@@ -5,6 +5,7 @@ import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand;
+import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.MessageRange;
@@ -12,13 +13,15 @@ import io.sluice.queuegroups.api.command.PickMessagesCommand;
 import io.sluice.queuegroups.api.command.PurgeQueueCommand;
 import io.sluice.queuegroups.api.command.RedriveCommand;
 import io.sluice.queuegroups.api.command.RelocateCommand;
+import io.sluice.queuegroups.api.command.SeekCommand;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.entry.CommandReader;
+import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
-import io.sluice.queuegroups.machine.queue.TopicQueue;
-import io.sluice.queuegroups.machine.queue.WorkQueue;
+import io.sluice.queuegroups.machine.queue.WorkBacklog;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Relocation;
@@ -45,6 +48,26 @@ final class QueueCommands {
         this.releases = releases;
     }
 
+    void define(CommandReader command) {
+        queues.define(QueueDefinition.of(DefineQueueCommand.read(command.payload())), consumers::forget, releases);
+    }
+
+    void seek(CommandReader command) {
+        SeekCommand seek = SeekCommand.read(command.payload());
+        Queue queue = queues.find(seek.queueId());
+        NamedSubscriptions named = queue == null ? null : queue.named();
+        if (named == null) {
+            refuse(command, "there is no subscription " + seek.name());
+        } else {
+            named.seek(
+                    seek.name(),
+                    seek.to(),
+                    (code, why) -> context.emit(
+                            ClientKey.of(command), new ShardEvent.Failed(command.sender(), command.type(), code, why)));
+            queues.touch(seek.queueId());
+        }
+    }
+
     void delete(CommandReader command) {
         DeleteQueueCommand delete = DeleteQueueCommand.read(command.payload());
         Queue queue = queues.remove(delete.queueId(), delete.controlIndex());
@@ -68,7 +91,8 @@ final class QueueCommands {
             context.emit(NODE, new Effect.QueueDeleted(context.tenantId(), name, messages));
         }
         queue.subscriptions().forEach(consumers::forget);
-        queue.close(releases, why);
+        queue.subscriptions().forEach(subscription -> subscription.close(why));
+        queue.leave(releases);
     }
 
     void purge(CommandReader command) {
@@ -87,7 +111,9 @@ final class QueueCommands {
     }
 
     private static void purgePulled(Queue queue) {
-        Subscription subscription = queue.subscription(Subscription.ONLY);
+        Subscription subscription = queue.backlog() == null
+                ? null
+                : queue.subscriptions().iterator().next();
         Pulls pulls = subscription == null ? null : subscription.pulls();
         if (pulls != null) {
             pulls.purge();
@@ -96,7 +122,7 @@ final class QueueCommands {
 
     void redrive(CommandReader command) {
         RedriveCommand redrive = RedriveCommand.read(command.payload());
-        WorkQueue queue = source(command, redrive.queueId(), redrive.toQueueId());
+        WorkBacklog queue = source(command, redrive.queueId(), redrive.toQueueId());
         if (queue != null && redrive.most() == 0) {
             queue.stopRedrive();
             answer(command, 0);
@@ -107,7 +133,7 @@ final class QueueCommands {
 
     void pick(CommandReader command) {
         PickMessagesCommand pick = PickMessagesCommand.read(command.payload());
-        WorkQueue queue = source(command, pick.queueId(), pick.toQueueId());
+        WorkBacklog queue = source(command, pick.queueId(), pick.toQueueId());
         if (queue != null) {
             LongSortedSet positions = new LongAVLTreeSet(pick.positions());
             answer(command, pick.discard() ? queue.discard(positions) : queue.sendBack(positions, pick.toQueueId()));
@@ -115,10 +141,11 @@ final class QueueCommands {
     }
 
     /** The queue whose messages are to go, null where that is refused. */
-    private @Nullable WorkQueue source(CommandReader command, long queueId, long toQueueId) {
-        boolean mayGo = toQueueId == 0 || toQueueId != queueId && queues.find(toQueueId) instanceof WorkQueue;
-        if (mayGo && queues.find(queueId) instanceof WorkQueue queue) {
-            queues.touch(queue);
+    private @Nullable WorkBacklog source(CommandReader command, long queueId, long toQueueId) {
+        boolean mayGo = toQueueId == 0 || toQueueId != queueId && queues.backlog(toQueueId) != null;
+        WorkBacklog queue = queues.backlog(queueId);
+        if (mayGo && queue != null) {
+            queues.touch(queueId);
             return queue;
         }
         refuse(command, "messages can be sent back from one work queue to another one, and both must exist");
@@ -132,15 +159,15 @@ final class QueueCommands {
     void changeSubscription(CommandReader command) {
         ChangeSubscriptionCommand wanted = ChangeSubscriptionCommand.read(command.payload());
         Queue queue = queues.find(wanted.queueId());
-        TopicQueue topic = queue instanceof TopicQueue found ? found : null;
+        NamedSubscriptions topic = queue == null ? null : queue.named();
         if (topic == null || !change(topic, wanted)) {
             refuse(command, "there is no subscription " + wanted.name());
         } else {
-            queues.touch(topic);
+            queues.touch(wanted.queueId());
         }
     }
 
-    private boolean change(TopicQueue topic, ChangeSubscriptionCommand wanted) {
+    private boolean change(NamedSubscriptions topic, ChangeSubscriptionCommand wanted) {
         return switch (wanted.change()) {
             case PURGE -> topic.purge(wanted.name());
             case PAUSE -> topic.pause(wanted.name(), true);
@@ -164,7 +191,8 @@ final class QueueCommands {
             throw new MalformedCommandException("a message moves from a later entry");
         }
         if (queue != null) {
-            queue.relocate(new Relocation(context.shard().index(), firstOrdinal, moves, context.ledger()));
+            Relocation relocation = new Relocation(context.shard().index(), firstOrdinal, moves, context.ledger());
+            queue.rewrite(relocation::concerns, relocation::concerns, relocation);
             queues.noteDue(queue);
         }
     }

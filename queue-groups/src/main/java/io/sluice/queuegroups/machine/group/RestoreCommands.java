@@ -11,8 +11,9 @@ import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.entry.CommandReader;
 import io.sluice.queuegroups.machine.entry.MessageArea;
 import io.sluice.queuegroups.machine.queue.MessageScanner;
+import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
-import io.sluice.queuegroups.machine.queue.WorkQueue;
+import io.sluice.queuegroups.machine.queue.WorkBacklog;
 
 /** Applies the commands that bring an archive into a group. Only a refusal has an effect. */
 record RestoreCommands(GroupContext context, Queues queues, Producers producers) {
@@ -24,22 +25,25 @@ record RestoreCommands(GroupContext context, Queues queues, Producers producers)
             throw new MalformedCommandException("messages of a RESTORE_MESSAGES do not add up");
         }
         RestoreMessagesCommand restore = RestoreMessagesCommand.read(command.payload());
-        if (!(queues.find(restore.queueId()) instanceof WorkQueue queue)) {
+        Queue queue = queues.find(restore.queueId());
+        WorkBacklog backlog = queues.backlog(restore.queueId());
+        if (queue == null || backlog == null) {
             refuseQueue(command);
-        } else if (!queue.restoration().takes(restore.state())) {
+        } else if (!backlog.restoration().takes(restore.state())) {
             refuse(command, ErrorCode.CONFLICT, "returned messages must come before the queue has ready ones");
         } else {
             MessageScanner scanner = new MessageScanner(command.entry(), area, firstOrdinal, context);
-            queue.restoration().add(restore, scanner.read(area.count(), ANY_FLAGS, queue.definition()));
+            backlog.restoration().add(restore, scanner.read(area.count(), ANY_FLAGS, queue.definition()));
             queues.touch(queue);
         }
     }
 
     void counters(CommandReader command) {
         RestoreCountersCommand counters = RestoreCountersCommand.read(command.payload());
-        if (queues.find(counters.queueId()) instanceof WorkQueue queue) {
-            queue.restoration().count(counters);
-            queues.touch(queue);
+        WorkBacklog backlog = queues.backlog(counters.queueId());
+        if (backlog != null) {
+            backlog.restoration().count(counters);
+            queues.touch(counters.queueId());
         } else {
             refuseQueue(command);
         }

@@ -63,7 +63,10 @@ final class SubscriberCommands {
         }
         return known != null
                 ? consumers.subscription(known)
-                : queue.join(subscribe.subscription(), subscribe.keyName(), (code, why) -> fail(command, code, why));
+                : queue.join(
+                        queue.definition().resolve(subscribe.subscription()),
+                        subscribe.keyName(),
+                        (code, why) -> fail(command, code, why));
     }
 
     void unsubscribe(CommandReader command) {

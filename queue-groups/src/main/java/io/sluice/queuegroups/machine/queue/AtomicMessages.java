@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,7 @@ public final class AtomicMessages {
     /** Without the messages that a queue had before. */
     private final Map<Queue, List<NewRun>> fresh = new LinkedHashMap<>();
     /** Queues that must move messages to their dead-letter queue first. */
-    private final List<WorkQueue> overflowing = new ArrayList<>();
+    private final Map<Queue, WorkQueueBounds> overflowing = new LinkedHashMap<>();
 
     /** @param ids that the tenant would have to remember, up to and with this queue */
     public record Shortage(Queue queue, long ids) {}
@@ -52,7 +53,10 @@ public final class AtomicMessages {
         Map<Queue, Load> arriving = new LinkedHashMap<>();
         fresh.forEach((queue, newRuns) -> {
             arriving.put(queue, Load.of(newRuns));
-            queue.prepare(newRuns);
+            WorkBacklog backlog = queue.backlog();
+            if (backlog != null) {
+                backlog.prepare(newRuns);
+            }
             queues.touch(queue);
         });
         long ids = 0;
@@ -70,27 +74,28 @@ public final class AtomicMessages {
 
     /** @param arriving what each queue gets from this transaction, published or pushed out of another queue */
     private boolean canPushOut(Queue queue, Load load, Map<Queue, Load> arriving) {
-        if (!(queue instanceof WorkQueue full)
-                || !queue.definition().hasDeadLetterQueue()
-                || !(queues.find(queue.definition().deadLetterQueueId()) instanceof WorkQueue letters)) {
+        long lettersId = queue.definition().deadLetterQueueId();
+        WorkBacklog full = queue.backlog();
+        WorkBacklog letters = queue.definition().hasDeadLetterQueue() ? queues.backlog(lettersId) : null;
+        if (full == null || letters == null) {
             return false;
         }
         Load excess = full.bounds().excess(load);
         if (excess == null) {
             return false;
         }
-        overflowing.add(full);
-        Load sum = arriving.merge(letters, excess, Load::plus);
+        overflowing.put(queue, full.bounds());
+        Load sum = arriving.merge(Objects.requireNonNull(queues.find(lettersId)), excess, Load::plus);
         return letters.bounds().canTake(sum.messages, sum.bytes);
     }
 
     /** Dead-letter queues get their own messages first: what is pushed out may be larger than was estimated. */
     public void store() {
-        all.keySet().stream().filter(queue -> !overflowing.contains(queue)).forEach(this::store);
-        for (WorkQueue full : overflowing) {
-            full.bounds().pushOut(Load.of(fresh.getOrDefault(full, List.of())));
+        all.keySet().stream().filter(queue -> !overflowing.containsKey(queue)).forEach(this::store);
+        overflowing.forEach((full, bounds) -> {
+            bounds.pushOut(Load.of(fresh.getOrDefault(full, List.of())));
             store(full);
-        }
+        });
     }
 
     private void store(Queue queue) {

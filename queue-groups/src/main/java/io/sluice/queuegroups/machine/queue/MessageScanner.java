@@ -44,6 +44,7 @@ public final class MessageScanner {
         LaneChooser lanes = definition.inLanes() ? new LaneChooser(definition) : null;
         boolean looks = (flags & fieldsFor(definition, lanes)) != 0;
         boolean keyed = looks && notesKeys(definition);
+        boolean timed = looks && !definition.isStream();
         long standardDelayMs = context.shard().version() < 2 ? definition.delayMs() : DelayedRuns.OF_QUEUE;
         Group group = new Group();
         for (int i = 0; i < count; i++) {
@@ -52,6 +53,8 @@ public final class MessageScanner {
             long delayMs = standardDelayMs;
             if (looks) {
                 checkFields(entry, at, size);
+            }
+            if (timed) {
                 ttlMs = Math.max(0, MessageFormat.ttlMs(entry, at));
                 boolean own = (MessageFormat.flags(entry, at) & MessageFormat.HAS_DELAY) != 0;
                 delayMs = own ? Math.max(0, MessageFormat.delayMs(entry, at, 0)) : standardDelayMs;

@@ -3,14 +3,12 @@ package io.sluice.queuegroups.machine.queue;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.Peek;
-import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.Chunk;
 import io.sluice.queuegroups.machine.store.PendingReleases;
-import io.sluice.queuegroups.machine.store.Relocation;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
 import io.sluice.queuegroups.machine.subscription.Subscription;
@@ -50,7 +48,7 @@ public interface Queue {
     /** The same for a pull receive. */
     default @Nullable Subscription pullFrom(SubscriptionSpec spec, BiConsumer<ErrorCode, String> refuse) {
         if (spec.equals(SubscriptionSpec.NONE)) {
-            return subscription(Subscription.ONLY);
+            return subscriptions().iterator().next();
         }
         refuse.accept(ErrorCode.FORBIDDEN, "queue " + definition().name() + " is no topic: name no subscription");
         return null;
@@ -59,8 +57,15 @@ public interface Queue {
     /** The consumers of a subscription, their credit or what they have changed: it gets a turn in the next dispatch. */
     void touched(Subscription subscription);
 
-    /** Makes room for so much as a whole, where the queue's policy is to give other queues its oldest messages. */
-    void prepare(List<NewRun> newRuns);
+    /** Null unless its messages belong to one subscription. */
+    default @Nullable WorkBacklog backlog() {
+        return null;
+    }
+
+    /** Null unless it can have several subscriptions. */
+    default @Nullable NamedSubscriptions named() {
+        return null;
+    }
 
     /**
      * Whether it can take all of them, without dropping any of them again, and without the help of another queue.
@@ -76,10 +81,7 @@ public interface Queue {
 
     void purge(PendingReleases releases);
 
-    /** Tells the consumers that the queue does not exist any more, and removes everything. */
-    void close(PendingReleases releases, String why);
-
-    /** Removes everything without a word: the consumers continue elsewhere. */
+    /** Removes everything without telling the consumers. */
     void leave(PendingReleases releases);
 
     /** Gives out what can be given out, or a part of it. */
@@ -94,18 +96,11 @@ public interface Queue {
     /** May be early, never late. */
     long nextDueMs();
 
-    void relocate(Relocation relocation);
-
-    /** Every live run. */
-    void rewriteAll(RunDeque.Rewriter rewriter);
+    /** Replaces live runs by others with the same messages. Parts that hold nothing wanted may be left out. */
+    void rewrite(Predicate<Chunk> wanted, Predicate<Run> wantedRun, RunDeque.Rewriter rewriter);
 
     /** Sees every live run, those of unwanted chunks excepted. */
     void forEachRun(Predicate<Chunk> wanted, Consumer<Run> visitor);
-
-    /** Lanes in which its messages wait, 0 where they are in one line. */
-    default int laneCount() {
-        return 0;
-    }
 
     long heldMessages();
 
@@ -117,9 +112,14 @@ public interface Queue {
 
     QueueStats stats();
 
-    /** The figures with what takes longer to find out. */
-    default QueueDetails details() {
-        return new QueueDetails(stats(), List.of(), null);
+    /**
+     * Hands its messages and consumers to a queue of the definition's form. It must not be used afterwards.
+     *
+     * @param closing told of each subscription that ends, before its consumers are closed
+     * @return this queue if it can take that form itself
+     */
+    default Queue reform(QueueDefinition definition, Consumer<Subscription> closing, PendingReleases releases) {
+        return this;
     }
 
     void verify();

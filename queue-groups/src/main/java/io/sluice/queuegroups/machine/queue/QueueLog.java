@@ -15,6 +15,7 @@ import io.sluice.queuegroups.machine.store.ReadyRuns;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
 import io.sluice.queuegroups.machine.store.Ttl;
+import io.sluice.queuegroups.machine.subscription.Subscription;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,23 @@ final class QueueLog {
         this.holdings = holdings;
         this.line = line;
         this.delayed = delayed;
+    }
+
+    QueueLog(GroupContext context, Handover from) {
+        this(context, from.holdings(), from.ready(), from.delayed());
+        nextPosition = from.nextPosition();
+        converting = ttl().formerMs() != Ttl.UNCHANGED;
+        holdings.shift(line.messages() + delayed.messages(), line.bytes() + delayed.bytes());
+    }
+
+    /** Gives up all that it has. */
+    Handover handOver(Subscription subscription, long nextId) {
+        RunDeque all = RunDeque.merged(ready());
+        if (lanes != null) {
+            lanes.close();
+        }
+        holdings.shift(-all.messages() - delayed.messages(), -all.bytes() - delayed.bytes());
+        return new Handover(holdings, subscription, all, delayed, nextPosition, nextId);
     }
 
     ReadyRuns ready() {

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.DeadLetter;
+import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.state.Check;
@@ -10,6 +11,7 @@ import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.DeadLetterOrigin;
+import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.subscription.DeadLetters;
 import io.sluice.queuegroups.machine.subscription.Subscription;
@@ -19,6 +21,7 @@ import it.unimi.dsi.fastutil.objects.ObjectLinkedOpenHashSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The queues of one group, which of them were deleted, and which may have something to give out. */
@@ -45,6 +48,12 @@ public final class Queues implements DeadLetters {
         return queues.find(queueId);
     }
 
+    /** Null where there is no such queue, or it has none. */
+    public @Nullable WorkBacklog backlog(long queueId) {
+        Queue queue = queues.find(queueId);
+        return queue == null ? null : queue.backlog();
+    }
+
     public Collection<Queue> all() {
         return queues.all();
     }
@@ -65,7 +74,8 @@ public final class Queues implements DeadLetters {
     private Queue make(QueueDefinition definition) {
         return switch (definition.form()) {
             case WORK -> new WorkQueue(context, definition, this);
-            case TOPIC -> new TopicQueue(context, definition, this);
+            case STATE -> throw new MalformedCommandException("form state is not supported");
+            case TOPIC, STREAM -> new TopicQueue(context, definition, this);
         };
     }
 
@@ -73,12 +83,13 @@ public final class Queues implements DeadLetters {
         QueueDefinition definition = QueueDefinition.restore(in);
         return switch (definition.form()) {
             case WORK -> WorkQueue.read(in, definition, context, this);
-            case TOPIC -> TopicQueue.read(in, definition, context, this);
+            case STATE -> throw new MalformedCommandException("form state is not supported");
+            case TOPIC, STREAM -> TopicQueue.read(in, definition, context, this);
         };
     }
 
     /** An older definition than the one held changes nothing, nor does one of a deleted queue. */
-    public void define(QueueDefinition definition) {
+    public void define(QueueDefinition definition, Consumer<Subscription> closing, PendingReleases releases) {
         Queue queue = queues.find(definition.queueId());
         if (deleted.contains(definition.queueId())) {
             return;
@@ -91,6 +102,13 @@ public final class Queues implements DeadLetters {
             touch(added);
         } else if (queue.definition().controlIndex() <= definition.controlIndex()) {
             deduplication.define(definition);
+            if (context.shard().version() >= 3
+                    && definition.form() != queue.definition().form()) {
+                waiting.remove(queue);
+                touched.remove(queue);
+                queue = queue.reform(definition, closing, releases);
+                queues.put(definition.queueId(), queue);
+            }
             queue.redefine(context.shard().version() >= 2 ? definition.after(queue.definition()) : definition);
             touch(queue);
         }
@@ -124,7 +142,8 @@ public final class Queues implements DeadLetters {
 
     @Override
     public int room(long queueId, Run run) {
-        return queues.find(queueId) instanceof WorkQueue queue ? queue.room(run) : 0;
+        WorkBacklog backlog = backlog(queueId);
+        return backlog == null ? 0 : backlog.bounds().room(run);
     }
 
     @Override
@@ -135,9 +154,8 @@ public final class Queues implements DeadLetters {
 
     @Override
     public void accept(long queueId, Run run) {
-        WorkQueue queue = (WorkQueue) queues.get(queueId);
-        touch(queue);
-        queue.adopt(run);
+        touch(queues.get(queueId));
+        Objects.requireNonNull(backlog(queueId)).adopt(run);
     }
 
     @Override
@@ -183,6 +201,11 @@ public final class Queues implements DeadLetters {
     /** The queue has to do something before the command is through. */
     public void touch(Queue queue) {
         touched.add(queue);
+    }
+
+    /** The same for a queue that exists. */
+    public void touch(long queueId) {
+        touch(queues.get(queueId));
     }
 
     /** The same, since the consumers of a subscription, their credit or what they have changed. */
@@ -254,7 +277,10 @@ public final class Queues implements DeadLetters {
     }
 
     public int laneCount() {
-        return all().stream().mapToInt(Queue::laneCount).sum();
+        return all().stream()
+                .map(Queue::backlog)
+                .mapToInt(backlog -> backlog == null ? 0 : backlog.laneCount())
+                .sum();
     }
 
     /** Runs that are checked out, wait for redelivery or for their key. */
@@ -268,7 +294,8 @@ public final class Queues implements DeadLetters {
     /** Subscriptions that count against the tenant's bound. */
     public int topicSubscriptions() {
         return all().stream()
-                .mapToInt(queue -> queue instanceof TopicQueue topic ? topic.subscriptionCount() : 0)
+                .map(Queue::named)
+                .mapToInt(named -> named == null ? 0 : named.subscriptionCount())
                 .sum();
     }
 

@@ -10,7 +10,7 @@ interface RedriveTarget {
     /** Empty for that of a work queue. */
     String subscriptionName();
 
-    /** How many of the first messages it would take now, so that none is dropped for them. */
+    /** How many of the first messages it would take now, so that none is dropped for them; -1 if it never takes any. */
     int fitting(Run run);
 
     /** Takes that many, which begin anew. */

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.queue;
 
+import io.sluice.protocol.KeyFilter;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.machine.context.GroupContext;
@@ -16,9 +17,11 @@ import io.sluice.queuegroups.machine.store.LineReader;
 import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
+import io.sluice.queuegroups.machine.store.Ttl;
 import it.unimi.dsi.fastutil.objects.ObjectLinkedOpenHashSet;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -42,7 +45,7 @@ final class TopicLine {
     private final Holdings holdings;
     private final Positions positions;
     private final Function<TopicLine, List<LineReader>> readers;
-    private final DelayedRuns delayed;
+    private DelayedRuns delayed;
 
     private TopicLine(long id, String filter, Shared shared, Line ready, DelayedRuns delayed) {
         this.id = id;
@@ -73,6 +76,44 @@ final class TopicLine {
 
     private QueueDefinition definition() {
         return holdings.definition();
+    }
+
+    /** Whether it is the line of a stream, which keeps messages whether or not they were read. */
+    boolean retains() {
+        return definition().isStream() && filter.equals(KeyFilter.ALL);
+    }
+
+    boolean takesMessages() {
+        return ready.hasReaders() || retains();
+    }
+
+    private boolean hasRead() {
+        return ready.hasRead() && !retains();
+    }
+
+    private boolean exceedsRetention() {
+        return definition().isStream() && ready.messages() > 0 && (roomMessages() < 0 || roomBytes() < 0);
+    }
+
+    /** Removes the oldest messages of a stream that is over a bound. Ticks do what the budget leaves. */
+    private void retain(WorkBudget budget) {
+        while (exceedsRetention() && budget.take(1)) {
+            int count = LooseMessages.needed(Objects.requireNonNull(ready.first()), -roomMessages(), -roomBytes());
+            holdings.dropped(ready.drop(count), DropReason.OVERFLOW);
+        }
+    }
+
+    /** A message's own TTL, from an earlier form, does not hold up the retention of a stream. */
+    private long expiryMs(Run run) {
+        Ttl ttl = definition().ttl();
+        return Math.min(ttl.expiryMs(run), definition().isStream() ? ttl.endMs(Line.enteredMs(run)) : Run.NEVER);
+    }
+
+    /** For a change of form. @return those that it had */
+    DelayedRuns exchangeDelayed(DelayedRuns others) {
+        DelayedRuns before = delayed;
+        delayed = others;
+        return before;
     }
 
     long messages() {
@@ -117,10 +158,10 @@ final class TopicLine {
 
     /** Expired messages make room before a live one is pushed out or refused, wherever they stand. */
     private void expireFor(long messages, long bytes) {
-        boolean more = context.shard().version() >= 2;
+        boolean more = context.shard().version() >= 2 && !definition().isStream();
         while (more && (messages > roomMessages() || bytes > roomBytes())) {
             Run first = ready.first();
-            if (ready.hasRead()) {
+            if (hasRead()) {
                 trim();
             } else if (first != null && holdings.expired(first, context.nowMs())) {
                 holdings.dropped(ready.drop(first.count()), DropReason.EXPIRED);
@@ -134,13 +175,13 @@ final class TopicLine {
 
     /** What all subscriptions have read takes no room. */
     private void trimUntil(BooleanSupplier fits) {
-        while (!fits.getAsBoolean() && ready.hasRead()) {
+        while (!fits.getAsBoolean() && hasRead()) {
             trim();
         }
     }
 
     private boolean drops() {
-        return definition().overflow() == OverflowPolicy.DROP_OLDEST;
+        return definition().isStream() || definition().overflow() == OverflowPolicy.DROP_OLDEST;
     }
 
     private long freeMessages() {
@@ -153,6 +194,11 @@ final class TopicLine {
 
     /** Takes messages that have their positions, and that fit. */
     void publish(Run run, long delayMs) {
+        if (definition().isStream()) {
+            ready.add(run);
+            retain(new WorkBudget(2 * run.count() + 2));
+            return;
+        }
         makeRoom(run);
         if (delayed.delays(delayMs, definition().delayMs())) {
             context.ledger().hold(run);
@@ -179,16 +225,19 @@ final class TopicLine {
 
     /** Releases what all subscriptions have read. */
     void trim() {
-        if (ready.hasRead()) {
+        if (hasRead()) {
             ready.trim(new WorkBudget(STEPS));
         }
     }
 
     /** Lets what is due happen, as far as the budget goes. */
     void tick(WorkBudget budget) {
-        ready.trim(budget);
+        if (hasRead()) {
+            ready.trim(budget);
+        }
+        retain(budget);
         Run first = ready.first();
-        while (first != null && holdings.expired(first, context.nowMs()) && budget.take(1)) {
+        while (first != null && expiryMs(first) <= context.nowMs() && budget.take(1)) {
             holdings.dropped(ready.drop(first.count()), DropReason.EXPIRED);
             first = ready.first();
         }
@@ -216,8 +265,8 @@ final class TopicLine {
 
     long nextDueMs() {
         Run first = ready.first();
-        long expiryMs = first == null ? Run.NEVER : definition().ttl().expiryMs(first);
-        return ready.hasRead() ? context.nowMs() : Math.min(expiryMs, delayed.nextDueMs());
+        long expiryMs = first == null ? Run.NEVER : expiryMs(first);
+        return hasRead() || exceedsRetention() ? context.nowMs() : Math.min(expiryMs, delayed.nextDueMs());
     }
 
     /** When the oldest message was published that some subscription did not read; {@link Run#NEVER} without one. */
@@ -228,7 +277,7 @@ final class TopicLine {
 
     /** Whether no subscription has the filter, and nothing is left to release. */
     boolean isOver() {
-        return !ready.hasReaders() && messages() == 0;
+        return !takesMessages() && messages() == 0;
     }
 
     /** Gives up what is delayed, since nobody will get it. */
@@ -238,7 +287,11 @@ final class TopicLine {
 
     void releaseLater(PendingReleases releases) {
         releaseDelayedLater(releases);
-        ready.releaseLater(releases);
+        if (context.shard().version() >= 3) {
+            releases.releaseLater(ready.takeBefore(ready.end()));
+        } else {
+            ready.releaseLater(releases);
+        }
     }
 
     void rewrite(Predicate<Chunk> wanted, Predicate<Run> wantedRun, RunDeque.Rewriter rewriter) {

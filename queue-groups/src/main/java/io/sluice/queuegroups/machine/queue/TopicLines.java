@@ -112,7 +112,7 @@ final class TopicLines {
 
     /** A line outlives its last subscription while it has delayed messages. It neither takes nor refuses new ones. */
     private static List<TopicLine> subscribed(List<TopicLine> lines) {
-        lines.removeIf(line -> !line.ready.hasReaders());
+        lines.removeIf(line -> !line.takesMessages());
         return lines;
     }
 

@@ -1,7 +1,9 @@
 package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.Peek;
@@ -19,7 +21,6 @@ import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.Chunk;
 import io.sluice.queuegroups.machine.store.LineReader;
 import io.sluice.queuegroups.machine.store.PendingReleases;
-import io.sluice.queuegroups.machine.store.Relocation;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
 import io.sluice.queuegroups.machine.store.SharedRuns;
@@ -36,7 +37,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue of form {@code topic}: each subscription gets every message that matches its filter.
+ * A queue of form {@code topic}: each subscription gets every message that matches its filter. A {@code stream}
+ * is a topic whose line of all messages keeps them until their retention ends.
  *
  * <p>The log has a message once. The state refers to it once for each filter that some subscription has still to read,
  * and once for all subscriptions that have it unsettled.
@@ -44,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A command gives out some runs only. Then subscriptions wait for their turn, and the leader logs FAN_OUT commands,
  * which the tenant pays for.
  */
-public final class TopicQueue implements Queue {
+public final class TopicQueue implements Queue, NamedSubscriptions {
     private final GroupContext context;
     private final Holdings holdings;
     private final DeadLetters deadLetters;
@@ -90,6 +92,39 @@ public final class TopicQueue implements Queue {
             subscriptions.touch(subscription);
         }
         definition.options().get(QueueOption.SUBSCRIPTIONS).entries().forEach(subscriptions::declare);
+        if (!definition.defaultSubscription().isEmpty()) {
+            subscriptions.declare(definition.defaultSubscription(), "");
+        }
+        if (definition.isStream()) {
+            subscriptions.wholeLine();
+        }
+    }
+
+    /** A new one takes over from a work queue. @param name for its subscription */
+    void inherit(Handover from, String name) {
+        positions.restore(from.nextPosition());
+        subscriptions.inherit(from, name);
+    }
+
+    @Override
+    public Queue reform(QueueDefinition definition, Consumer<Subscription> closing, PendingReleases releases) {
+        if (definition.form() != GroupForm.WORK) {
+            return this;
+        }
+        String name = Handover.name(definition);
+        Handover handover = subscriptions.handOver(name, positions.next(), releases);
+        for (Subscription other : subscriptions()) {
+            closing.accept(other);
+            other.close(
+                    "queue " + definition.name() + " became a work queue, and only subscription " + name + " stayed");
+        }
+        leave(releases);
+        return new WorkQueue(context, handover, deadLetters);
+    }
+
+    @Override
+    public void seek(String name, StartPosition to, BiConsumer<ErrorCode, String> refuse) {
+        subscriptions.seek(name, to, refuse);
     }
 
     @Override
@@ -103,7 +138,8 @@ public final class TopicQueue implements Queue {
         return subscriptions.readersOf(line);
     }
 
-    int subscriptionCount() {
+    @Override
+    public int subscriptionCount() {
         return subscriptions.size();
     }
 
@@ -140,9 +176,10 @@ public final class TopicQueue implements Queue {
         }
     }
 
-    /** Lines drop their oldest messages, or refuse new ones; nothing can be done before. */
     @Override
-    public void prepare(List<NewRun> newRuns) {}
+    public NamedSubscriptions named() {
+        return this;
+    }
 
     @Override
     public boolean canTake(List<NewRun> newRuns, ByteBuffer entry) {
@@ -217,13 +254,10 @@ public final class TopicQueue implements Queue {
             subscription.purge();
             subscriptions.touch(subscription);
         }
+        if (definition().isStream()) {
+            subscriptions.wholeLine().releaseLater(releases);
+        }
         List.copyOf(lines.all()).forEach(this::trim);
-    }
-
-    @Override
-    public void close(PendingReleases releases, String why) {
-        subscriptions.active().forEach(each -> each.subscription().close(why));
-        leave(releases);
     }
 
     @Override
@@ -291,16 +325,7 @@ public final class TopicQueue implements Queue {
     }
 
     @Override
-    public void relocate(Relocation relocation) {
-        rewrite(relocation::concerns, relocation::concerns, relocation);
-    }
-
-    @Override
-    public void rewriteAll(RunDeque.Rewriter rewriter) {
-        rewrite(chunk -> true, run -> true, rewriter);
-    }
-
-    private void rewrite(Predicate<Chunk> wanted, Predicate<Run> wantedRun, RunDeque.Rewriter rewriter) {
+    public void rewrite(Predicate<Chunk> wanted, Predicate<Run> wantedRun, RunDeque.Rewriter rewriter) {
         lines.all().forEach(line -> line.rewrite(wanted, wantedRun, rewriter));
         shared.rewrite(rewriter);
         for (TopicSubscription subscription : subscriptions.active()) {
@@ -335,7 +360,7 @@ public final class TopicQueue implements Queue {
         return TopicFigures.of(holdings, context.nowMs(), shared.bytes(), lines.all(), subscriptions());
     }
 
-    /** Figures of the named subscriptions after that one, by name. */
+    @Override
     public List<SubscriptionStats> subscriptions(String after, int most) {
         return subscriptions
                 .after(after)
@@ -344,7 +369,7 @@ public final class TopicQueue implements Queue {
                 .toList();
     }
 
-    /** @return false where there is no such subscription */
+    @Override
     public boolean purge(String name) {
         TopicSubscription purged = subscriptions.find(name);
         if (purged != null) {
@@ -355,7 +380,7 @@ public final class TopicQueue implements Queue {
         return purged != null;
     }
 
-    /** @return false where there is no such subscription */
+    @Override
     public boolean pause(String name, boolean paused) {
         TopicSubscription found = subscriptions.find(name);
         if (found != null) {
@@ -365,7 +390,7 @@ public final class TopicQueue implements Queue {
         return found != null;
     }
 
-    /** @param closing told before its consumers are closed @return false where there is no such subscription */
+    @Override
     public boolean delete(String name, Consumer<Subscription> closing) {
         TopicSubscription deleted = subscriptions.find(name);
         if (deleted != null) {

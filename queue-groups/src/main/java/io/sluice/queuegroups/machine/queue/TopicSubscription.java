@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.ConsumerMode;
+import io.sluice.protocol.StartPosition;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.machine.context.GroupContext;
@@ -9,8 +10,11 @@ import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.store.DelayedRuns;
 import io.sluice.queuegroups.machine.store.LineReader;
+import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.store.RunDeque;
 import io.sluice.queuegroups.machine.store.SharedRuns;
 import io.sluice.queuegroups.machine.subscription.Attempts;
 import io.sluice.queuegroups.machine.subscription.DeadLetters;
@@ -180,6 +184,10 @@ final class TopicSubscription implements RedriveTarget {
 
     @Override
     public int fitting(Run run) {
+        if (shared.topic().definition().isStream()) {
+            // They would need new positions, which would leave a gap in the offsets.
+            return -1;
+        }
         boolean full = active != null
                 && (active.consumers.dispatcher().isFull()
                         || active.consumers.redeliveries().runs() >= MOST_RETURNED);
@@ -230,6 +238,47 @@ final class TopicSubscription implements RedriveTarget {
             active.consumers.purge();
         }
         shared.topic().dropped(count, DropReason.PURGED);
+    }
+
+    /** Reads on from there, and forgets all that it took before. */
+    void seek(StartPosition to) {
+        if (active != null) {
+            active.consumers.forgetMessages();
+        }
+        reader.seek(StreamPlaces.offset(line.ready, to));
+    }
+
+    /** A new one takes over the consumers of a work queue, and reads all of its line. */
+    void inherit(Handover from) {
+        seek(StartPosition.EARLIEST);
+        from.holdings().joinTopic(shared.runs(), shared.topic());
+        from.subscription().forEachRun(run -> {
+            shared.runs().hold(run);
+            shared.context().ledger().release(run);
+        });
+        from.subscription().readFrom(reader, null);
+        active = new Active(from.holdings(), from.subscription());
+        shared.activeIds().add(id);
+        keepForAll();
+    }
+
+    /** Gives its consumers and all that it is not done with to a work queue, and is dormant then. */
+    Handover handOver(long nextPosition, long nextId, PendingReleases releases) {
+        Active leaving = active();
+        pause(false);
+        leaving.consumers.forEachRun(shared.runs()::handOver);
+        leaving.holdings.leaveTopic();
+        active = null;
+        shared.activeIds().remove(id);
+        releases.releaseLater(line.ready.takeBefore(reader.position()));
+        RunDeque unread = line.ready.takeBefore(line.ready.end());
+        return new Handover(
+                leaving.holdings,
+                leaving.consumers,
+                unread,
+                line.exchangeDelayed(new DelayedRuns()),
+                nextPosition,
+                nextId);
     }
 
     /** Gives up what it has, and its place. */

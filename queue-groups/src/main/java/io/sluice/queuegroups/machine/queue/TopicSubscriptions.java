@@ -2,6 +2,7 @@ package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.KeyFilter;
+import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.machine.queue.TopicSubscription.Options;
 import io.sluice.queuegroups.machine.queue.TopicSubscription.Shared;
@@ -11,6 +12,7 @@ import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.LineReader;
+import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import it.unimi.dsi.fastutil.objects.ObjectLinkedOpenHashSet;
@@ -76,6 +78,70 @@ final class TopicSubscriptions {
     /** The subscription of this name, or a new one. @param refuse told why not, if the answer is null */
     @Nullable
     TopicSubscription join(SubscriptionSpec spec, String keyName, BiConsumer<ErrorCode, String> refuse) {
+        TopicSubscription known = find(spec.name());
+        StartPosition start = spec.start();
+        boolean atEnd = start.equals(StartPosition.DEFAULT) || start.equals(StartPosition.LATEST);
+        boolean moves = spec.seek() || known == null && !atEnd;
+        if (moves && !canSeek(known == null ? lineOf(spec) : known.line, start, refuse)) {
+            return null;
+        }
+        TopicSubscription joined = enter(spec, keyName, refuse);
+        if (moves && joined != null) {
+            joined.seek(start);
+        }
+        return joined;
+    }
+
+    private @Nullable TopicLine lineOf(SubscriptionSpec spec) {
+        return lines.find(spec.filter().isEmpty() ? KeyFilter.ALL : spec.filter());
+    }
+
+    private boolean canSeek(@Nullable TopicLine line, StartPosition to, BiConsumer<ErrorCode, String> refuse) {
+        String problem = StreamPlaces.problem(shared.topic().definition(), line, to);
+        if (problem != null) {
+            refuse.accept(ErrorCode.FORBIDDEN, problem);
+        }
+        return problem == null;
+    }
+
+    void seek(String name, StartPosition to, BiConsumer<ErrorCode, String> refuse) {
+        TopicSubscription found = find(name);
+        if (found == null) {
+            refuse.accept(ErrorCode.NOT_FOUND, "there is no subscription " + name);
+        } else if (canSeek(found.line, to, refuse)) {
+            found.seek(to);
+            touch(found);
+        }
+    }
+
+    /** The line of all messages, which is opened if need be. */
+    TopicLine wholeLine() {
+        TopicLine line = lineOf(SubscriptionSpec.NONE);
+        return line == null ? lines.open(KeyFilter.ALL, nextId++) : line;
+    }
+
+    /** The subscription of a work queue becomes the first one here. */
+    void inherit(Handover from, String name) {
+        nextId = from.nextId();
+        TopicLine line = wholeLine();
+        line.ready.inherit(from.ready());
+        line.exchangeDelayed(from.delayed());
+        add(new TopicSubscription(from.subscription().id(), new Options(name, line), shared))
+                .inherit(from);
+    }
+
+    /** That subscription goes to a work queue. If it does not exist, all of the whole line does. */
+    Handover handOver(String name, long nextPosition, PendingReleases releases) {
+        TopicSubscription staying = find(name);
+        if (staying == null) {
+            staying = open(SubscriptionSpec.NONE.withName(name));
+            staying.seek(StartPosition.EARLIEST);
+        }
+        return staying.handOver(nextPosition, nextId, releases);
+    }
+
+    private @Nullable TopicSubscription enter(
+            SubscriptionSpec spec, String keyName, BiConsumer<ErrorCode, String> refuse) {
         TopicSubscription known = find(spec.name());
         if (known != null && !known.isOpenTo(keyName)) {
             refuse.accept(

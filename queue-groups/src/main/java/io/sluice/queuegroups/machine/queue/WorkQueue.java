@@ -18,7 +18,6 @@ import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.Chunk;
 import io.sluice.queuegroups.machine.store.LaneSource;
 import io.sluice.queuegroups.machine.store.PendingReleases;
-import io.sluice.queuegroups.machine.store.Relocation;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
 import io.sluice.queuegroups.machine.subscription.DeadLetters;
@@ -40,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Invariants:</em> what it holds is what is ready, delayed, waiting and checked out; a publish never takes it
  * over a bound.
  */
-public final class WorkQueue implements Queue, RedriveTarget {
+public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
     private static final int LANES_SHOWN = 5;
 
     private final GroupContext context;
@@ -53,12 +52,25 @@ public final class WorkQueue implements Queue, RedriveTarget {
     private final WorkQueueBounds bounds;
     private final Redrive redrive;
 
-    private WorkQueue(GroupContext context, Holdings holdings, QueueLog log, DeadLetters deadLetters) {
+    /** Of the next subscription, should it become a topic. Above 1 if it was one before. */
+    private long nextId = 1;
+
+    WorkQueue(GroupContext context, Handover from, DeadLetters deadLetters) {
+        this(context, from.holdings(), new QueueLog(context, from), deadLetters, from.subscription());
+        nextId = from.nextId();
+    }
+
+    private WorkQueue(GroupContext context, Holdings holdings, QueueLog log, DeadLetters deadLetters, long id) {
+        this(context, holdings, log, deadLetters, new Subscription(id, context, holdings, log.ready(), deadLetters));
+    }
+
+    private WorkQueue(
+            GroupContext context, Holdings holdings, QueueLog log, DeadLetters deadLetters, Subscription subscription) {
         this.context = context;
         this.holdings = holdings;
         this.log = log;
         this.deadLetters = deadLetters;
-        this.subscription = new Subscription(Subscription.ONLY, context, holdings, log.ready(), deadLetters);
+        this.subscription = subscription;
         this.subscription.readFrom(log.ready(), log.lanes());
         this.place = new Changes.Place(context, definition().queueId());
         this.loose = new LooseMessages(log, subscription);
@@ -67,7 +79,7 @@ public final class WorkQueue implements Queue, RedriveTarget {
     }
 
     private WorkQueue(GroupContext context, Holdings holdings, DeadLetters deadLetters) {
-        this(context, holdings, new QueueLog(context, holdings), deadLetters);
+        this(context, holdings, new QueueLog(context, holdings), deadLetters, Subscription.ONLY);
     }
 
     WorkQueue(GroupContext context, QueueDefinition definition, DeadLetters deadLetters) {
@@ -99,13 +111,20 @@ public final class WorkQueue implements Queue, RedriveTarget {
     }
 
     @Override
+    public Queue reform(QueueDefinition definition, Consumer<Subscription> closing, PendingReleases releases) {
+        TopicQueue topic = new TopicQueue(context, definition(), deadLetters);
+        topic.inherit(log.handOver(subscription, nextId), Handover.name(definition));
+        return topic;
+    }
+
+    @Override
     public Collection<Subscription> subscriptions() {
         return List.of(subscription);
     }
 
     @Override
     public @Nullable Subscription subscription(long id) {
-        return id == Subscription.ONLY ? subscription : null;
+        return id == subscription.id() ? subscription : null;
     }
 
     @Override
@@ -163,7 +182,13 @@ public final class WorkQueue implements Queue, RedriveTarget {
         }
     }
 
-    WorkQueueBounds bounds() {
+    @Override
+    public WorkBacklog backlog() {
+        return this;
+    }
+
+    @Override
+    public WorkQueueBounds bounds() {
         return bounds;
     }
 
@@ -186,16 +211,8 @@ public final class WorkQueue implements Queue, RedriveTarget {
         }
     }
 
-    /** How many of the first messages of another queue it would take over as dead letters. */
-    int room(Run run) {
-        return bounds.room(run);
-    }
-
-    /**
-     * Takes over dead letters of another queue, for which there is {@link #room}. Others go for them only if the policy
-     * is to drop.
-     */
-    void adopt(Run run) {
+    @Override
+    public void adopt(Run run) {
         expireFor(run.count(), run.bytes());
         if (context.shard().version() >= 2 && bounds.room(run) == 0) {
             // A transaction pushed out more than it had estimated. Exceeding the bound loses nothing.
@@ -212,7 +229,7 @@ public final class WorkQueue implements Queue, RedriveTarget {
 
     @Override
     public @Nullable RedriveTarget redriveTarget(long subscriptionId) {
-        return subscriptionId == Subscription.ONLY ? this : null;
+        return subscriptionId == Subscription.ONLY || subscriptionId == subscription.id() ? this : null;
     }
 
     @Override
@@ -235,20 +252,22 @@ public final class WorkQueue implements Queue, RedriveTarget {
         log.takeBack(run);
     }
 
+    @Override
     public void stopRedrive() {
         redrive.stop();
     }
 
+    @Override
     public Restoration restoration() {
         return new Restoration(holdings, log, subscription);
     }
 
-    /** Begins to send messages back. @return how many are to go */
+    @Override
     public long redrive(RedriveCommand order) {
         return redrive.begin(order, log.nextPosition());
     }
 
-    /** Drops messages by their positions, as far as no consumer has them. @return how many there were */
+    @Override
     public int discard(LongSortedSet positions) {
         return pick(positions, run -> {
             holdings.drop(run, DropReason.DISCARDED);
@@ -256,7 +275,7 @@ public final class WorkQueue implements Queue, RedriveTarget {
         });
     }
 
-    /** Sends messages back by their positions, as far as there is free room. @param toQueueId 0: each to its own */
+    @Override
     public int sendBack(LongSortedSet positions, long toQueueId) {
         return pick(positions, run -> redrive.send(run, toQueueId));
     }
@@ -273,12 +292,6 @@ public final class WorkQueue implements Queue, RedriveTarget {
         log.releaseLater(releases);
         subscription.purge();
         holdings.dropped(before - holdings.messages(), DropReason.PURGED);
-    }
-
-    @Override
-    public void close(PendingReleases releases, String why) {
-        log.releaseLater(releases);
-        subscription.close(why);
     }
 
     @Override
@@ -315,16 +328,7 @@ public final class WorkQueue implements Queue, RedriveTarget {
     }
 
     @Override
-    public void relocate(Relocation relocation) {
-        rewrite(relocation::concerns, relocation::concerns, relocation);
-    }
-
-    @Override
-    public void rewriteAll(RunDeque.Rewriter rewriter) {
-        rewrite(chunk -> true, run -> true, rewriter);
-    }
-
-    private void rewrite(Predicate<Chunk> wanted, Predicate<Run> wantedRun, RunDeque.Rewriter rewriter) {
+    public void rewrite(Predicate<Chunk> wanted, Predicate<Run> wantedRun, RunDeque.Rewriter rewriter) {
         WorkBudget unlimited = new WorkBudget(Integer.MAX_VALUE);
         log.ready().rewrite(wanted, wantedRun, rewriter, unlimited);
         for (RunDeque bucket : log.delayed().buckets()) {
@@ -413,13 +417,18 @@ public final class WorkQueue implements Queue, RedriveTarget {
         Check.same(sums[0], holdings.messages(), "messages held by a queue");
         Check.same(sums[1], holdings.bytes(), "bytes held by a queue");
         log.verify();
-        Run first = log.lanes() == null ? log.first() : null;
+        // Dead letters that went back to a topic wait under later positions than its ready messages.
+        Run first = log.lanes() == null && nextId == 1 ? log.first() : null;
         subscription.verify(first == null ? log.nextPosition() : first.position(), true);
     }
 
     @Override
     public void write(StateWriter out) {
         holdings.write(out);
+        if (out.version() >= 3) {
+            out.varint(subscription.id());
+            out.varint(nextId);
+        }
         log.write(out);
         subscription.write(out);
         redrive.write(out);
@@ -428,7 +437,10 @@ public final class WorkQueue implements Queue, RedriveTarget {
     static WorkQueue read(StateReader in, QueueDefinition definition, GroupContext context, DeadLetters deadLetters) {
         Holdings holdings = new Holdings(context.ledger(), definition);
         holdings.read(in);
-        WorkQueue queue = new WorkQueue(context, holdings, QueueLog.read(in, context, holdings), deadLetters);
+        long id = in.version() >= 3 ? in.varint() : Subscription.ONLY;
+        long nextId = in.version() >= 3 ? in.varint() : 1;
+        WorkQueue queue = new WorkQueue(context, holdings, QueueLog.read(in, context, holdings), deadLetters, id);
+        queue.nextId = nextId;
         queue.subscription.read(in);
         queue.redrive.read(in);
         return queue;

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -78,7 +79,8 @@ public final class Line {
         return released;
     }
 
-    long front() {
+    /** No message before this position is held. */
+    public long front() {
         return front;
     }
 
@@ -153,10 +155,88 @@ public final class Line {
     public int drop(int most) {
         boolean unread = !hasRead();
         int count = release(unread ? end : needed(), most);
+        raisePlaces();
+        return unread ? count : 0;
+    }
+
+    private void raisePlaces() {
         while (!places.isEmpty() && places.firstLongKey() < front) {
             places.addTo(front, places.remove(places.firstLongKey()));
         }
-        return unread ? count : 0;
+    }
+
+    /** An empty line without readers takes over runs that its storage holds already, and that lie before its end. */
+    public void inherit(RunDeque runs) {
+        runs.forEachChunk(chunk -> {
+            front = Math.min(front, chunk.startPosition());
+            sealed.put(chunk.endPosition(), chunk);
+        });
+        added += runs.messages();
+        bytes += runs.bytes();
+    }
+
+    /** Removes the messages before the position, which its storage goes on holding. Decodes two chunks at most. */
+    public RunDeque takeBefore(long position) {
+        RunDeque taken = new RunDeque();
+        Consumer<Run> cut = run -> {
+            long from = Math.max(front, run.position());
+            long count = Math.min(position, run.endPosition()) - from;
+            if (count > 0) {
+                taken.add(run.part((int) (from - run.position()), (int) count));
+            }
+        };
+        for (Chunk chunk : sealed.values()) {
+            if (chunk.startPosition() >= front && chunk.endPosition() <= position) {
+                taken.add(chunk);
+            } else if (chunk.startPosition() < position) {
+                chunk.forEach(cut);
+            }
+        }
+        tail.forEach(cut);
+        front = Math.max(front, position);
+        released += taken.messages();
+        bytes -= taken.bytes();
+        sealed.headMap(front, true).clear();
+        tail.removeIf(run -> run.endPosition() <= front);
+        raisePlaces();
+        return taken;
+    }
+
+    /** Messages from a position on that is not before the front. */
+    long countFrom(long position) {
+        if (end - front == messages()) {
+            return end - position;
+        }
+        ToLongFunction<Run> counted = run -> Math.max(0, run.endPosition() - Math.max(position, run.position()));
+        long count = tail.stream().mapToLong(counted).sum();
+        for (Chunk chunk : sealed.tailMap(position, false).values()) {
+            count += chunk.startPosition() >= position
+                    ? chunk.messages()
+                    : chunk.runList().stream().mapToLong(counted).sum();
+        }
+        return count;
+    }
+
+    /** Position of the first message that entered at that time or later, else the end. */
+    public long positionAt(long timeMs) {
+        long low = front;
+        long high = end;
+        LineCursor cursor = new LineCursor(this);
+        while (low < high) {
+            long middle = (low + high) >>> 1;
+            Run run = cursor.at(middle);
+            if (run != null && enteredMs(run) < timeMs) {
+                low = run.endPosition();
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    /** When the messages got their positions. */
+    public static long enteredMs(Run run) {
+        return Math.max(run.publishedMs(), run.readyMs());
     }
 
     /** Releases messages of the first run, those before {@code limit} only. */

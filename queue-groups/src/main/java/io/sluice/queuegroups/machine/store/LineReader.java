@@ -15,7 +15,7 @@ public final class LineReader implements Source {
     private final LineCursor cursor;
     private final Consumer<Run> taker;
     /** Delayed messages that are older were published before it began. */
-    private final long sinceMs;
+    private long sinceMs;
 
     private long position;
     /** Of the line's messages, those that it has read or missed. */
@@ -112,6 +112,15 @@ public final class LineReader implements Source {
         passed = line.added();
         move(line.end());
         return skipped;
+    }
+
+    /** Goes to a position up to the end. Those from there to the front count as missed. */
+    public void seek(long to) {
+        long place = Math.max(to, line.front());
+        missed = missed() + place - to;
+        passed = line.added() - line.countFrom(place);
+        sinceMs = 0;
+        move(place);
     }
 
     /** Its place is given up. */

@@ -5,7 +5,10 @@ import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.PriorityQueue;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -139,6 +142,50 @@ public final class RunDeque implements ReadyRuns {
     @Override
     public void drainTo(Consumer<RunDeque> taker) {
         taker.accept(takeAll());
+    }
+
+    /** Adds sealed runs behind all others. */
+    void add(Chunk chunk) {
+        if (!tail.isEmpty()) {
+            sealed.addLast(Chunk.seal(tail));
+            tail.clear();
+        }
+        sealed.addLast(chunk);
+        messages += chunk.messages();
+        bytes += chunk.bytes();
+        minExpiryMs = Math.min(minExpiryMs, chunk.minExpiryMs());
+        minTtlFromMs = Math.min(minTtlFromMs, chunk.minTtlFromMs());
+    }
+
+    /** Sees all runs in order, sealed. */
+    void forEachChunk(Consumer<Chunk> visitor) {
+        if (!head.isEmpty()) {
+            visitor.accept(Chunk.seal(head));
+        }
+        sealed.forEach(visitor);
+        if (!tail.isEmpty()) {
+            visitor.accept(Chunk.seal(tail));
+        }
+    }
+
+    /** Takes the runs of all lines, by position. Only several lines have to be decoded. */
+    public static RunDeque merged(ReadyRuns ready) {
+        PriorityQueue<RunDeque> lines = new PriorityQueue<>(Comparator.comparingLong(
+                line -> Objects.requireNonNull(line.peek()).position()));
+        Consumer<RunDeque> enter = line -> {
+            if (!line.isEmpty()) {
+                lines.add(line);
+            }
+        };
+        ready.drainTo(enter);
+        RunDeque all = new RunDeque();
+        while (lines.size() > 1) {
+            RunDeque first = lines.remove();
+            all.add(first.take(Integer.MAX_VALUE));
+            enter.accept(first);
+        }
+        lines.forEach(last -> last.forEachChunk(all::add));
+        return all;
     }
 
     /** Hands everything over and is empty then. */

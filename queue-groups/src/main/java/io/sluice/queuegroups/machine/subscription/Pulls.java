@@ -276,6 +276,11 @@ public final class Pulls {
         });
     }
 
+    /** Before all leases are forgotten. */
+    void forgetAnswers() {
+        holder.leases().forEach(lease -> answers.forget(lease.firstTag()));
+    }
+
     /** The queue goes. */
     void close(ErrorCode code, String why) {
         waiting.keySet().forEach(client -> refuse(client, code, why));

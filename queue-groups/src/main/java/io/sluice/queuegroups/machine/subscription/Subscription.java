@@ -287,6 +287,15 @@ public final class Subscription {
         return Math.min(timeouts.nextDueMs(), Math.min(dispatcher.nextDueMs(), returned.nextDueMs()));
     }
 
+    /** Releases what consumers have and what waits. The consumers stay, and their old tags settle nothing. */
+    public void forgetMessages() {
+        if (pulls != null) {
+            pulls.forgetAnswers();
+        }
+        purge();
+        holders().forEach(holder -> settle(holder, Outcome.ACK, 0, 1, holder.lastTag()));
+    }
+
     /** Releases everything that waits. */
     public void purge() {
         for (Waiting waiting = redeliveries.first(); waiting != null; waiting = redeliveries.first()) {

@@ -1,0 +1,41 @@
+package io.sluice.queuegroups.api.command;
+
+import io.sluice.protocol.StartPosition;
+import io.sluice.queuegroups.api.CommandType;
+
+/**
+ * Moves a named subscription of a stream.
+ *
+ * <p>Layout 3: {@code u64 queueId, string name, string position}.
+ */
+public record SeekCommand(long queueId, String name, StartPosition to) implements Payload {
+    @Override
+    public CommandType type() {
+        return CommandType.SEEK;
+    }
+
+    @Override
+    public int layout() {
+        return 3;
+    }
+
+    @Override
+    public void write(PayloadWriter out) {
+        out.i64(queueId).string(name).string(to.toString());
+    }
+
+    public static SeekCommand read(PayloadReader in) {
+        SeekCommand command = new SeekCommand(in.i64(), in.string(), position(in));
+        in.end();
+        return command;
+    }
+
+    private static StartPosition position(PayloadReader in) {
+        String text = in.string();
+        try {
+            return StartPosition.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw in.malformed(String.valueOf(e.getMessage()));
+        }
+    }
+}

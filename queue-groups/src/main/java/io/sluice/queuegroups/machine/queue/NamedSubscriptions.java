@@ -1,0 +1,32 @@
+package io.sluice.queuegroups.machine.queue;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.StartPosition;
+import io.sluice.queuegroups.api.SubscriptionStats;
+import io.sluice.queuegroups.machine.subscription.Subscription;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/** The subscriptions of a queue, as operators list and change them by name. */
+public interface NamedSubscriptions {
+    /** Those that count against the tenant's bound, with or without a name. */
+    int subscriptionCount();
+
+    /** Figures of the named subscriptions after that one, by name. */
+    List<SubscriptionStats> subscriptions(String after, int most);
+
+    /** @return false where there is no such subscription */
+    boolean purge(String name);
+
+    /** @return false where there is no such subscription */
+    boolean pause(String name, boolean paused);
+
+    /** @param closing told before its consumers are closed @return false where there is no such subscription */
+    boolean delete(String name, Consumer<Subscription> closing);
+
+    /** Moves a subscription of a stream. @param refuse told why not */
+    default void seek(String name, StartPosition to, BiConsumer<ErrorCode, String> refuse) {
+        refuse.accept(ErrorCode.FORBIDDEN, "only a subscription of a stream can seek");
+    }
+}
