@@ -1,6 +1,6 @@
 package io.sluice.gateway.link;
 
-import io.sluice.gateway.memory.MemoryBudget;
+import io.sluice.config.FreeShare;
 import io.sluice.metrics.Meters.Counter;
 import it.unimi.dsi.fastutil.longs.Long2IntOpenHashMap;
 import it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * are.
  *
  * <p>A tenant may have all sessions but the last quarter. Tenants share that as they share memory ({@link
- * MemoryBudget}): there a tenant may have as many as are still free, times its weight. So one that is alone gets three
+ * FreeShare}): there a tenant may have as many as are still free, times its weight. So one that is alone gets three
  * quarters, and there is always room for the next one.
  *
  * <p><em>Invariants:</em> a new socket is not refused for the sake of others that wait. The one that has waited longest
@@ -100,8 +100,7 @@ public final class SocketLimits {
 
     private boolean hasRoom(long tenantId, int weight) {
         long free = (long) maxSessions - sessionCount;
-        return free > maxSessions / KEPT_SHARE
-                || byTenant.get(tenantId) < free * Math.min(weight, MemoryBudget.MAX_WEIGHT);
+        return free > maxSessions / KEPT_SHARE || byTenant.get(tenantId) < FreeShare.limit(free, weight, 0);
     }
 
     private void count(long tenantId, int more) {

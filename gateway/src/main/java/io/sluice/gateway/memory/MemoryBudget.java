@@ -1,5 +1,6 @@
 package io.sluice.gateway.memory;
 
+import io.sluice.config.FreeShare;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -8,10 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Bytes that this node may hold for its clients, shared out among tenants by weight.
  *
- * <p>A tenant may hold as much as is still free, times its weight. So a tenant that is alone gets half of the budget,
- * nine greedy ones get a tenth each, and there is always room for the next one. The tenant with the most bytes per
- * weight is the first that must wait. (This is the dynamic threshold of shared switch buffers: Choudhury and Hahne,
- * 1998.) The connections of one tenant share its room by the same rule.
+ * <p>Each tenant gets its {@link FreeShare}. The connections of one tenant share its room by the same rule.
  *
  * <p>Two exceptions help those that hold little. A few kilobytes are granted always. A tenant that needs more than is
  * free gets the next turn: memory that others release is kept for it.
@@ -20,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  * Safe for any thread.
  */
 public final class MemoryBudget {
-    /** A larger weight counts as this one, or its tenant would leave too little to the others. */
-    public static final int MAX_WEIGHT = 4;
-
     private static final int LITTLE_SHARE = 1024;
     private static final int MUCH_SHARE = 16;
     /** Enough for one frame of the largest size. */
@@ -69,7 +64,7 @@ public final class MemoryBudget {
         return tenants.compute(tenantId, (id, before) -> {
             Tenant tenant = before == null ? new Tenant(id) : before;
             tenant.accountCount++;
-            tenant.weight = Math.min(weight, MAX_WEIGHT);
+            tenant.weight = weight;
             return tenant;
         });
     }
@@ -77,7 +72,7 @@ public final class MemoryBudget {
     /** The tenant has another weight now. */
     void weigh(long tenantId, int weight) {
         tenants.computeIfPresent(tenantId, (id, tenant) -> {
-            tenant.weight = Math.min(weight, MAX_WEIGHT);
+            tenant.weight = weight;
             return tenant;
         });
     }
@@ -103,7 +98,7 @@ public final class MemoryBudget {
         if (tenantBytes <= maxBytes / LITTLE_SHARE) {
             return more <= Math.max(freeBytes, maxBytes / LITTLE_SHARE);
         }
-        return bytes <= freeBytes * account.tenant().weight - tenantBytes;
+        return bytes <= FreeShare.limit(freeBytes, account.tenant().weight, 0) - tenantBytes;
     }
 
     private long freeBytesFor(MemoryAccount account) {

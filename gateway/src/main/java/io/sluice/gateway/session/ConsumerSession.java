@@ -57,7 +57,6 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     private final ConsumerPrefetch prefetch;
     private State state = State.OPENING;
     private boolean dirty;
-    private boolean retrying;
     private int handle;
     private SettleBatcher settles;
     private int opens = 1;
@@ -256,14 +255,13 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     }
 
     private void retry() {
-        if (!retrying && state != State.CLOSED) {
-            retrying = true;
-            scope.loop.timers().after(backoff.nextMs(), this::resend);
+        if (state != State.CLOSED) {
+            backoff.retryOnce(scope.loop.timers(), this::resend);
         }
     }
 
     private void resend() {
-        retrying = false;
+        backoff.resent();
         if (state == State.OPENING) {
             commands.resendOpen();
         } else if (state == State.ACTIVE) {

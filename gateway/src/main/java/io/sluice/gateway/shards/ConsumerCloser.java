@@ -19,7 +19,6 @@ public final class ConsumerCloser implements RetransmissionTimer.Requester {
     private final Runnable done;
     private final Backoff backoff = new Backoff();
     private final RetransmissionTimer timer;
-    private boolean retrying;
     private boolean left;
     private boolean ended;
 
@@ -70,9 +69,8 @@ public final class ConsumerCloser implements RetransmissionTimer.Requester {
     private void failed(ErrorCode code) {
         if (code != ErrorCode.UNAVAILABLE && code != ErrorCode.OUT_OF_SEQUENCE) {
             end();
-        } else if (!retrying && !ended) {
-            retrying = true;
-            shards.timers().after(backoff.nextMs(), this::retransmit);
+        } else if (!ended) {
+            backoff.retryOnce(shards.timers(), this::retransmit);
         }
     }
 
@@ -96,7 +94,7 @@ public final class ConsumerCloser implements RetransmissionTimer.Requester {
 
     @Override
     public void retransmit() {
-        retrying = false;
+        backoff.resent();
         if (!ended) {
             settles.resend();
             if (!left) {

@@ -32,7 +32,6 @@ final class GroupReceives {
     private final Map<QueueReceives.Source, QueueReceives> queues = new HashMap<>();
     private Set<PullReceive> gathered = new LinkedHashSet<>();
     private long openedCount;
-    private boolean retrying;
 
     GroupReceives(PullReceives all, Route route) {
         this.all = all;
@@ -129,14 +128,13 @@ final class GroupReceives {
         }
         if (failed.code() != ErrorCode.UNAVAILABLE) {
             List.copyOf(open).forEach(request -> request.refused(failed.code(), failed.message()));
-        } else if (!retrying) {
-            retrying = true;
-            shards.timers().after(backoff.nextMs(), this::retry);
+        } else {
+            backoff.retryOnce(shards.timers(), this::retry);
         }
     }
 
     private void retry() {
-        retrying = false;
+        backoff.resent();
         open.forEach(PullReceive::repeat);
     }
 }

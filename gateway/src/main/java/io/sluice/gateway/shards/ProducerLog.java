@@ -255,7 +255,7 @@ public final class ProducerLog {
         }
         pausing = true;
         int pause = ++pauses;
-        shards.timers().after(backoff.nextMs(), () -> {
+        backoff.retry(shards.timers(), () -> {
             if (pause == pauses) {
                 resend();
             }

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.control;
 
+import io.sluice.config.FreeShare;
 import io.sluice.tenantmanager.control.ControlResult.Done;
 import io.sluice.tenantmanager.control.ControlResult.Refused;
 import java.util.Objects;
@@ -9,8 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Bounds the queues of all tenants together by this node's heap, before a command is logged.
  *
- * <p>A tenant may have as many queues as are still free, so the one with the most is refused first. A tenant with few
- * is never refused. Safe for any thread.
+ * <p>Each tenant gets its {@link FreeShare}, whatever its weight. Safe for any thread.
  */
 public final class QueueMemory {
     /** The heap that an empty queue takes in the control state, the directory and its shard. */
@@ -58,7 +58,8 @@ public final class QueueMemory {
     private Growth growth(TenantRecord after, long free) {
         TenantRecord before = state.tenant(after.name());
         long had = before == null ? 0 : before.queueCount();
-        if (after.queueCount() <= Math.max(Math.max(had, FEW), (free + had) / 2)) {
+        long freeAfter = free + had - after.queueCount();
+        if (after.queueCount() <= FreeShare.limit(freeAfter, 1, Math.max(had, FEW))) {
             return new Growth(Math.max(0, after.queueCount() - had), null);
         }
         String message = "the nodes have no memory for " + after.queueCount() + " queues of tenant '" + after.name()

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.shard.figures;
 
+import io.sluice.config.FreeShare;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -7,8 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * The heap that published messages take in all replicas of this node: their references, and the ids that find repeats.
  *
- * <p>A tenant may take as much as is still free, so the one with the most is refused first. A tenant with little is
- * never refused. Safe for any thread.
+ * <p>Each tenant gets its {@link FreeShare}, whatever its weight. Safe for any thread.
  */
 public final class BacklogMemory {
     private static final int HEAP_SHARE = 6;
@@ -34,6 +34,6 @@ public final class BacklogMemory {
     public boolean isExceededBy(long tenantId) {
         long freeBytes = maxBytes - usedBytes.get();
         return freeBytes < maxBytes / 2
-                && byTenant.getOrDefault(tenantId, 0L) > Math.max(freeBytes, maxBytes / LITTLE_SHARE);
+                && byTenant.getOrDefault(tenantId, 0L) > FreeShare.limit(freeBytes, 1, maxBytes / LITTLE_SHARE);
     }
 }
