@@ -9,10 +9,12 @@ import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.tenantmanager.api.Admission;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.GroupDefinition;
+import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.ShardUsage;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.api.TenantView;
 import java.util.List;
+import java.util.Optional;
 
 /** What the shards ask and tell of tenants. A deleted tenant's series go with it. Safe for any thread. */
 final class TenantLink implements TenantLookup, UsageListener {
@@ -89,5 +91,29 @@ final class TenantLink implements TenantLookup, UsageListener {
     public boolean hasGroup(long tenantId, long groupId) {
         TenantView tenant = directory.tenant(tenantId);
         return tenant != null && tenant.groups().values().stream().anyMatch(group -> group.groupId() == groupId);
+    }
+
+    @Override
+    public int shardOf(long tenantId, long groupId) {
+        return group(tenantId, groupId).map(GroupView::shard).orElse(-1);
+    }
+
+    @Override
+    public String address(long tenantId, long groupId, long queueId) {
+        return group(tenantId, groupId)
+                .flatMap(group -> group.queues().entrySet().stream()
+                        .filter(queue -> queue.getValue().queueId() == queueId)
+                        .map(queue -> group.name() + "/" + queue.getKey())
+                        .findAny())
+                .orElse("");
+    }
+
+    private Optional<GroupView> group(long tenantId, long groupId) {
+        TenantView tenant = directory.tenant(tenantId);
+        return tenant == null
+                ? Optional.empty()
+                : tenant.groups().values().stream()
+                        .filter(group -> group.groupId() == groupId)
+                        .findAny();
     }
 }

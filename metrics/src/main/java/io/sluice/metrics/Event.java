@@ -38,7 +38,9 @@ public record Event(Kind kind, String tenant, String subject, String text, long 
         DISK_SHORT,
         LEADER_CHANGED,
         /** A shard serves nobody; counts seconds. */
-        SHARD_WITHOUT_LEADER;
+        SHARD_WITHOUT_LEADER,
+        /** The target queue of an outbox takes no messages; counts attempts. */
+        FORWARDING_STALLED;
 
         /** As it appears in answers. */
         public String label() {

@@ -2601,6 +2601,7 @@ components:
         - quota-used-up
         - messages-dropped
         - dead-letters-refused
+        - forwarding-stalled
         - group-quarantined
         - revoked-key-used
         - client-closed

@@ -29,7 +29,7 @@ public enum CommandType {
     /** From gateways, for clients. */
     OPEN_PRODUCER(16),
     CLOSE_PRODUCER(17),
-    PUBLISH(18),
+    PUBLISH(18, 1, 3),
     SUBSCRIBE(19, 1, 3),
     UNSUBSCRIBE(20),
     SETTLE(21),
@@ -47,6 +47,8 @@ public enum CommandType {
     STATE_HASH(35),
     SET_LIMITS(36),
     FAN_OUT(37),
+    FORWARD(42, 3),
+    FORWARDED(43, 3),
     /** A group's way to another shard: the first two at the shard it leaves, the others at the one it comes to. */
     HOLD_GROUP(48),
     LEAVE_GROUP(49),
@@ -100,7 +102,7 @@ public enum CommandType {
     /** Whether this release reads that layout, and the layout has all these flags. */
     public boolean knows(int layout, int flags) {
         int known = switch (this) {
-            case PUBLISH -> 0b11;
+            case PUBLISH -> layout >= 3 ? 0b111 : 0b11;
             case SUBSCRIBE -> layout >= 3 ? 0b1 : 0;
             case RECEIVE -> layout >= 3 ? 0b11 : layout >= 2 ? 0b1 : 0;
             case CLOSE_PRODUCER, PICK_MESSAGES, SETTLE -> 0b1;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@code sender} is the number that the origin gave to the producer, consumer or request.
  */
 public sealed interface Effect
-        permits ShardEvent, Effect.Deliver, Effect.Settled, Effect.Redriven, Effect.QueueDeleted {
+        permits ShardEvent, Effect.Deliver, Effect.Settled, Effect.Redriven, Effect.OutboxOpened, Effect.QueueDeleted {
     long sender();
 
     /**
@@ -55,6 +55,14 @@ public sealed interface Effect
 
     /** A queue went with so many messages in it: for the node that leads, not for a client. */
     record QueueDeleted(long tenantId, String queue, long messages) implements Effect {
+        @Override
+        public long sender() {
+            return 0;
+        }
+    }
+
+    /** An outbox got its first messages: for the forwarder of the node that leads. */
+    record OutboxOpened(OutboxId id) implements Effect {
         @Override
         public long sender() {
             return 0;

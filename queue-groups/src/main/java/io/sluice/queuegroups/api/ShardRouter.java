@@ -26,8 +26,8 @@ public interface ShardRouter {
     Future<Void> tell(int shard, ShardCommand command);
 
     /**
-     * Sends a {@link CommandType#REDRIVE} or {@link CommandType#PICK_MESSAGES} once, and completes with the number of
-     * messages that go.
+     * Sends a {@link CommandType#REDRIVE}, {@link CommandType#PICK_MESSAGES} or {@link CommandType#FORWARD} once, and
+     * completes with the number of messages that go.
      */
     Future<Long> redrive(int shard, ShardCommand command);
 

@@ -32,4 +32,14 @@ public interface TenantLookup {
     default boolean hasGroup(long tenantId, long groupId) {
         return false;
     }
+
+    /** The shard that serves a group, or -1 if the group is not known here, yet or any more. */
+    default int shardOf(long tenantId, long groupId) {
+        return -1;
+    }
+
+    /** A queue as {@code group/queue}, or an empty string if it is not known. */
+    default String address(long tenantId, long groupId, long queueId) {
+        return "";
+    }
 }

@@ -12,6 +12,8 @@ import io.sluice.queuegroups.api.command.DeleteGroupCommand;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.DetachConsumerCommand;
 import io.sluice.queuegroups.api.command.ForgetImportCommand;
+import io.sluice.queuegroups.api.command.ForwardCommand;
+import io.sluice.queuegroups.api.command.ForwardedCommand;
 import io.sluice.queuegroups.api.command.GatewayLostCommand;
 import io.sluice.queuegroups.api.command.HoldGroupCommand;
 import io.sluice.queuegroups.api.command.ImportMessagesCommand;
@@ -130,6 +132,8 @@ public final class CommandCheck {
             case RAISE_VERSION -> RaiseVersionCommand.read(in);
             case STATE_HASH -> StateHashCommand.read(in);
             case SET_LIMITS -> MachineLimits.read(in);
+            case FORWARD -> checkForward(ForwardCommand.read(in));
+            case FORWARDED -> ForwardedCommand.read(in);
             case FAN_OUT -> checkEmpty(in);
             case HOLD_GROUP -> HoldGroupCommand.read(in);
             case LEAVE_GROUP -> LeaveGroupCommand.read(in);
@@ -156,6 +160,10 @@ public final class CommandCheck {
         }
         checkSequences(publish, publish.firstSequence(), publish.lastSequence());
         return checkMessages(publish, messages, publish.count());
+    }
+
+    private static Payload checkForward(ForwardCommand forward) {
+        return checkMessages(forward, forward.messages(), forward.count());
     }
 
     private static Payload checkSkip(SkipSequencesCommand skip) {

@@ -2,9 +2,11 @@ package io.sluice.queuegroups.machine;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.DeleteGroupCommand;
+import io.sluice.queuegroups.api.command.ForwardedCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.PublishCommand.Ack;
@@ -15,6 +17,7 @@ import io.sluice.queuegroups.machine.entry.MessageArea;
 import io.sluice.queuegroups.machine.group.GroupMachine;
 import io.sluice.queuegroups.machine.group.Groups;
 import io.sluice.queuegroups.machine.group.PulledAcks;
+import io.sluice.queuegroups.machine.group.ShardTransaction;
 import io.sluice.queuegroups.machine.move.Moves;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import java.util.Collection;
@@ -46,7 +49,14 @@ final class GroupCommands {
         GroupMachine group = groups.find(command.groupId());
         if (moves.isAway(command.groupId())) {
             dropAway(command);
-        } else if (group == null || group.deleted() || group.tenantId() != command.tenantId()) {
+        } else if (command.type() == CommandType.FORWARD && groups.wasDeleted(command.groupId())) {
+            scope.emit(
+                    command.groupId(),
+                    command.origin(),
+                    new Effect.Redriven(command.sender(), ForwardedCommand.TARGET_DELETED));
+        } else if (group == null
+                || group.deleted() && command.type() != CommandType.FORWARDED
+                || group.tenantId() != command.tenantId()) {
             refuse(command, ErrorCode.NOT_FOUND, "the queue group does not exist");
         } else if (group.quarantinedIndex() != 0
                 && command.type() == CommandType.DELETE_GROUP
@@ -56,6 +66,8 @@ final class GroupCommands {
             groups.discard(group);
         } else if (group.quarantinedIndex() != 0) {
             refuse(command, ErrorCode.UNAVAILABLE, group.quarantineNotice());
+        } else if (command.type() == CommandType.PUBLISH && PublishCommand.isTransaction(command.flags())) {
+            transact(group, command, area, firstOrdinal);
         } else if (command.type() == CommandType.PUBLISH && PublishCommand.acks(command.flags())) {
             publishAndAck(group, command, area, firstOrdinal);
         } else {
@@ -83,6 +95,19 @@ final class GroupCommands {
                     group.apply(command, area, firstOrdinal, pulled);
                     others.forEach(GroupMachine::settleDue);
                 },
+                () -> refuse(command, ErrorCode.UNAVAILABLE, group.quarantineNotice()));
+    }
+
+    private void transact(GroupMachine group, CommandReader command, MessageArea area, int firstOrdinal) {
+        ShardTransaction transaction =
+                new ShardTransaction(group, command, groupId -> changeable(command.tenantId(), groupId));
+        if (transaction.settledGroupIds().anyMatch(moves::isAway)) {
+            refuse(command, ErrorCode.UNAVAILABLE, MOVES);
+            return;
+        }
+        guarded(
+                transaction.groups(),
+                () -> transaction.apply(area, firstOrdinal),
                 () -> refuse(command, ErrorCode.UNAVAILABLE, group.quarantineNotice()));
     }
 

@@ -5,6 +5,7 @@ import io.sluice.protocol.FormatVersion;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.MoveStatus;
+import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueStats;
@@ -30,6 +31,7 @@ import io.sluice.queuegroups.machine.move.CopyPlan;
 import io.sluice.queuegroups.machine.move.GroupImage;
 import io.sluice.queuegroups.machine.move.Moves;
 import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
+import io.sluice.queuegroups.machine.queue.OutboxHead;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.StoredMessage;
 import io.sluice.queuegroups.machine.queue.WorkBacklog;
@@ -355,6 +357,25 @@ public final class ShardMachine {
         } else if (group.quarantinedIndex() == 0) {
             group.consumers().answer(origin, ask, (to, effect) -> effects.emit(ask.groupId(), to.origin(), effect));
         }
+    }
+
+    /** The outboxes that the leader must forward. */
+    public List<OutboxId> outboxes() {
+        return groups.outboxes();
+    }
+
+    /** The first messages of an outbox; null if it is empty, or its group is held or quarantined. */
+    public @Nullable OutboxHead outbox(OutboxId id, int maxCount) {
+        GroupMachine group = groups.find(id.groupId());
+        return group == null || group.isStill()
+                ? null
+                : group.queues().outboxes().head(id.toQueueId(), maxCount);
+    }
+
+    /** About the memory that the outboxes of a group take. */
+    public long outboxHeapBytes(long groupId) {
+        GroupMachine group = groups.find(groupId);
+        return group == null ? 0 : group.queues().outboxes().heapBytes();
     }
 
     /** How far a move is here. */

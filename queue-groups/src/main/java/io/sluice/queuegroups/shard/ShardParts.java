@@ -25,11 +25,15 @@ import io.sluice.queuegroups.shard.dispatch.GroupDispatch;
 import io.sluice.queuegroups.shard.dispatch.GroupVerticles;
 import io.sluice.queuegroups.shard.dispatch.InternalAnswers;
 import io.sluice.queuegroups.shard.dispatch.Lanes;
+import io.sluice.queuegroups.shard.dispatch.OutboxReader;
 import io.sluice.queuegroups.shard.dispatch.QueueGroupVerticle;
 import io.sluice.queuegroups.shard.figures.DroppedMessages;
 import io.sluice.queuegroups.shard.figures.GroupFigures;
 import io.sluice.queuegroups.shard.figures.NodeFigures;
 import io.sluice.queuegroups.shard.figures.ShardFigures;
+import io.sluice.queuegroups.shard.forward.ForwardRounds;
+import io.sluice.queuegroups.shard.forward.Forwarder;
+import io.sluice.queuegroups.shard.forward.OutboxFigures;
 import io.sluice.queuegroups.shard.leader.Intake;
 import io.sluice.queuegroups.shard.leader.Recovery;
 import io.sluice.queuegroups.shard.leader.ShardLeader;
@@ -64,6 +68,7 @@ final class ShardParts {
     private final GroupDispatch dispatch;
     private final ShardLeader leader;
     private final Relocator relocator;
+    private final Forwarder forwarder;
     private final VersionRaiser versions;
     private final ShardRequests requests;
 
@@ -94,8 +99,9 @@ final class ShardParts {
                 new DroppedMessages(name, figures, env.meters().events());
         this.shardFigures = new ShardFigures(shard, figures, dropped, verticles::gone);
         InternalAnswers internalAnswers = new InternalAnswers();
-        this.dispatch = new GroupDispatch(verticles, internalAnswers, dropped);
         this.leader = newLeader();
+        this.forwarder = newForwarder();
+        this.dispatch = new GroupDispatch(verticles, internalAnswers, dropped, forwarder::opened);
         this.relocator = newRelocator();
         this.versions = newVersionRaiser();
         this.requests = new ShardRequests(context, replica, node, leader, internalAnswers);
@@ -119,6 +125,7 @@ final class ShardParts {
 
     /** Called about once a second. */
     void housekeeping() {
+        forwarder.scan();
         if (leader.leads()) {
             relocate();
         }
@@ -166,6 +173,14 @@ final class ShardParts {
                 shardFigures,
                 node.threads().leaders());
         return new ShardLeader(context, log, machine, env.node(), parts, clock);
+    }
+
+    private Forwarder newForwarder() {
+        OutboxFigures figures = new OutboxFigures(shard, env.meters(), env.tenants(), clock);
+        int maxBytes = Math.min(env.log().batchBytes(), env.log().maxEntryBytes() / 2);
+        OutboxReader reader = new OutboxReader(log.reader(), node.threads().bodies(), maxBytes);
+        return new Forwarder(
+                context, leader, new ForwardRounds(context, leader, reader, node.router(), env, figures), figures);
     }
 
     private Relocator newRelocator() {
@@ -222,6 +237,7 @@ final class ShardParts {
             shardFigures.leading();
             context.runOnContext(task -> {
                 leader.leading();
+                forwarder.scan();
                 raiseVersion();
             });
         }

@@ -5,6 +5,7 @@ import io.sluice.queuegroups.api.ShardCommand;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A producer's messages for queues of its group, under contiguous sequences. With them it may ack messages that clients
@@ -14,15 +15,25 @@ import java.util.List;
  * {@code u64 queueId, u32 count, u32 bytes, u16 flags}; with flag 2 {@code u16 count}, then for each ack {@code u64
  * groupId, u64 queueId, u64 subscriptionId, u64 tag, u64 position}; then the messages of all sections, in order.
  *
+ * <p>Layout 3 has flag 4: {@link TransactionParts} stand before the messages, and there may be no section.
+ *
  * @param atomic flag 1: all messages or none; otherwise those that fit are taken and the rest is rejected
  * @param acks without any, flag 2 is not set; with some, flag 1 is set too
  * @param messages those of all sections in wire form, each validated
+ * @param transaction flag 4, with flag 1: the whole command has one sequence
  */
 public record PublishCommand(
-        int epoch, long firstSequence, boolean atomic, List<Section> sections, List<Ack> acks, ByteBuffer messages)
+        int epoch,
+        long firstSequence,
+        boolean atomic,
+        List<Section> sections,
+        List<Ack> acks,
+        ByteBuffer messages,
+        @Nullable TransactionParts transaction)
         implements Payload {
     private static final int ATOMIC = 1;
     private static final int ACKS = 2;
+    private static final int TRANSACTION = 4;
     private static final int COUNT_AT = 12;
 
     /**
@@ -39,6 +50,22 @@ public record PublishCommand(
     /** One that acks nothing. */
     public PublishCommand(int epoch, long firstSequence, boolean atomic, List<Section> sections, ByteBuffer messages) {
         this(epoch, firstSequence, atomic, sections, List.of(), messages);
+    }
+
+    /** One with a sequence for each message. */
+    public PublishCommand(
+            int epoch,
+            long firstSequence,
+            boolean atomic,
+            List<Section> sections,
+            List<Ack> acks,
+            ByteBuffer messages) {
+        this(epoch, firstSequence, atomic, sections, acks, messages, null);
+    }
+
+    /** Whether a command with these flags has {@link TransactionParts}. */
+    public static boolean isTransaction(int flags) {
+        return (flags & TRANSACTION) != 0;
     }
 
     /** Whether a command with these flags acks messages. */
@@ -65,7 +92,12 @@ public record PublishCommand(
     }
 
     public long lastSequence() {
-        return firstSequence + count() - 1;
+        return transaction == null ? firstSequence + count() - 1 : firstSequence;
+    }
+
+    @Override
+    public int layout() {
+        return transaction == null ? 1 : 3;
     }
 
     @Override
@@ -75,7 +107,7 @@ public record PublishCommand(
 
     @Override
     public int flags() {
-        return (atomic ? ATOMIC : 0) | (acks.isEmpty() ? 0 : ACKS);
+        return (atomic ? ATOMIC : 0) | (acks.isEmpty() ? 0 : ACKS) | (transaction == null ? 0 : TRANSACTION);
     }
 
     @Override
@@ -91,6 +123,9 @@ public record PublishCommand(
                     .i64(ack.subscriptionId())
                     .i64(ack.tag())
                     .i64(ack.position()));
+        }
+        if (transaction != null) {
+            transaction.write(out);
         }
     }
 
@@ -123,7 +158,9 @@ public record PublishCommand(
             throw in.malformed(count + " messages, but " + sum + " in its sections");
         }
         List<Ack> acks = acks(in.flags()) ? readAcks(in) : List.of();
-        return new PublishCommand(epoch, firstSequence, (in.flags() & ATOMIC) != 0, sections, acks, in.rest());
+        TransactionParts transaction = isTransaction(in.flags()) ? TransactionParts.read(in, sectionCount) : null;
+        return new PublishCommand(
+                epoch, firstSequence, (in.flags() & ATOMIC) != 0, sections, acks, in.rest(), transaction);
     }
 
     private static List<Ack> readAcks(PayloadReader in) {

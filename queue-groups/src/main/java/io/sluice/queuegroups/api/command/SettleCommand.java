@@ -23,7 +23,20 @@ public record SettleCommand(int epoch, long lastFrame, int frames, List<Settleme
      *
      * @param delayMs only with {@code REQUEUE}; -1: the queue's back-off
      */
-    public record Settlement(Outcome outcome, long delayMs, long firstTag, long lastTag) {}
+    public record Settlement(Outcome outcome, long delayMs, long firstTag, long lastTag) {
+
+        void write(PayloadWriter out) {
+            out.u8(outcome.wire).i64(delayMs).i64(firstTag).i64(lastTag);
+        }
+
+        static Settlement read(PayloadReader in) {
+            Settlement read = new Settlement(Outcome.read(in), in.i64(), in.i64(), in.i64());
+            if (read.firstTag < 1 || read.lastTag < read.firstTag || read.lastTag == Long.MAX_VALUE) {
+                throw in.malformed("tags " + read.firstTag + " to " + read.lastTag);
+            }
+            return read;
+        }
+    }
 
     /** What becomes of a message. */
     public enum Outcome {
@@ -68,7 +81,7 @@ public record SettleCommand(int epoch, long lastFrame, int frames, List<Settleme
     public void write(PayloadWriter out) {
         out.i32(epoch).i64(lastFrame).i32(frames).i32(settlements.size());
         for (Settlement s : settlements) {
-            out.u8(s.outcome().wire).i64(s.delayMs()).i64(s.firstTag()).i64(s.lastTag());
+            s.write(out);
         }
     }
 
@@ -79,11 +92,7 @@ public record SettleCommand(int epoch, long lastFrame, int frames, List<Settleme
         int count = in.i32();
         List<Settlement> settlements = new ArrayList<>(Math.max(0, Math.min(count, 16)));
         for (int i = 0; i < count; i++) {
-            Settlement s = new Settlement(Outcome.read(in), in.i64(), in.i64(), in.i64());
-            if (s.firstTag() < 1 || s.lastTag() < s.firstTag() || s.lastTag() == Long.MAX_VALUE) {
-                throw in.malformed("tags " + s.firstTag() + " to " + s.lastTag());
-            }
-            settlements.add(s);
+            settlements.add(Settlement.read(in));
         }
         in.end();
         return new SettleCommand(epoch, lastFrame, frames, settlements);

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.entry;
 
 import io.sluice.protocol.MessageFormat;
+import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.ImportMessagesCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.MessageRange;
@@ -21,6 +22,7 @@ public record MessageArea(int position, int count) {
         try {
             return switch (reader.type()) {
                 case PUBLISH -> of(reader, PublishCommand.read(reader.payload()));
+                case FORWARD -> of(reader, ForwardCommand.read(reader.payload()));
                 case RELOCATE -> of(reader, RelocateCommand.read(reader.payload()));
                 case IMPORT_MESSAGES -> of(reader, ImportMessagesCommand.read(reader.payload()));
                 case RESTORE_MESSAGES -> of(reader, RestoreMessagesCommand.read(reader.payload()));
@@ -45,6 +47,10 @@ public record MessageArea(int position, int count) {
 
     private static MessageArea of(CommandReader reader, RestoreMessagesCommand restore) {
         return scan(reader, restore.messages(), restore.count());
+    }
+
+    private static MessageArea of(CommandReader reader, ForwardCommand forward) {
+        return scan(reader, forward.messages(), forward.count());
     }
 
     private static MessageArea scan(CommandReader reader, ByteBuffer messages, long count) {

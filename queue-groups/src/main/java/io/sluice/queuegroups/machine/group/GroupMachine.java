@@ -4,6 +4,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.queuegroups.api.command.CloseProducerCommand;
 import io.sluice.queuegroups.api.command.DeleteGroupCommand;
+import io.sluice.queuegroups.api.command.ForwardedCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.machine.context.Changes;
 import io.sluice.queuegroups.machine.context.ClientKey;
@@ -90,9 +91,9 @@ public final class GroupMachine {
         return deleted;
     }
 
-    /** Whether nothing is left of a deleted group. */
+    /** Whether nothing is left of a deleted group. Its outboxes are forwarded first. */
     boolean gone() {
-        return deleted && !isReleasing();
+        return deleted && !isReleasing() && queues.outboxes().isEmpty();
     }
 
     /** Whether ticks have messages to release, or the queues of a deleted group to close. */
@@ -153,6 +154,14 @@ public final class GroupMachine {
         return pulls;
     }
 
+    PublishCommands publisher() {
+        return publisher;
+    }
+
+    GroupContext context() {
+        return context;
+    }
+
     public void redefine(long newControlIndex, GroupForm newForm, String newName) {
         if (newControlIndex >= controlIndex) {
             controlIndex = newControlIndex;
@@ -191,6 +200,8 @@ public final class GroupMachine {
             case RESTORE_COUNTERS -> restore().counters(command);
             case RESTORE_PRODUCER -> lastEpoch = Math.max(lastEpoch, restore().producer(command));
             case DELETE_GROUP -> delete(command);
+            case FORWARD -> queueCommands.forward(command, area, firstOrdinal);
+            case FORWARDED -> queues.outboxes().forwarded(ForwardedCommand.read(command.payload()), releases);
             case RELOCATE -> queueCommands.relocate(command, firstOrdinal);
             default -> throw new MalformedCommandException(command.type() + " is not for a group");
         }
@@ -241,6 +252,7 @@ public final class GroupMachine {
         left = true;
         deleted = true;
         queues.removeAll().forEach(queue -> queue.leave(releases));
+        queues.outboxes().leave(releases);
         consumers.forgetAll();
         producers.forgetAll();
         settleDue();
@@ -248,6 +260,7 @@ public final class GroupMachine {
 
     /** Every run that is alive. */
     public void rewriteAll(RunDeque.Rewriter rewriter) {
+        queues.outboxes().rewriteAll(rewriter);
         for (Queue queue : queues.all()) {
             queue.rewrite(chunk -> true, run -> true, rewriter);
             queues.noteDue(queue);
@@ -308,6 +321,7 @@ public final class GroupMachine {
 
     /** Visits every run that pins an entry, with its queue's id, except those of unwanted chunks. */
     public void forEachRun(Predicate<Chunk> wanted, RunVisitor visitor) {
+        queues.outboxes().forEachRun(wanted, (run, queueId) -> visitor.visit(queueId, run));
         for (Queue queue : queues.all()) {
             long queueId = queue.definition().queueId();
             queue.forEachRun(wanted, run -> visitor.visit(queueId, run));

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.group;
 
+import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.FanOutCommand;
 import io.sluice.queuegroups.machine.context.GroupContext;
@@ -20,6 +21,7 @@ import io.sluice.queuegroups.machine.subscription.Subscription;
 import it.unimi.dsi.fastutil.longs.Long2ObjectLinkedOpenHashMap;
 import it.unimi.dsi.fastutil.longs.LongArrayList;
 import it.unimi.dsi.fastutil.longs.LongLinkedOpenHashSet;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
@@ -36,6 +38,9 @@ public final class Groups {
     private final DueTimes due = new DueTimes();
     /** Groups whose topics have more to give out than one command may. */
     private final LongLinkedOpenHashSet waiting = new LongLinkedOpenHashSet(2);
+
+    /** Groups that have outboxes, and may change. */
+    private final LongLinkedOpenHashSet forwarding = new LongLinkedOpenHashSet(2);
 
     public Groups(ShardScope scope) {
         this.scope = scope;
@@ -97,6 +102,11 @@ public final class Groups {
             groups.remove(group.groupId());
         }
         due.set(group.groupId(), group.gone() ? Run.NEVER : group.dueMs());
+        if (!group.queues().outboxes().isEmpty() && !group.isStill()) {
+            forwarding.add(group.groupId());
+        } else if (!forwarding.isEmpty()) {
+            forwarding.remove(group.groupId());
+        }
         if (group.hasWaiting()) {
             waiting.add(group.groupId());
         } else if (!waiting.isEmpty()) {
@@ -130,6 +140,13 @@ public final class Groups {
 
     private ShardCommand fanOut(long groupId) {
         return new FanOutCommand().forGroup(groups.get(groupId).tenantId(), groupId);
+    }
+
+    public List<OutboxId> outboxes() {
+        List<OutboxId> ids = new ArrayList<>();
+        forwarding.forEach(
+                groupId -> ids.addAll(groups.get(groupId).queues().outboxes().ids()));
+        return ids;
     }
 
     public long nextDueMs() {

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.group;
 
 import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.store.Chunk;
 import io.sluice.queuegroups.machine.store.LiveRun;
 import io.sluice.queuegroups.machine.store.Run;
 import java.util.ArrayList;
@@ -37,21 +38,28 @@ public final class LiveRuns implements QueueSearch<List<LiveRun>>, QueueWalk.Vis
 
     @Override
     public int group(GroupMachine group) {
-        return 0;
+        seenRuns = 0;
+        group.queues().outboxes().forEachRun(this::concerns, (run, queueId) -> see(group, queueId, run));
+        return seenRuns / RUNS_A_UNIT;
     }
 
     @Override
     public int queue(GroupMachine group, Queue queue) {
         seenRuns = 0;
-        queue.forEachRun(
-                chunk -> bytesLeft > 0 && chunk.maxIndex() >= firstIndex && chunk.minIndex() <= lastIndex, run -> {
-                    seenRuns++;
-                    if (bytesLeft > 0 && run.index() >= firstIndex && run.index() <= lastIndex) {
-                        bytesLeft -= run.bytes();
-                        found.add(of(group, queue.definition().queueId(), run));
-                    }
-                });
+        queue.forEachRun(this::concerns, run -> see(group, queue.definition().queueId(), run));
         return seenRuns / RUNS_A_UNIT;
+    }
+
+    private boolean concerns(Chunk chunk) {
+        return bytesLeft > 0 && chunk.maxIndex() >= firstIndex && chunk.minIndex() <= lastIndex;
+    }
+
+    private void see(GroupMachine group, long queueId, Run run) {
+        seenRuns++;
+        if (bytesLeft > 0 && run.index() >= firstIndex && run.index() <= lastIndex) {
+            bytesLeft -= run.bytes();
+            found.add(of(group, queueId, run));
+        }
     }
 
     @Override

@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Takes what producers of one group send: each sequence once, in order, or refuses it with a reason. */
@@ -68,6 +69,21 @@ final class PublishCommands {
                 ack(client, acks);
                 take(parts, command, outcomes);
             }
+            outcomes.finish();
+        }
+    }
+
+    /** Runs a transaction if its sequence is due, and repeats its outcome if it has one. */
+    void once(CommandReader command, PublishCommand publish, Consumer<Outcomes> transaction) {
+        ClientKey client = ClientKey.of(command);
+        long sequence = publish.firstSequence();
+        checkSequences(sequence, sequence);
+        Producer producer = admit(client, command.type(), publish.epoch(), sequence, sequence);
+        if (producer != null && sequence <= producer.lastSequence()) {
+            repeat(client, producer, sequence, sequence);
+        } else if (producer != null) {
+            Outcomes outcomes = new Outcomes(context, producers, client, producer, sequence);
+            transaction.accept(outcomes);
             outcomes.finish();
         }
     }
@@ -188,7 +204,7 @@ final class PublishCommands {
         }
         AtomicMessages transaction = new AtomicMessages(queues, command.entry());
         parts.forEach(part -> transaction.add(Objects.requireNonNull(part.queue()), part.newRuns()));
-        AtomicMessages.Shortage shortage = transaction.check();
+        AtomicMessages.Shortage shortage = transaction.check(0);
         if (shortage == null) {
             ack(client, acks);
             transaction.store();
@@ -271,7 +287,7 @@ final class PublishCommands {
     }
 
     /** @param wanted messages for which the queue had no room */
-    private void refuse(Queue queue, int count, long wanted, Outcomes outcomes) {
+    void refuse(Queue queue, int count, long wanted, Outcomes outcomes) {
         if (queues.deduplication().hasRoom(queue, wanted)) {
             outcomes.reject(count, ErrorCode.QUOTA_EXCEEDED, full(queue));
         } else {

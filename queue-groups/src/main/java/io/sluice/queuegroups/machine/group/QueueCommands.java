@@ -7,6 +7,8 @@ import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
+import io.sluice.queuegroups.api.command.ForwardCommand;
+import io.sluice.queuegroups.api.command.ForwardedCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.api.command.PickMessagesCommand;
@@ -18,6 +20,8 @@ import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.entry.CommandReader;
+import io.sluice.queuegroups.machine.entry.MessageArea;
+import io.sluice.queuegroups.machine.queue.MessageScanner;
 import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
@@ -152,6 +156,21 @@ final class QueueCommands {
         return null;
     }
 
+    void forward(CommandReader command, MessageArea area, int firstOrdinal) {
+        ForwardCommand forward = ForwardCommand.read(command.payload());
+        if (area.count() != forward.count()) {
+            throw new MalformedCommandException("messages of a FORWARD do not add up");
+        }
+        // Clients can name a queue only after its shard has defined it, so a missing one was deleted.
+        Queue queue = queues.find(forward.queueId());
+        MessageScanner scanner = new MessageScanner(command.entry(), area, firstOrdinal, context);
+        answer(
+                command,
+                queue == null
+                        ? ForwardedCommand.TARGET_DELETED
+                        : queues.inboxes().take(queue, forward, scanner, command.entry()));
+    }
+
     private void answer(CommandReader command, long messages) {
         context.emit(ClientKey.of(command), new Effect.Redriven(command.sender(), messages));
     }
@@ -190,6 +209,10 @@ final class QueueCommands {
                 && moves.get(moves.size() - 1).index() >= context.shard().index()) {
             throw new MalformedCommandException("a message moves from a later entry");
         }
+        queues.outboxes()
+                .relocate(
+                        relocate.queueId(),
+                        new Relocation(context.shard().index(), firstOrdinal, moves, context.ledger()));
         if (queue != null) {
             Relocation relocation = new Relocation(context.shard().index(), firstOrdinal, moves, context.ledger());
             queue.rewrite(relocation::concerns, relocation::concerns, relocation);

@@ -48,8 +48,20 @@ public final class AtomicMessages {
                 .addAll(queues.deduplication().fresh(queue, newRuns, entry));
     }
 
-    /** The first queue that cannot take its messages, or null. */
-    public @Nullable Shortage check() {
+    /** Ids that the tenant must remember for these messages. */
+    public long newIdCount() {
+        return fresh.entrySet().stream()
+                .filter(each -> each.getKey().definition().dedupes())
+                .mapToLong(each -> NewRun.messages(each.getValue()))
+                .sum();
+    }
+
+    /**
+     * The first queue that cannot take its messages, or null.
+     *
+     * @param otherIdCount ids that the same transaction adds in other groups
+     */
+    public @Nullable Shortage check(long otherIdCount) {
         Map<Queue, Load> arriving = new LinkedHashMap<>();
         fresh.forEach((queue, newRuns) -> {
             arriving.put(queue, Load.of(newRuns));
@@ -59,7 +71,7 @@ public final class AtomicMessages {
             }
             queues.touch(queue);
         });
-        long ids = 0;
+        long ids = otherIdCount;
         for (Map.Entry<Queue, List<NewRun>> each : fresh.entrySet()) {
             Queue queue = each.getKey();
             Load load = Load.of(each.getValue());

@@ -37,10 +37,13 @@ public final class Queues implements DeadLetters {
     private final ObjectLinkedOpenHashSet<Queue> waiting = new ObjectLinkedOpenHashSet<>(2);
 
     private final Deduplication deduplication;
+    private final Outboxes outboxes;
+    private final Inboxes inboxes = new Inboxes(this);
 
     public Queues(GroupContext context) {
         this.context = context;
         this.deduplication = new Deduplication(context);
+        this.outboxes = new Outboxes(context);
     }
 
     @Nullable
@@ -69,6 +72,14 @@ public final class Queues implements DeadLetters {
 
     public Deduplication deduplication() {
         return deduplication;
+    }
+
+    public Outboxes outboxes() {
+        return outboxes;
+    }
+
+    public Inboxes inboxes() {
+        return inboxes;
     }
 
     private Queue make(QueueDefinition definition) {
@@ -129,6 +140,7 @@ public final class Queues implements DeadLetters {
         long queueId = queue.definition().queueId();
         due.set(queueId, Run.NEVER);
         deduplication.remove(queueId);
+        inboxes.remove(queueId);
         queues.remove(queueId);
         waiting.remove(queue);
         queue.changed();
@@ -320,6 +332,10 @@ public final class Queues implements DeadLetters {
             queue.write(to);
         });
         deduplication.write(out);
+        if (out.version() >= 3) {
+            outboxes.write(out);
+            inboxes.write(out);
+        }
     }
 
     public void read(StateReader in) {
@@ -333,10 +349,15 @@ public final class Queues implements DeadLetters {
             noteDue(queue);
         }
         deduplication.read(in);
+        if (in.version() >= 3) {
+            outboxes.read(in);
+            inboxes.read(in);
+        }
     }
 
     public void verify() {
         deduplication.verify();
+        outboxes.verify();
         for (Queue queue : queues.all()) {
             queue.verify();
             Check.that(queue.hasWaiting() == waiting.contains(queue), "a queue that waits for its turn gets none");

@@ -8,6 +8,7 @@ import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -202,6 +203,10 @@ public final class Subscriber {
 
     boolean holds(long tag) {
         return leases.holds(tag);
+    }
+
+    public boolean holdsAll(long firstTag, long lastTag) {
+        return LongStream.rangeClosed(firstTag, lastTag).allMatch(leases::holds);
     }
 
     /** @return whether the tag is checked out */

@@ -1,10 +1,12 @@
 package io.sluice.queuegroups.shard.dispatch;
 
 import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.shard.figures.DroppedMessages;
 import io.sluice.queuegroups.shard.replica.ShardStateMachine;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Hands the effects of an entry to the verticles of their groups, and gets each of these a turn once.
@@ -15,9 +17,12 @@ public final class GroupDispatch implements ShardStateMachine.EffectSink {
     private final GroupVerticles verticles;
     private final InternalAnswers internal;
     private final DroppedMessages dropped;
+    private final Consumer<OutboxId> forwarder;
     private final List<QueueGroupVerticle> touched = new ArrayList<>();
 
-    public GroupDispatch(GroupVerticles verticles, InternalAnswers internal, DroppedMessages dropped) {
+    public GroupDispatch(
+            GroupVerticles verticles, InternalAnswers internal, DroppedMessages dropped, Consumer<OutboxId> forwarder) {
+        this.forwarder = forwarder;
         this.verticles = verticles;
         this.internal = internal;
         this.dropped = dropped;
@@ -27,6 +32,10 @@ public final class GroupDispatch implements ShardStateMachine.EffectSink {
     public void emit(long groupId, long origin, Effect effect) {
         if (effect instanceof Effect.QueueDeleted deleted) {
             dropped.deleted(deleted);
+            return;
+        }
+        if (effect instanceof Effect.OutboxOpened opened) {
+            forwarder.accept(opened.id());
             return;
         }
         if (internal.takes(origin, effect)) {

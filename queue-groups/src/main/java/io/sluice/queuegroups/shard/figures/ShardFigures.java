@@ -36,6 +36,7 @@ public final class ShardFigures implements ChangeVisitor {
     private final LongConsumer groupGone;
     private final Long2ObjectOpenHashMap<QueueStats> queues = new Long2ObjectOpenHashMap<>();
     private final Long2LongOpenHashMap queueHeapBytes = new Long2LongOpenHashMap();
+    private final Long2LongOpenHashMap outboxHeapBytes = new Long2LongOpenHashMap();
     private final Long2ObjectOpenHashMap<TenantHoldings> queueSums = new Long2ObjectOpenHashMap<>();
     private final ConcurrentHashMap<Long, TenantHoldings> tenants = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, SubscriptionLags.Topic> topics = new ConcurrentHashMap<>();
@@ -100,6 +101,7 @@ public final class ShardFigures implements ChangeVisitor {
         queues.clear();
         queueSums.clear();
         queueHeapBytes.clear();
+        outboxHeapBytes.clear();
         tenants.forEach((tenantId, held) -> node.memory().add(tenantId, -held.heapBytes()));
         tenants.clear();
         topics.clear();
@@ -146,6 +148,7 @@ public final class ShardFigures implements ChangeVisitor {
 
     @Override
     public void group(long tenantId, long groupId) {
+        countOutboxes(tenantId, groupId);
         if (machine().quarantinedIndex(groupId) > 0) {
             quarantined.put(groupId, tenantId);
         } else {
@@ -167,6 +170,14 @@ public final class ShardFigures implements ChangeVisitor {
         dropped.lookForQuarantine(machine(), groupId);
         if (machine().tenantOf(groupId) == 0) {
             groupGone.accept(groupId);
+        }
+    }
+
+    private void countOutboxes(long tenantId, long groupId) {
+        long bytes = machine().outboxHeapBytes(groupId);
+        long before = bytes == 0 ? outboxHeapBytes.remove(groupId) : outboxHeapBytes.put(groupId, bytes);
+        if (bytes != before) {
+            queueSums.merge(tenantId, TenantHoldings.ofHeap(bytes - before), TenantHoldings::plus);
         }
     }
 

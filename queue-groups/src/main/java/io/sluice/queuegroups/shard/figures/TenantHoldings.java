@@ -55,6 +55,10 @@ record TenantHoldings(
                 0);
     }
 
+    static TenantHoldings ofHeap(long heapBytes) {
+        return new TenantHoldings(0, 0, 0, 0, 0, 0, 0, 0, 0, heapBytes, 0);
+    }
+
     TenantHoldings minus(TenantHoldings other) {
         return new TenantHoldings(
                 storageBytes - other.storageBytes,

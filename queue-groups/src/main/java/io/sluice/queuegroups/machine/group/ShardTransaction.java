@@ -1,0 +1,171 @@
+package io.sluice.queuegroups.machine.group;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.queuegroups.api.QueueId;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.MalformedCommandException;
+import io.sluice.queuegroups.api.command.PublishCommand;
+import io.sluice.queuegroups.api.command.SettleCommand;
+import io.sluice.queuegroups.api.command.TransactionParts;
+import io.sluice.queuegroups.machine.context.ClientKey;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.entry.CommandReader;
+import io.sluice.queuegroups.machine.entry.MessageArea;
+import io.sluice.queuegroups.machine.queue.AtomicMessages;
+import io.sluice.queuegroups.machine.queue.MessageScanner;
+import io.sluice.queuegroups.machine.queue.NewRun;
+import io.sluice.queuegroups.machine.queue.Outboxes;
+import io.sluice.queuegroups.machine.queue.Queue;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies one transaction to the groups of a shard: its acks, its settlements and its messages.
+ *
+ * <p>Messages for a group that cannot change here go into an outbox of the producer's group.
+ *
+ * <p><em>Invariants:</em> all checks come before the first change. Use it once.
+ */
+public final class ShardTransaction {
+
+    /** The target queue reads the fields of outgoing messages when they arrive. */
+    private static final QueueDefinition OUTGOING = new QueueDefinition(0, 0, 0, "", QueueOptions.DEFAULT);
+
+    private final GroupMachine home;
+    private final CommandReader command;
+    private final PublishCommand publish;
+    private final TransactionParts parts;
+    private final Map<Long, GroupMachine> groups = new LinkedHashMap<>();
+    private final Map<GroupMachine, AtomicMessages> local = new LinkedHashMap<>();
+    private final Map<QueueId, List<NewRun>> outgoing = new LinkedHashMap<>();
+
+    /** @param home the producer's group @param changeable finds the groups that may change; null for others */
+    public ShardTransaction(GroupMachine home, CommandReader command, LongFunction<@Nullable GroupMachine> changeable) {
+        this.home = home;
+        this.command = command;
+        this.publish = PublishCommand.read(command.payload());
+        this.parts = Objects.requireNonNull(publish.transaction());
+        groups.put(home.groupId(), home);
+        Stream.concat(settledGroupIds(), parts.groupIds().stream()).forEach(groupId -> {
+            GroupMachine group = changeable.apply(groupId);
+            if (group != null) {
+                groups.put(groupId, group);
+            }
+        });
+    }
+
+    /** The groups of the messages that it acks or settles. */
+    public Stream<Long> settledGroupIds() {
+        return Stream.concat(
+                publish.acks().stream().map(PublishCommand.Ack::groupId),
+                parts.settlements().stream().map(TransactionParts.Pushed::groupId));
+    }
+
+    /** The groups that it may change. */
+    public Collection<GroupMachine> groups() {
+        return groups.values();
+    }
+
+    /** @param area its messages @param firstOrdinal of the first of them within the entry */
+    public void apply(MessageArea area, int firstOrdinal) {
+        if (area.count() != publish.count()) {
+            throw new MalformedCommandException("messages of a PUBLISH do not add up");
+        }
+        MessageScanner scanner = new MessageScanner(command.entry(), area, firstOrdinal, home.context());
+        home.publisher().once(command, publish, outcomes -> commit(scanner, outcomes));
+        groups.values().forEach(GroupMachine::settleDue);
+    }
+
+    private void commit(MessageScanner scanner, Outcomes outcomes) {
+        PulledAcks pulled = PulledAcks.of(publish.acks(), groups::get);
+        PushedSettlements pushed = new PushedSettlements(command.origin(), parts.settlements(), groups);
+        if (!isHeld(pulled, pushed, outcomes) || !route(scanner, outcomes) || !fits(outcomes)) {
+            return;
+        }
+        int acked = pulled.apply();
+        local.values().forEach(AtomicMessages::store);
+        outgoing.forEach(
+                (to, newRuns) -> newRuns.forEach(each -> outboxes().add(to.groupId(), to.queueId(), each.run())));
+        // Last, since a discarded message may take the room that was found in a dead-letter queue.
+        acked += pushed.apply();
+        if (acked > 0) {
+            home.context()
+                    .emit(ClientKey.of(command), new ShardEvent.ReceiptsSettled(command.sender(), new BitSet(), acked));
+        }
+        outcomes.confirm(1);
+    }
+
+    private static boolean isHeld(PulledAcks pulled, PushedSettlements pushed, Outcomes outcomes) {
+        int receipt = pulled.firstGone();
+        SettleCommand.Settlement tags = pushed.firstGone();
+        if (receipt == 0 && tags == null) {
+            return true;
+        }
+        String which = tags == null
+                ? "the message of receipt " + receipt
+                : "a delivery with a tag from " + tags.firstTag() + " to " + tags.lastTag();
+        outcomes.reject(
+                1,
+                ErrorCode.CONFLICT,
+                "nothing was stored: " + which + " was settled before, or went back to its queue; drop the results");
+        return false;
+    }
+
+    /** Divides the messages into local and outgoing ones. */
+    private boolean route(MessageScanner scanner, Outcomes outcomes) {
+        for (int i = 0; i < publish.sections().size(); i++) {
+            PublishCommand.Section section = publish.sections().get(i);
+            long groupId = parts.groupIds().get(i);
+            GroupMachine group = groups.get(groupId);
+            Queue queue = group == null ? null : group.queues().find(section.queueId());
+            if (group == null || outboxes().has(section.queueId())) {
+                outgoing.computeIfAbsent(new QueueId(groupId, section.queueId()), any -> new ArrayList<>())
+                        .addAll(scanner.read(section.count(), 0, OUTGOING));
+            } else if (queue == null) {
+                outcomes.reject(1, ErrorCode.NOT_FOUND, "the queue of section " + (i + 1) + " does not exist");
+                return false;
+            } else {
+                local.computeIfAbsent(group, each -> new AtomicMessages(each.queues(), command.entry()))
+                        .add(queue, scanner.read(section.count(), section.flags(), queue.definition()));
+            }
+        }
+        return true;
+    }
+
+    private boolean fits(Outcomes outcomes) {
+        long opened = outgoing.keySet().stream()
+                .filter(to -> !outboxes().has(to.queueId()))
+                .count();
+        if (opened > 0 && outboxes().size() + opened > Outboxes.MAX_COUNT) {
+            outcomes.reject(
+                    1,
+                    ErrorCode.THROTTLED,
+                    "a queue group forwards to at most " + Outboxes.MAX_COUNT
+                            + " queues at a time; commit again later, and consume the target queues that are full");
+            return false;
+        }
+        long ids = 0;
+        for (Map.Entry<GroupMachine, AtomicMessages> each : local.entrySet()) {
+            AtomicMessages.Shortage shortage = each.getValue().check(ids);
+            if (shortage != null) {
+                each.getKey().publisher().refuse(shortage.queue(), 1, shortage.ids(), outcomes);
+                return false;
+            }
+            ids += each.getValue().newIdCount();
+        }
+        return true;
+    }
+
+    private Outboxes outboxes() {
+        return home.queues().outboxes();
+    }
+}

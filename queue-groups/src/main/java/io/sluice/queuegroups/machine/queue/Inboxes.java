@@ -1,0 +1,75 @@
+package io.sluice.queuegroups.machine.queue;
+
+import io.sluice.queuegroups.api.command.ForwardCommand;
+import io.sluice.queuegroups.machine.state.StateMap;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * Puts forwarded messages into the queues of one group, each once.
+ *
+ * <p>A FORWARD starts at the head of its outbox, and the head advances only over stored messages. So a position above
+ * the expected one starts a new outbox, and is no gap.
+ */
+public final class Inboxes {
+
+    private static final int ANY_FLAGS = 0xFFFF;
+
+    private final Queues queues;
+    private final StateMap<Inbox> inboxes = new StateMap<>();
+
+    /** @param nextPositions by the id of the sending group */
+    private record Inbox(long queueId, TreeMap<Long, Long> nextPositions) {}
+
+    Inboxes(Queues queues) {
+        this.queues = queues;
+    }
+
+    /** Returns how many of the first messages the queue has got, now or earlier. */
+    public int take(Queue queue, ForwardCommand forward, MessageScanner scanner, ByteBuffer entry) {
+        Inbox inbox = inboxes.find(forward.queueId());
+        long next = inbox == null ? 0 : inbox.nextPositions.getOrDefault(forward.fromGroupId(), 0L);
+        int known = (int) Math.max(0, Math.min(forward.count(), next - forward.firstPosition()));
+        if (known == forward.count()) {
+            return known;
+        }
+        scanner.skip(known);
+        List<NewRun> newRuns = scanner.read(forward.count() - known, ANY_FLAGS, queue.definition());
+        int stored = known + queues.deduplication().offer(queue, newRuns, entry);
+        queues.touch(queue);
+        if (inbox == null) {
+            inbox = new Inbox(forward.queueId(), new TreeMap<>());
+            inboxes.put(forward.queueId(), inbox);
+        }
+        inbox.nextPositions.put(forward.fromGroupId(), forward.firstPosition() + stored);
+        return stored;
+    }
+
+    void remove(long queueId) {
+        inboxes.remove(queueId);
+    }
+
+    void write(StateWriter out) {
+        inboxes.write(out, (inbox, to) -> {
+            to.varint(inbox.queueId);
+            to.varint(inbox.nextPositions.size());
+            inbox.nextPositions.forEach((groupId, position) -> {
+                to.varint(groupId);
+                to.varint(position);
+            });
+        });
+    }
+
+    void read(StateReader in) {
+        for (int left = in.count(); left > 0; left--) {
+            Inbox inbox = new Inbox(in.varint(), new TreeMap<>());
+            for (int senders = in.count(); senders > 0; senders--) {
+                inbox.nextPositions.put(in.varint(), in.varint());
+            }
+            inboxes.put(inbox.queueId, inbox);
+        }
+    }
+}

@@ -1,0 +1,188 @@
+package io.sluice.queuegroups.machine.queue;
+
+import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.Origin;
+import io.sluice.queuegroups.api.OutboxId;
+import io.sluice.queuegroups.api.command.ForwardedCommand;
+import io.sluice.queuegroups.api.command.MessageRange;
+import io.sluice.queuegroups.machine.context.ClientKey;
+import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.state.Check;
+import io.sluice.queuegroups.machine.state.StateMap;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.state.WorkBudget;
+import io.sluice.queuegroups.machine.store.Chunk;
+import io.sluice.queuegroups.machine.store.PendingReleases;
+import io.sluice.queuegroups.machine.store.Relocation;
+import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.store.RunDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The confirmed messages of one group that have yet to reach their queues, with one outbox for each target queue.
+ *
+ * <p><em>Invariants:</em> no outbox is empty. Its positions have no gaps, and are above those of all earlier outboxes
+ * for the same queue. Its messages count towards the tenant's storage.
+ */
+public final class Outboxes {
+
+    /** Outboxes of one group beyond which transactions open no further one. */
+    public static final int MAX_COUNT = 1024;
+
+    private static final long POSITIONS_PER_MS = 1 << 18;
+    private static final long MAX_TIME_MS = 1L << 44;
+    private static final ClientKey NODE = new ClientKey(Origin.INTERNAL.pack(), 0);
+
+    private final GroupContext context;
+    private final StateMap<Box> boxes = new StateMap<>();
+
+    /** Above all positions that were used. A new outbox starts here, so an empty one needs no state. */
+    private long freePosition;
+
+    private record Box(OutboxId id, long firstPosition, RunDeque runs) {}
+
+    Outboxes(GroupContext context) {
+        this.context = context;
+    }
+
+    public int size() {
+        return boxes.size();
+    }
+
+    public boolean isEmpty() {
+        return boxes.isEmpty();
+    }
+
+    /** Whether messages wait for this queue. Later ones must then follow them through the outbox. */
+    public boolean has(long toQueueId) {
+        return !boxes.isEmpty() && boxes.find(toQueueId) != null;
+    }
+
+    /** Appends the messages, and pins them. */
+    public void add(long toGroupId, long toQueueId, Run run) {
+        Box box = boxes.find(toQueueId);
+        if (box == null) {
+            // A group that was in memory has lost this number, but its targets have not.
+            freePosition = Math.max(freePosition, Math.min(context.nowMs(), MAX_TIME_MS) * POSITIONS_PER_MS);
+            box = new Box(id(toGroupId, toQueueId), freePosition, new RunDeque());
+            boxes.put(toQueueId, box);
+            context.emit(NODE, new Effect.OutboxOpened(box.id));
+        }
+        context.ledger().hold(run);
+        box.runs.add(run.at(box.firstPosition + box.runs.messages()));
+        freePosition += run.count();
+    }
+
+    private OutboxId id(long toGroupId, long toQueueId) {
+        return new OutboxId(context.tenantId(), context.groupId(), toGroupId, toQueueId);
+    }
+
+    /** A repeated or late command changes nothing. */
+    public void forwarded(ForwardedCommand forwarded, PendingReleases releases) {
+        Box box = boxes.remove(forwarded.queueId());
+        if (box == null) {
+            return;
+        }
+        if (forwarded.endPosition() == ForwardedCommand.TARGET_DELETED) {
+            context.emit(
+                    NODE, new Effect.QueueDeleted(context.tenantId(), "the target of an outbox", box.runs.messages()));
+            releases.releaseLater(box.runs);
+            return;
+        }
+        long position = box.firstPosition;
+        while (position < forwarded.endPosition() && !box.runs.isEmpty()) {
+            Run run = box.runs.take((int) Math.min(Integer.MAX_VALUE, forwarded.endPosition() - position));
+            context.ledger().release(run);
+            position += run.count();
+        }
+        if (!box.runs.isEmpty()) {
+            boxes.put(forwarded.queueId(), new Box(box.id, position, box.runs));
+        }
+    }
+
+    /** Up to {@code maxCount} of the first messages for a queue; null if none waits. Changes nothing. */
+    public @Nullable OutboxHead head(long toQueueId, int maxCount) {
+        Box box = boxes.find(toQueueId);
+        if (box == null) {
+            return null;
+        }
+        List<MessageRange> ranges = new ArrayList<>();
+        int[] left = {maxCount};
+        box.runs.visit(chunk -> true, run -> {
+            ranges.add(new MessageRange(run.index(), run.ordinal(), Math.min(left[0], run.count())));
+            left[0] -= run.count();
+            return left[0] > 0;
+        });
+        long oldestMs = Objects.requireNonNull(box.runs.first()).publishedMs();
+        return new OutboxHead(box.id, box.firstPosition, ranges, box.runs.messages(), oldestMs);
+    }
+
+    public List<OutboxId> ids() {
+        return boxes.all().stream().map(Box::id).toList();
+    }
+
+    /** About the memory that the references take. */
+    public long heapBytes() {
+        return boxes.all().stream()
+                .mapToLong(box -> RunDeque.heapBytes(box.runs.lines()) + box.runs.decodingBytes())
+                .sum();
+    }
+
+    /** Visits every run with the id of its target queue, except those of unwanted chunks. */
+    public void forEachRun(Predicate<Chunk> wanted, ObjLongConsumer<Run> visitor) {
+        boxes.forEach((queueId, box) -> box.runs.forEach(wanted, run -> visitor.accept(run, queueId)));
+    }
+
+    public void relocate(long toQueueId, Relocation relocation) {
+        Box box = boxes.find(toQueueId);
+        if (box != null) {
+            box.runs.rewrite(relocation::concerns, relocation::concerns, relocation, new WorkBudget(Integer.MAX_VALUE));
+        }
+    }
+
+    public void rewriteAll(RunDeque.Rewriter rewriter) {
+        for (Box box : boxes.all()) {
+            box.runs.rewrite(chunk -> true, run -> true, rewriter, new WorkBudget(Integer.MAX_VALUE));
+        }
+    }
+
+    /** Releases everything: the group continues in another shard. */
+    public void leave(PendingReleases releases) {
+        for (Box box : List.copyOf(boxes.all())) {
+            boxes.remove(box.id.toQueueId());
+            releases.releaseLater(box.runs);
+        }
+    }
+
+    void verify() {
+        for (Box box : boxes.all()) {
+            Check.that(!box.runs.isEmpty(), "an outbox is empty");
+            Check.that(box.firstPosition + box.runs.messages() <= freePosition, "positions of an outbox may be reused");
+        }
+    }
+
+    void write(StateWriter out) {
+        out.varint(freePosition);
+        boxes.write(out, (box, to) -> {
+            to.varint(box.id.toGroupId());
+            to.varint(box.id.toQueueId());
+            to.varint(box.firstPosition);
+            box.runs.write(to);
+        });
+    }
+
+    void read(StateReader in) {
+        freePosition = in.varint();
+        for (int left = in.count(); left > 0; left--) {
+            Box box = new Box(id(in.varint(), in.varint()), in.varint(), RunDeque.read(in));
+            box.runs.forEach(context.ledger()::hold);
+            boxes.put(box.id.toQueueId(), box);
+        }
+    }
+}

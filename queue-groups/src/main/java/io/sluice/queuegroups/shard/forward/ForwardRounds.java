@@ -1,0 +1,103 @@
+package io.sluice.queuegroups.shard.forward;
+
+import io.sluice.log.api.DamagedLogException;
+import io.sluice.queuegroups.api.OutboxId;
+import io.sluice.queuegroups.api.QueueGroupsEnvironment;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.ShardRouter;
+import io.sluice.queuegroups.api.command.ForwardCommand;
+import io.sluice.queuegroups.api.command.ForwardedCommand;
+import io.sluice.queuegroups.machine.queue.OutboxHead;
+import io.sluice.queuegroups.shard.append.Pending;
+import io.sluice.queuegroups.shard.dispatch.OutboxReader;
+import io.sluice.queuegroups.shard.leader.ShardLeader;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+/**
+ * Runs rounds of forwarding: reads the head of an outbox, sends FORWARD to the target's shard, and logs FORWARDED.
+ *
+ * <p>Each step may fail or be repeated. <em>Confined to:</em> the shard's context.
+ */
+public final class ForwardRounds {
+
+    /** The outcome of a round that found nothing to forward. */
+    static final long EMPTY = Long.MIN_VALUE;
+
+    private final Context context;
+    private final ShardLeader leader;
+    private final OutboxReader reader;
+    private final ShardRouter router;
+    private final QueueGroupsEnvironment env;
+    private final OutboxFigures figures;
+
+    public ForwardRounds(
+            Context context,
+            ShardLeader leader,
+            OutboxReader reader,
+            ShardRouter router,
+            QueueGroupsEnvironment env,
+            OutboxFigures figures) {
+        this.context = context;
+        this.leader = leader;
+        this.reader = reader;
+        this.router = router;
+        this.env = env;
+        this.figures = figures;
+    }
+
+    /** Completes with the number of messages that left the outbox, or {@link #EMPTY}. */
+    Future<Long> run(OutboxId id, int maxCount) {
+        return leader.ask(machine -> Optional.ofNullable(machine.outbox(id, maxCount)))
+                .compose(head -> head.map(this::forward).orElseGet(() -> Future.succeededFuture(EMPTY)));
+    }
+
+    private Future<Long> forward(OutboxHead head) {
+        OutboxId id = head.id();
+        int shard = env.tenants().shardOf(id.tenantId(), id.toGroupId());
+        Future<Long> answer = shard < 0
+                ? askIfDeleted(id, 0)
+                : Future.fromCompletionStage(reader.read(head), context)
+                        .onFailure(this::unreadable)
+                        .compose(forward -> send(shard, id, forward));
+        return answer.otherwise(0L).compose(count -> {
+            figures.note(head, count != 0);
+            if (count == ForwardedCommand.TARGET_DELETED) {
+                return release(id, count).map(head.waitingCount());
+            }
+            return count == 0
+                    ? Future.succeededFuture(0L)
+                    : release(id, head.firstPosition() + count).map(count);
+        });
+    }
+
+    /** This node's directory may lag. So messages are dropped only when a shard says that it deleted their group. */
+    private Future<Long> askIfDeleted(OutboxId id, int shard) {
+        ForwardCommand empty = new ForwardCommand(id.toQueueId(), id.groupId(), 0, 0, ByteBuffer.allocate(0));
+        Future<Long> answer = send(shard, id, empty);
+        return shard + 1 < env.placement().shardCount()
+                ? answer.recover(failure -> askIfDeleted(id, shard + 1))
+                : answer;
+    }
+
+    private Future<Long> send(int shard, OutboxId id, ForwardCommand forward) {
+        return router.redrive(shard, forward.forGroup(id.tenantId(), id.toGroupId()));
+    }
+
+    private Future<Void> release(OutboxId id, long endPosition) {
+        Promise<Void> applied = Promise.promise();
+        ShardCommand forwarded =
+                new ForwardedCommand(id.toQueueId(), endPosition).forGroup(id.tenantId(), id.groupId());
+        leader.propose(new Pending(forwarded, failure -> applied.complete(null, failure)));
+        return applied.future();
+    }
+
+    private void unreadable(Throwable failure) {
+        if (failure instanceof DamagedLogException) {
+            env.fatal().onFatal("an outbox", failure);
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.sluice.queuegroups.shard.forward;
+
+import io.sluice.queuegroups.api.OutboxId;
+import io.sluice.queuegroups.machine.ShardMachine;
+import io.sluice.queuegroups.shard.leader.ShardLeader;
+import io.vertx.core.Context;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Empties the outboxes of a shard while this replica leads it, in rounds of {@link ForwardRounds}.
+ *
+ * <p>It keeps nothing that a new leader needs: both logs record how far each outbox is.
+ *
+ * <p><em>Invariants:</em> an outbox has at most one round under way, and a tenant {@link #ROUNDS_PER_TENANT}.
+ * <em>Confined to:</em> the shard's context, except where a method says otherwise.
+ */
+public final class Forwarder {
+
+    /** Bounds the memory that one tenant's messages take on their way. */
+    private static final int ROUNDS_PER_TENANT = 8;
+
+    private static final int MAX_ROUND_COUNT = 1024;
+    private static final long MIN_PAUSE_MS = 20;
+    private static final long MAX_PAUSE_MS = 1_000;
+
+    private final Context context;
+    private final ShardLeader leader;
+    private final ForwardRounds rounds;
+    private final OutboxFigures figures;
+    private final Map<OutboxId, Task> tasks = new HashMap<>();
+    private final Map<Long, Turns> tenants = new HashMap<>();
+
+    private static final class Task {
+        private final OutboxId id;
+
+        /** Shrinks while the target is full, since its log stores refused messages too. */
+        private int maxCount = MAX_ROUND_COUNT;
+
+        private long pauseMs;
+
+        /** The outbox may have been opened again after the current round found it empty. */
+        private boolean woken;
+
+        Task(OutboxId id) {
+            this.id = id;
+        }
+    }
+
+    private static final class Turns {
+        private final ArrayDeque<Task> waiting = new ArrayDeque<>();
+        private int runningCount;
+    }
+
+    public Forwarder(Context context, ShardLeader leader, ForwardRounds rounds, OutboxFigures figures) {
+        this.context = context;
+        this.leader = leader;
+        this.rounds = rounds;
+        this.figures = figures;
+    }
+
+    /** An outbox got its first messages. Any thread. */
+    public void opened(OutboxId id) {
+        context.runOnContext(now -> wake(id));
+    }
+
+    /** Finds the outboxes of an earlier leader, and of groups that moved here. Call it about once a second. */
+    public void scan() {
+        if (leader.leads()) {
+            leader.ask(ShardMachine::outboxes).onSuccess(ids -> ids.forEach(this::wake));
+        }
+    }
+
+    private void wake(OutboxId id) {
+        Task known = tasks.get(id);
+        if (known != null) {
+            known.woken = true;
+        } else {
+            Task task = new Task(id);
+            tasks.put(id, task);
+            enqueue(task);
+        }
+    }
+
+    private void enqueue(Task task) {
+        Turns turns = tenants.computeIfAbsent(task.id.tenantId(), any -> new Turns());
+        if (turns.runningCount < ROUNDS_PER_TENANT) {
+            turns.runningCount++;
+            run(task, turns);
+        } else {
+            turns.waiting.add(task);
+        }
+    }
+
+    private void run(Task task, Turns turns) {
+        task.woken = false;
+        rounds.run(task.id, task.maxCount).otherwise(0L).onSuccess(count -> {
+            Task next = turns.waiting.poll();
+            if (next != null) {
+                run(next, turns);
+            } else if (--turns.runningCount == 0) {
+                tenants.remove(task.id.tenantId());
+            }
+            finished(task, count);
+        });
+    }
+
+    private void finished(Task task, long count) {
+        if (!leader.leads() || count == ForwardRounds.EMPTY && !task.woken) {
+            tasks.remove(task.id);
+            figures.remove(task.id);
+        } else if (count == 0) {
+            task.maxCount = 1;
+            task.pauseMs = Math.min(MAX_PAUSE_MS, Math.max(MIN_PAUSE_MS, 2 * task.pauseMs));
+            context.owner().setTimer(task.pauseMs, fired -> enqueue(task));
+        } else {
+            task.maxCount = Math.min(MAX_ROUND_COUNT, 2 * task.maxCount);
+            task.pauseMs = 0;
+            enqueue(task);
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.sluice.queuegroups.shard.forward;
+
+import io.sluice.metrics.Event;
+import io.sluice.metrics.Events;
+import io.sluice.metrics.Meters;
+import io.sluice.queuegroups.api.OutboxId;
+import io.sluice.queuegroups.api.TenantLookup;
+import io.sluice.queuegroups.machine.queue.OutboxHead;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The metrics and events of the outboxes of a shard that this node leads. Safe for any thread. */
+public final class OutboxFigures {
+
+    private static final Logger LOG = LoggerFactory.getLogger(OutboxFigures.class);
+
+    /** Longer than an election. */
+    private static final long STALLED_MS = 5_000;
+
+    private final Map<OutboxId, Depth> outboxes = new ConcurrentHashMap<>();
+    private final TenantLookup tenants;
+    private final Events events;
+    private final LongSupplier nowMs;
+
+    private record Depth(long count, long oldestMs) {}
+
+    /** @param nowMs the shard's time */
+    public OutboxFigures(int shard, Meters meters, TenantLookup tenants, LongSupplier nowMs) {
+        this.tenants = tenants;
+        this.events = meters.events();
+        this.nowMs = nowMs;
+        String number = Integer.toString(shard);
+        meters.gauge(
+                "sluice_shard_outbox_messages",
+                "Confirmed messages that wait to be forwarded to their queues",
+                () -> outboxes.values().stream().mapToLong(Depth::count).sum(),
+                "shard",
+                number);
+        meters.gauge(
+                "sluice_shard_outbox_age_seconds",
+                "Age of the oldest message that waits to be forwarded",
+                () -> outboxes.values().stream().mapToLong(this::ageMs).max().orElse(0) / 1e3,
+                "shard",
+                number);
+    }
+
+    private long ageMs(Depth depth) {
+        return Math.max(0, nowMs.getAsLong() - depth.oldestMs);
+    }
+
+    /** @param taken whether the target took messages in this round */
+    void note(OutboxHead head, boolean taken) {
+        OutboxId id = head.id();
+        Depth depth = new Depth(head.waitingCount(), head.oldestMs());
+        outboxes.put(id, depth);
+        String queue = taken || ageMs(depth) < STALLED_MS
+                ? ""
+                : tenants.address(id.tenantId(), id.toGroupId(), id.toQueueId());
+        if (queue.isEmpty()) {
+            return;
+        }
+        String tenant = tenants.name(id.tenantId());
+        String text = "Confirmed messages wait for " + queue + ", which is full or unavailable. Consume it, or raise"
+                + " its maxMessages and maxBytes.";
+        if (events.happened(Event.Kind.FORWARDING_STALLED, tenant, queue, text, 1)) {
+            LOG.info("tenant {}: {}", tenant, text);
+        }
+    }
+
+    void remove(OutboxId id) {
+        outboxes.remove(id);
+    }
+}
