@@ -136,6 +136,15 @@ export interface Consumer {
   readonly closed: Promise<Error | undefined>;
 }
 
+export type Body = string | ArrayBuffer | ArrayBufferView;
+
+export type Reply = Pick<Message, "key" | "headers" | "text" | "bytes" | "json">;
+
+export interface RequestOptions extends PublishOptions {
+  /** How long to wait for replies, 5,000 if not given. */
+  timeoutMs?: number;
+}
+
 export interface Client {
   /**
    * Publishes a message to `group/queue`. The promise is fulfilled with the message's number once it is on disk.
@@ -144,6 +153,14 @@ export interface Client {
    * and nothing stored twice as long as this client exists.
    */
   publish(queue: string, body: string | ArrayBuffer | ArrayBufferView, options?: PublishOptions): Promise<number>;
+  /** Publishes a request. Fulfilled with the first reply; fails with the code `TIMEOUT` if none comes in time. */
+  request(queue: string, body: Body, options?: RequestOptions): Promise<Reply>;
+  /** Fulfilled with `count` replies (10,000 if not given), or with fewer or none when the time is over. */
+  requestMany(queue: string, body: Body, options?: RequestOptions & { count?: number }): Promise<Reply[]>;
+  /** Answers a request, at most once. If the server refuses the reply, `onError` is told. */
+  reply(request: Pick<Message, "headers">, body: Body, options?: Pick<PublishOptions, "key" | "headers">): void;
+  /** What a confirm means in a group that this client has published to or consumed. */
+  durability(group: string): "memory" | "disk" | "majority" | "unknown";
   /** Fulfilled once nothing waits to be sent: await it in a loop that may be faster than the server. */
   ready(): Promise<void>;
   /**

@@ -22,6 +22,7 @@ const SUBSCRIPTION_OPTIONS = 4;
 const PUBLISH_OVERHEAD_BYTES = 200;
 /** An ack names at most 4,096 runs of tags. */
 const MAX_ACKS = 1_000;
+const MAX_REPLIES = 10_000;
 const MAX_BODY_BYTES = 64 * 1024 * 1024;
 
 const utf8 = new TextEncoder();
@@ -79,6 +80,8 @@ class Client {
     this.lastConsumer = 0;
     this.inFlightBytes = 0;
     this.waiters = new Set();
+    this.requests = new Requests(this);
+    this.durabilities = new Map();
   }
 
   /** Publishes a message. Fulfilled once it is on disk. */
@@ -104,6 +107,45 @@ class Client {
       const remedy = "upgrade all its nodes, then connect again";
       throw new SluiceError("UNAVAILABLE", `the server does not know ${used.join(", ")}: ${remedy}`);
     }
+  }
+
+  /** Publishes a request. Fulfilled with the first reply. */
+  async request(queue, body, options = {}) {
+    const [reply] = await this.requestMany(queue, body, { ...options, count: 1 });
+    if (!reply) {
+      throw new SluiceError("TIMEOUT", `no reply from ${queue} in time: start a consumer, or raise timeoutMs`);
+    }
+    return reply;
+  }
+
+  /** Publishes a request. Fulfilled with `count` replies, or with those that came when the time is over. */
+  async requestMany(queue, body, { count = MAX_REPLIES, timeoutMs = 5_000, ...options } = {}) {
+    if (this.ended) {
+      throw this.ended;
+    } else if (!(count >= 1 && count <= MAX_REPLIES && timeoutMs > 0 && timeoutMs <= 86_400_000)) {
+      throw new RangeError(`count must be 1 to ${MAX_REPLIES}, and timeoutMs above 0 and at most a day`);
+    }
+    const publish = (to) => this.publish(queue, body, { ...options, headers: { ...options.headers, "reply-to": to } });
+    return this.requests.ask(publish, count, timeoutMs);
+  }
+
+  /** Answers a request, at most once. */
+  reply(request, body, { key, headers } = {}) {
+    const to = request.headers["reply-to"];
+    const text = JSON.stringify({ op: "reply", to, key, headers, ...bodyFields(body) });
+    if (!to) {
+      throw new TypeError("the message is no request: it has no header reply-to");
+    } else if (utf8.encode(text).length > this.maxTextBytes) {
+      throw new SluiceError("TOO_LARGE", `the server takes replies of up to ${this.maxTextBytes} bytes as JSON`);
+    } else if (!this.socket) {
+      this.onError(new SluiceError("UNAVAILABLE", "a reply was dropped: there is no connection"));
+    }
+    this.send(text);
+  }
+
+  /** What a confirm means in a group that this client uses. */
+  durability(group) {
+    return this.durabilities.get(group) ?? "unknown";
   }
 
   /** Fulfilled once nothing waits to be sent. */
@@ -195,7 +237,7 @@ class Client {
         const fail = (reason) => reject(new SluiceError("UNAVAILABLE", `no connection to ${url}: ${reason}`));
         timer = setTimeout(() => fail(`no answer within ${CONNECT_TIMEOUT_MS} ms`), CONNECT_TIMEOUT_MS);
         const hello = { op: "connect", tenant: this.tenant, key, client: this.name, resumeToken: this.resumeToken };
-        socket.onopen = () => socket.send(JSON.stringify(hello));
+        socket.onopen = () => socket.send(JSON.stringify({ ...hello, durability: true }));
         // Some platforms close without an error, some fail without a close.
         socket.onerror = ({ message }) =>
           fail(`${message || "it failed"} (is a node running there, and is this its HTTP port?)`);
@@ -230,6 +272,7 @@ class Client {
     this.watch();
     this.producers.forEach((producer) => producer.open());
     this.consumers.forEach((consumer) => consumer.connected());
+    this.requests.open();
     this.onStateChange("connected");
   }
 
@@ -252,6 +295,7 @@ class Client {
       abandon(this.socket);
       this.socket = null;
       this.consumersByHandle.clear();
+      this.requests.disconnected();
       this.producers.forEach((producer) => producer.disconnected());
       this.consumers.forEach((consumer) => consumer.disconnected());
     }
@@ -295,6 +339,7 @@ class Client {
       this.ended = reason;
       this.disconnect();
       this.timers.forEach(clearTimeout);
+      this.requests.failAll(reason);
       this.producers.forEach((producer) => producer.end(reason));
       this.consumers.forEach((consumer) => consumer.end(reason));
       this.progress();
@@ -329,6 +374,12 @@ class Client {
         return consumer?.applied(message.frames);
       case "unsubscribed":
         return consumer?.unsubscribed(error);
+      case "repliesOpened":
+        return this.requests.opened(message.address);
+      case "replied":
+        return this.requests.replied(message);
+      case "durability":
+        return this.durabilities.set(message.group, message.durability);
       case "throttled":
         return this.onThrottled(message);
       case "goaway":
@@ -340,6 +391,8 @@ class Client {
           return producer?.malformed(Number(number), error);
         } else if (request === "open") {
           return producer?.refused(error);
+        } else if (request === "replies") {
+          return this.requests.failAll(error);
         }
         return request === "subscribe" ? consumer?.refused(error) : this.onError(error);
       default: // "heartbeat", or what a newer server says.
@@ -362,6 +415,61 @@ class Client {
 
   pause(ms) {
     return new Promise((done) => this.later(ms, done));
+  }
+}
+
+/** Requests that wait for replies. Their address ends with its connection, so those that were published fail then. */
+class Requests {
+  constructor(client) {
+    Object.assign(this, { client, waiting: new Map(), lastNumber: 0, address: null, opening: false });
+  }
+
+  ask(publish, count, timeoutMs) {
+    return new Promise((resolve, reject) => {
+      const number = ++this.lastNumber;
+      const replies = [];
+      const finish = (error) => {
+        clearTimeout(timer);
+        this.waiting.delete(number);
+        error ? reject(error) : resolve(replies);
+      };
+      const unsent = () => new SluiceError("UNAVAILABLE", `the request could not be sent within ${timeoutMs} ms`);
+      const timer = setTimeout(() => finish(this.address ? null : unsent()), timeoutMs);
+      const send = () => publish(`${this.address}.${number}`).catch(finish);
+      this.waiting.set(number, { count, replies, finish, send });
+      this.address ? send() : this.open();
+    });
+  }
+
+  open() {
+    if (this.client.socket && !this.opening && this.waiting.size > 0) {
+      this.opening = true;
+      this.client.send({ op: "openReplies", id: "replies" });
+    }
+  }
+
+  opened(address) {
+    this.address = address;
+    this.waiting.forEach(({ send }) => send());
+  }
+
+  replied(fields) {
+    const request = this.waiting.get(fields.number);
+    if (request && request.replies.push(new Message(fields, doNothing)) >= request.count) {
+      request.finish();
+    }
+  }
+
+  disconnected() {
+    if (this.address) {
+      this.failAll(new SluiceError("UNAVAILABLE", "the connection ended first; the request may have been handled"));
+    }
+    Object.assign(this, { address: null, opening: false });
+  }
+
+  failAll(error) {
+    this.opening = false;
+    this.waiting.forEach(({ finish }) => finish(error));
   }
 }
 

@@ -19,13 +19,14 @@ import random
 import secrets
 import time
 from collections import deque
+from collections.abc import Callable
 from datetime import datetime
 from types import SimpleNamespace
 from urllib.parse import urlsplit, urlunsplit
 
 import websockets
 
-__all__ = ["Client", "Consumer", "Message", "SluiceError", "connect"]
+__all__ = ["Client", "Consumer", "Message", "Reply", "SluiceError", "connect"]
 __version__ = "0.1.0"
 
 SUBPROTOCOL = "sluice.v1.json"
@@ -43,6 +44,7 @@ _SUBSCRIPTION_OPTIONS = 4
 PUBLISH_OVERHEAD_BYTES = 200
 # An ack names at most 4,096 runs of tags.
 MAX_ACKS = 1_000
+MAX_REPLIES = 10_000
 MAX_BODY_BYTES = 64 * 1024 * 1024
 
 log = logging.getLogger("sluice")
@@ -128,6 +130,8 @@ class Client:
         self._last_consumer = 0
         self._in_flight_bytes = 0
         self._waiters = []
+        self._requests = _Requests(self)
+        self._durabilities: dict[str, str] = {}
 
     async def __aenter__(self):
         return self
@@ -164,18 +168,57 @@ class Client:
         options.update(self._supported(mandatory=mandatory))
         fields = {option: value for option, value in options.items() if value is not None}
         fields["queue"] = queue
-        if isinstance(body, str):
-            fields["body"] = body
-        elif isinstance(body, (bytes, bytearray, memoryview)):
-            fields["bodyBase64"] = base64.b64encode(body).decode()
-        else:
-            raise TypeError("the body of a message must be str or bytes: use json.dumps for objects")
+        fields.update(_body_fields(body))
         done = self._loop.create_future()
         if self._ended:
             done.set_exception(self._ended)
         else:
             self._producers.setdefault(group, _Producer(self, group)).publish(fields, done)
         return done
+
+    async def request(self, queue: str, body: str | bytes, *, timeout: float = 5, **options: object) -> Reply:
+        """Publishes a request, and returns the first reply. Raises TIMEOUT if none comes within so many seconds.
+
+        :param options: those of ``publish``
+        """
+        replies = await self.request_many(queue, body, count=1, timeout=timeout, **options)
+        if not replies:
+            raise SluiceError("TIMEOUT", f"no reply from {queue} in {timeout} s: start a consumer, or raise timeout")
+        return replies[0]
+
+    async def request_many(
+        self, queue: str, body: str | bytes, *, count: int = MAX_REPLIES, timeout: float = 5, **options: object
+    ) -> list[Reply]:
+        """As ``request``, but returns ``count`` replies, or fewer or none when the time is over."""
+        if self._ended:
+            raise self._ended
+        if not (1 <= count <= MAX_REPLIES and 0 < timeout <= 86_400):
+            raise ValueError(f"count must be 1 to {MAX_REPLIES}, and timeout above 0 and at most a day")
+        headers = options.pop("headers", None) or {}
+        return await self._requests.ask(
+            lambda to: self.publish(queue, body, headers={**headers, "reply-to": to}, **options), count, timeout
+        )
+
+    def reply(
+        self, request: Message, body: str | bytes, *, key: str = "", headers: dict[str, str] | None = None
+    ) -> None:
+        """Answers a request, at most once; any thread may call it. A refusal goes to ``on_error``."""
+        if "reply-to" not in request.headers:
+            raise ValueError("the message is no request: it has no header reply-to")
+        fields = {"op": "reply", "to": request.headers["reply-to"], "key": key, "headers": headers or {}}
+        text = json.dumps({**fields, **_body_fields(body)})
+        if len(text) > self._max_text_bytes:
+            raise SluiceError("TOO_LARGE", f"the server takes replies of up to {self._max_text_bytes} bytes as JSON")
+        self._loop.call_soon_threadsafe(self._send_reply, text)
+
+    def _send_reply(self, text: str) -> None:
+        if not self._socket:
+            self._on_error(SluiceError("UNAVAILABLE", "a reply was dropped: there is no connection"))
+        self._send(text)
+
+    def durability(self, group: str) -> str:
+        """What a confirm means in a group that this client uses: "memory", "disk" or "majority"; else "unknown"."""
+        return self._durabilities.get(group, "unknown")
 
     async def ready(self) -> None:
         """Returns once nothing waits to be sent: await it in a loop that may be faster than the server."""
@@ -324,7 +367,7 @@ class Client:
             url, subprotocols=[SUBPROTOCOL], max_size=None, compression=None, ping_interval=None, **self._settings
         )
         try:
-            hello = {"op": "connect", "tenant": self._tenant, "key": key, "client": self._name}
+            hello = {"op": "connect", "tenant": self._tenant, "key": key, "client": self._name, "durability": True}
             await socket.send(json.dumps({**hello, "resumeToken": self._resume_token}))
             return socket, json.loads(await socket.recv())
         except BaseException:
@@ -347,6 +390,7 @@ class Client:
             producer.open()
         for consumer in [*self._consumers.values()]:
             consumer._connected()
+        self._requests.open()
         self._on_state_change("connected")
 
     async def _write(self, socket, outbox):
@@ -388,6 +432,7 @@ class Client:
             _abandon(self._socket)
             self._socket = None
             self._consumers_by_handle.clear()
+            self._requests.disconnected()
             for producer in self._producers.values():
                 producer.disconnected()
             for consumer in [*self._consumers.values()]:
@@ -426,6 +471,7 @@ class Client:
             return
         self._ended = reason
         self._disconnect()
+        self._requests.fail_all(reason)
         for timer in self._timers:
             timer.cancel()
         for producer in [*self._producers.values()]:
@@ -464,6 +510,10 @@ class Client:
             consumer._applied(message["frames"])
         elif op == "unsubscribed" and consumer:
             consumer._unsubscribed(error)
+        elif op == "replied" or request == "replies":
+            self._requests.received(message)
+        elif op == "durability":
+            self._durabilities[message["group"]] = message["durability"]
         elif op == "throttled":
             self._on_throttled({field: value for field, value in message.items() if field != "op"})
         elif op == "goaway":
@@ -497,6 +547,70 @@ class Client:
         """Runs the task unless the connection is another one by then."""
         socket = self._socket
         self._later(seconds, lambda: task() if self._socket is socket else None)
+
+
+class _Requests:
+    """Requests that wait for replies. Their address ends with its connection, so published ones fail then."""
+
+    def __init__(self, client: Client) -> None:
+        self.client = client
+        self.waiting: dict[int, SimpleNamespace] = {}
+        self.last_number = 0
+        self.address: str | None = None
+        self.opening = False
+
+    async def ask(self, publish: Callable[[str], asyncio.Future], count: int, timeout: float) -> list[Reply]:
+        self.last_number = number = self.last_number + 1
+        request = SimpleNamespace(publish=publish, count=count, replies=[], done=self.client._loop.create_future())
+        self.waiting[number] = request
+        try:
+            if self.address:
+                self.send(number, request)
+            else:
+                self.open()
+            await asyncio.wait_for(request.done, timeout)
+        except asyncio.TimeoutError:
+            if not self.address:
+                raise SluiceError("UNAVAILABLE", f"the request could not be sent within {timeout} s") from None
+        finally:
+            del self.waiting[number]
+        return request.replies
+
+    def open(self) -> None:
+        if self.client._socket and not self.opening and self.waiting:
+            self.opening = True
+            self.client._send({"op": "openReplies", "id": "replies"})
+
+    def send(self, number: int, request: SimpleNamespace) -> None:
+        try:
+            published = request.publish(f"{self.address}.{number}")
+        except (SluiceError, TypeError, ValueError) as error:
+            _fail(request.done, error)
+        else:
+            published.add_done_callback(lambda done: done.exception() and _fail(request.done, done.exception()))
+
+    def received(self, message: dict) -> None:
+        if message["op"] == "error":
+            self.fail_all(_error_of(message))
+        elif message["op"] == "repliesOpened":
+            self.address = message["address"]
+            for number, request in self.waiting.items():
+                self.send(number, request)
+        elif (request := self.waiting.get(message["number"])) and not request.done.done():
+            request.replies.append(Reply(message))
+            if len(request.replies) >= request.count:
+                _finish(request.done)
+
+    def disconnected(self) -> None:
+        if self.address:
+            self.fail_all(SluiceError("UNAVAILABLE", "the connection ended first; the request may have been handled"))
+        self.address = None
+        self.opening = False
+
+    def fail_all(self, error: SluiceError) -> None:
+        self.opening = False
+        for request in self.waiting.values():
+            _fail(request.done, error)
 
 
 class _Producer:
@@ -1013,6 +1127,27 @@ class Message:
 
     def __repr__(self):
         return f"<Message of {self.queue}, delivery {self.delivery_count}>"
+
+
+class Reply:
+    """An answer to a request."""
+
+    def __init__(self, fields: dict) -> None:
+        self.key: str | None = fields.get("key")
+        self.headers: dict[str, str] = fields.get("headers", {})
+        self._fields = fields
+
+    text = Message.text
+    body = Message.body
+    json = Message.json
+
+
+def _body_fields(body: str | bytes) -> dict[str, str]:
+    if isinstance(body, str):
+        return {"body": body}
+    if isinstance(body, (bytes, bytearray, memoryview)):
+        return {"bodyBase64": base64.b64encode(body).decode()}
+    raise TypeError("the body of a message must be str or bytes: use json.dumps for objects")
 
 
 def _backoff_s(failures, error):

@@ -2,6 +2,7 @@ package io.sluice.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -14,20 +15,25 @@ import picocli.CommandLine.Parameters;
 final class GroupCommand extends CommandGroup {
     private static final String GROUP = "[TENANT] GROUP";
 
-    @Command(description = "Make a group; repeating it changes nothing.", mixinStandardHelpOptions = true)
+    @Command(description = "Make or change a group; repeating it changes nothing.", mixinStandardHelpOptions = true)
     void put(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = GROUP, hideParamSyntax = true) List<String> group,
-            @Option(
-                            names = "--form",
-                            defaultValue = "work",
-                            description = "the group's form (default: ${DEFAULT-VALUE})")
-                    String form) {
-        admin.printer()
-                .print(admin.api()
-                        .put(
-                                path(admin.item(group)),
-                                JsonNodeFactory.instance.objectNode().put("form", form)));
+            @Option(names = "--form", description = "of new queues, work at first; transient means topic in memory")
+                    @Nullable
+                    String form,
+            @Option(names = "--storage", description = "disk, as at first, or memory; it can change under load")
+                    @Nullable
+                    String storage,
+            @Option(names = "--dry-run", description = "tell what would change, change nothing") boolean dryRun) {
+        ObjectNode body = JsonNodeFactory.instance.objectNode();
+        if (form != null) {
+            body.put("form", form);
+        }
+        if (storage != null) {
+            body.put("storage", storage);
+        }
+        admin.printer().print(admin.api().put(path(admin.item(group)) + (dryRun ? "?dryRun=true" : ""), body));
     }
 
     @Command(description = "List the groups of a tenant.", mixinStandardHelpOptions = true)
@@ -43,7 +49,8 @@ final class GroupCommand extends CommandGroup {
                                 TableColumn.of("STATUS", "status"),
                                 new TableColumn(
                                         "QUEUES",
-                                        row -> String.valueOf(row.path("queues").size()))));
+                                        row -> String.valueOf(row.path("queues").size())),
+                                TableColumn.of("STORAGE", "storage")));
     }
 
     @Command(description = "Show a group.", mixinStandardHelpOptions = true)

@@ -34,6 +34,8 @@ final class SluiceCommand implements Runnable {
             ConsumeCommand.class,
             ReceiveMessagesCommand.class,
             SettleMessagesCommand.class,
+            RequestCommand.class,
+            ReplyCommand.class,
             DemoCommand.class,
             ClusterCommand.class,
             CompletionCommand.class,

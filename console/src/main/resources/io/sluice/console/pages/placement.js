@@ -11,6 +11,7 @@ export function placement({ tenant, groups }) {
   const pending = use(`pending?tenant=${tenant}`, 2_000).data?.pending ?? [];
   const columns = [
     ["Queue group", (group) => group.name],
+    ["Storage", (group) => storage(tenant, group)],
     ["Shard", (group) => group.shard],
     ["", (group) => move(tenant, group, shards.filter((shard) => shard !== group.shard))],
   ];
@@ -19,6 +20,20 @@ export function placement({ tenant, groups }) {
     ${ui.trouble("move")}
     ${pending.map(({ what }) => html`<p role="status">Under way: ${what}</p>`)}
     ${ui.table(columns, groups, "It has no queue group.")}`;
+}
+
+function storage(tenant, { name, storage: now }) {
+  const other = now === "memory" ? "disk" : "memory";
+  const change = ui.act("move", async () => {
+    const sure = await ui.confirm({
+      title: `Change the storage of ${tenant}/${name} to ${other}?`, action: "Change",
+      text: "Its messages and clients stay. A group in memory loses its messages when its shard's leader changes.",
+    });
+    if (!sure) return;
+    await call("PATCH", `tenants/${tenant}/groups/${name}`, { storage: other });
+    await reload();
+  });
+  return html`${now} <button class="quiet" ?disabled=${ui.busy("move")} @click=${change}>To ${other}…</button>`;
 }
 
 function move(tenant, { name }, targets) {

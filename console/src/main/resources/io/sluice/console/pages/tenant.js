@@ -117,7 +117,7 @@ function unattended(name, groups) {
 /** Clients that pull, as those of Amazon SQS, do not count as consumers. */
 const isUnattended = (queue) => queue.depth > 0 && queue.consumers === 0 && !queue.unacked && !queue.outPerSecond;
 
-function queues({ tenant: name }) {
+function queues({ tenant: name, groups }) {
   const list = use(`tenants/${name}/queues`, 3_000, () => all(`tenants/${name}/queues`, "queues"));
   const columns = [
     ["Queue", (queue) => html`<a href="#tenant/${name}/queues/${queue.queue}">${queue.queue}</a>`],
@@ -128,6 +128,7 @@ function queues({ tenant: name }) {
     ["Unacked", (queue) => count(queue.unacked), "number wide"],
     ["Consumers", (queue) => consumers(queue), "number"],
     ["Stored", (queue) => bytes(queue.bytes), "number wide"],
+    ["Storage", ({ queue }) => groups.find((group) => queue.startsWith(`${group.name}/`))?.storage, "wide"],
     ["Dead-lettered", (queue) => count(queue.deadLettered), "number wide"],
     ["", (queue) => (mayWith("manage", queue.queue)
       ? html`<button class="quiet" @click=${purge(name, queue)}>Purge…</button>`

@@ -25,6 +25,7 @@ import picocli.CommandLine.Spec;
             SqsBench.class,
             WorkBench.class,
             FormsBench.class,
+            RoundTripBench.class,
             LimitsBench.class,
             IsolationBench.class,
             NeighbourBench.class,
