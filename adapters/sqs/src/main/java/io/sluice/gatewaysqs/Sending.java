@@ -148,9 +148,7 @@ final class Sending {
                 deduplicationId,
                 settings.fifo() ? sequences.next() : 0);
         String scope = settings.deduplicatesByGroup() ? outgoing.groupId() + " " : "";
-        long delayMs = settings.fifo() || outgoing.delaySeconds() == MessageToSend.NO_DELAY
-                ? Message.QUEUE_DELAY
-                : outgoing.delaySeconds() * 1_000L;
+        long delayMs = delayMs(outgoing, settings);
         Message form = StoredForm.toMessage(message, settings.fifo() ? scope + deduplicationId : "", delayMs);
         JsonObject answer = answer(message, outgoing.traceHeader());
         target.request.session().publish(target.queue, MessageWriter.toBuffer(form), new KeySession.Outcome() {
@@ -164,6 +162,17 @@ final class Sending {
                 whenRefused.accept(fault, retryAfterMs);
             }
         });
+    }
+
+    /** A change of DelaySeconds reaches waiting messages in FIFO queues only, so others take the delay as their own. */
+    private static long delayMs(MessageToSend outgoing, QueueSettings settings) {
+        if (settings.fifo()) {
+            return Message.QUEUE_DELAY;
+        }
+        if (outgoing.delaySeconds() != MessageToSend.NO_DELAY) {
+            return outgoing.delaySeconds() * 1_000L;
+        }
+        return settings.delayMs() > 0 ? settings.delayMs() : Message.QUEUE_DELAY;
     }
 
     /** @param traceHeader the one that the client set itself: it knows of no other */

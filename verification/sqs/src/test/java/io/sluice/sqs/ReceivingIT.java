@@ -160,4 +160,23 @@ final class ReceivingIT {
         assertThat(count(url, QueueAttributeName.APPROXIMATE_NUMBER_OF_MESSAGES_NOT_VISIBLE))
                 .isOne();
     }
+
+    @Test
+    void changedDelayReachesWaitingMessagesOfFifoQueuesOnly() {
+        String standard = queue("delayed");
+        String fifo = sqs.createQueue(request -> request.queueName("delayed.fifo")
+                        .attributesWithStrings(Map.of("FifoQueue", "true", "ContentBasedDeduplication", "true")))
+                .queueUrl();
+        for (String url : List.of(standard, fifo)) {
+            for (String seconds : List.of("900", "0")) {
+                sqs.setQueueAttributes(
+                        request -> request.queueUrl(url).attributesWithStrings(Map.of("DelaySeconds", seconds)));
+                sqs.sendMessage(
+                        request -> request.queueUrl(url).messageBody(seconds).messageGroupId("g"));
+            }
+        }
+
+        assertThat(receive(standard, 10)).extracting(Message::body).containsExactly("0");
+        assertThat(receive(fifo, 1)).extracting(Message::body).containsExactly("900");
+    }
 }

@@ -63,7 +63,8 @@ public record QueueAttributes(QueueNames names, String region, Function<QueueAdd
                 Integer.parseInt(value(QueueAttribute.VISIBILITY_TIMEOUT, queue)),
                 Integer.parseInt(value(QueueAttribute.RECEIVE_MESSAGE_WAIT_TIME_SECONDS, queue)),
                 value(QueueAttribute.CONTENT_BASED_DEDUPLICATION, queue).equals("true"),
-                value(QueueAttribute.DEDUPLICATION_SCOPE, queue).equals("messageGroup"));
+                value(QueueAttribute.DEDUPLICATION_SCOPE, queue).equals("messageGroup"),
+                queue.options().get(QueueOption.DELAY_MS));
     }
 
     private static String value(QueueAttribute attribute, QueueView queue) {

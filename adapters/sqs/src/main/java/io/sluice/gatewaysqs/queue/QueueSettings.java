@@ -9,6 +9,7 @@ package io.sluice.gatewaysqs.queue;
  * @param waitSeconds for receivers that name no time
  * @param deduplicatesContent whether equal bodies are duplicates
  * @param deduplicatesByGroup whether duplicates are looked for in the message's group only
+ * @param delayMs for messages whose sender names no delay
  */
 public record QueueSettings(
         boolean fifo,
@@ -16,4 +17,5 @@ public record QueueSettings(
         int visibilitySeconds,
         int waitSeconds,
         boolean deduplicatesContent,
-        boolean deduplicatesByGroup) {}
+        boolean deduplicatesByGroup,
+        long delayMs) {}
