@@ -20,6 +20,7 @@
     <module>config</module>
     <module>metrics</module>
     <module>protocol</module>
+    <module>vertx-access</module>
     <module>archive</module>
     <module>log</module>
     <module>queue-groups</module>
@@ -29,7 +30,7 @@
     <module>adapters/sqs</module>
     <module>format0</module>
     <module>client</module>
-    <module>testkit/local</module>
+    <module>local</module>
     <module>cli</module>
     <module>app</module>
     <module>testkit/junit</module>

@@ -34,6 +34,10 @@
     </dependency>
     <dependency>
       <groupId>io.sluice</groupId>
+      <artifactId>sluice-vertx-access</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
       <artifactId>sluice-archive</artifactId>
     </dependency>
     <dependency>
@@ -140,6 +144,7 @@
                     <include>io.sluice:sluice-config</include>
                     <include>io.sluice:sluice-metrics</include>
                     <include>io.sluice:sluice-protocol</include>
+                    <include>io.sluice:sluice-vertx-access</include>
                     <include>io.sluice:sluice-archive</include>
                     <include>io.sluice:sluice-log</include>
                     <include>io.sluice:sluice-queue-groups</include>

@@ -7,7 +7,11 @@ MODULES=$1
 JAVA=$2
 ROOT=$(cd "$(dirname "$0")/.." && pwd -P)
 LOCK=$ROOT/target/.dist-build.lock
-SOURCES=("$ROOT/pom.xml" "$ROOT"/{,adapters/,testkit/,verification/}*/pom.xml "$ROOT"/{,adapters/,testkit/,verification/}*/src/main)
+SOURCES=(
+  "$ROOT/pom.xml"
+  "$ROOT"/{,adapters/,testkit/,verification/}*/pom.xml
+  "$ROOT"/{,adapters/,testkit/,verification/}*/src/main
+)
 
 fail() {
   printf 'sluice: %s\n' "$1" >&2

@@ -17,6 +17,10 @@
       <groupId>io.sluice</groupId>
       <artifactId>sluice-protocol</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
+      <artifactId>sluice-vertx-access</artifactId>
+    </dependency>
     <!-- Only for the deprecated classes in io.sluice.client.local. -->
     <dependency>
       <groupId>io.sluice</groupId>
@@ -59,6 +63,7 @@
                 <bannedDependencies>
                   <includes>
                     <include>io.sluice:sluice-protocol</include>
+                    <include>io.sluice:sluice-vertx-access</include>
                     <include>io.sluice:sluice-local</include>
                   </includes>
                 </bannedDependencies>

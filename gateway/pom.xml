@@ -24,6 +24,10 @@
     </dependency>
     <dependency>
       <groupId>io.sluice</groupId>
+      <artifactId>sluice-vertx-access</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
       <artifactId>sluice-queue-groups</artifactId>
     </dependency>
     <dependency>
@@ -86,6 +90,7 @@
                 <bannedDependencies>
                   <includes>
                     <include>io.sluice:sluice-protocol</include>
+                    <include>io.sluice:sluice-vertx-access</include>
                     <include>io.sluice:sluice-queue-groups</include>
                     <include>io.sluice:sluice-tenant-manager</include>
                     <include>io.sluice:sluice-config</include>

@@ -26,6 +26,10 @@
     </dependency>
     <dependency>
       <groupId>io.sluice</groupId>
+      <artifactId>sluice-vertx-access</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
       <artifactId>sluice-log</artifactId>
     </dependency>
     <dependency>
@@ -77,6 +81,7 @@
                 <bannedDependencies>
                   <includes>
                     <include>io.sluice:sluice-protocol</include>
+                    <include>io.sluice:sluice-vertx-access</include>
                     <include>io.sluice:sluice-log</include>
                     <include>io.sluice:sluice-config</include>
                     <include>io.sluice:sluice-metrics</include>

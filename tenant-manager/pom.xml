@@ -23,6 +23,10 @@
     </dependency>
     <dependency>
       <groupId>io.sluice</groupId>
+      <artifactId>sluice-vertx-access</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
       <artifactId>sluice-archive</artifactId>
     </dependency>
     <dependency>
@@ -97,6 +101,7 @@
                 <bannedDependencies>
                   <includes>
                     <include>io.sluice:sluice-protocol</include>
+                    <include>io.sluice:sluice-vertx-access</include>
                     <include>io.sluice:sluice-archive</include>
                     <include>io.sluice:sluice-log</include>
                     <include>io.sluice:sluice-queue-groups</include>

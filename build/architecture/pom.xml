@@ -33,6 +33,11 @@
     </dependency>
     <dependency>
       <groupId>io.sluice</groupId>
+      <artifactId>sluice-vertx-access</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
       <artifactId>sluice-archive</artifactId>
       <scope>test</scope>
     </dependency>
@@ -130,6 +135,7 @@
                     <include>io.sluice:sluice-config:*:*:test</include>
                     <include>io.sluice:sluice-metrics:*:*:test</include>
                     <include>io.sluice:sluice-protocol:*:*:test</include>
+                    <include>io.sluice:sluice-vertx-access:*:*:test</include>
                     <include>io.sluice:sluice-archive:*:*:test</include>
                     <include>io.sluice:sluice-log:*:*:test</include>
                     <include>io.sluice:sluice-queue-groups:*:*:test</include>

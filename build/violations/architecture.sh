@@ -26,6 +26,8 @@ breaks LayeringTest.modulesSeeOnlyWhatOthersShow app io.sluice.app.PeeksDeep 'io
 breaks LayeringTest.tenantManagerSeesOnlyValuesOfQueueGroups tenant-manager io.sluice.tenantmanager.RoutesItself \
   'io.sluice.queuegroups.api.ShardRouter f;'
 breaks LayeringTest.gatewaySpiHoldsNoImplementation gateway io.sluice.gateway.spi.Works ''
+breaks LayeringTest.onlyOnePackageNamesPrivateInterfacesOfVertx gateway io.sluice.gateway.Pries \
+  'io.vertx.core.internal.ContextInternal f;'
 dependency gateway com.hazelcast:hazelcast
 breaks LayeringTest.onlyAppNamesHazelcast gateway io.sluice.gateway.NamesHazelcast \
   'com.hazelcast.core.HazelcastInstance f;'

@@ -10,7 +10,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetSocket;
@@ -61,7 +60,7 @@ final class Dialer {
         return connect(endpoint)
                 .recover(failure -> Future.failedFuture(new SluiceException(
                         ErrorCode.UNAVAILABLE, "no connection to " + endpoint + ": " + reason(failure))))
-                .compose(socket -> greet((NetSocketInternal) socket, endpoint, key, resumeToken));
+                .compose(socket -> greet(socket, endpoint, key, resumeToken));
     }
 
     private Future<NetSocket> connect(NodeAddress endpoint) {
@@ -97,7 +96,7 @@ final class Dialer {
                 : failure.getMessage() + " (" + root.getMessage() + ")";
     }
 
-    private Future<Dialed> greet(NetSocketInternal socket, NodeAddress endpoint, String key, byte[] resumeToken) {
+    private Future<Dialed> greet(NetSocket socket, NodeAddress endpoint, String key, byte[] resumeToken) {
         Promise<Dialed> promise = Promise.promise();
         Link link = new Link(socket, loop, options.maxFrameBytes());
         long timer = vertx.setTimer(options.connectTimeoutMs(), id -> {

@@ -10,11 +10,11 @@ import io.sluice.protocol.frame.FrameEncoder;
 import io.sluice.protocol.frame.FrameType;
 import io.sluice.protocol.frame.FrameType.Sender;
 import io.sluice.protocol.frame.Heartbeat;
+import io.sluice.vertxaccess.VertxSockets;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.buffer.BufferInternal;
-import io.vertx.core.internal.net.NetSocketInternal;
+import io.vertx.core.net.NetSocket;
 import java.util.function.Consumer;
 
 /**
@@ -28,7 +28,7 @@ final class Link {
     /** Calls of {@link #probe} without an answer after which another server is sought. */
     private static final int MAX_UNANSWERED = 6;
 
-    private final NetSocketInternal socket;
+    private final NetSocket socket;
     private final Context loop;
     private final FrameDecoder decoder;
     private Consumer<Frame> frames = frame -> {};
@@ -45,7 +45,7 @@ final class Link {
     private boolean sentSinceHeard;
     private int unansweredProbes;
 
-    Link(NetSocketInternal socket, Context loop, int maxFrameBytes) {
+    Link(NetSocket socket, Context loop, int maxFrameBytes) {
         this.socket = socket;
         this.loop = loop;
         this.decoder = new FrameDecoder(Sender.SERVER, maxFrameBytes);
@@ -100,7 +100,7 @@ final class Link {
     private void write(ByteBuf bytes) {
         sentSinceTick = true;
         sentSinceHeard = true;
-        Future<Void> written = socket.writeMessage(bytes);
+        Future<Void> written = VertxSockets.write(socket, bytes);
         written.onFailure(failure -> end("write failed: " + failure.getMessage()));
     }
 
@@ -159,7 +159,7 @@ final class Link {
         silentTicks = 0;
         sentSinceHeard = false;
         unansweredProbes = 0;
-        ByteBuf bytes = ((BufferInternal) buffer).getByteBuf();
+        ByteBuf bytes = VertxSockets.unwrap(buffer);
         String mistake = heard ? null : WrongPort.mistake(bytes);
         heard = true;
         BadFrame bad = closed || mistake != null ? null : decoder.decode(bytes, this::dispatch);

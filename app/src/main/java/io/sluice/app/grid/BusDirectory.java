@@ -7,12 +7,12 @@ import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import io.sluice.config.SluiceConfig;
 import io.sluice.config.SluiceConfig.ClusterSettings;
+import io.sluice.vertxaccess.VertxRuntime;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxException;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.core.shareddata.Counter;
@@ -56,7 +56,7 @@ public final class BusDirectory implements ClusterManager {
     private volatile IntFunction<String> nodeOfNumber = number -> "";
     private final Promise<HazelcastInstance> joined = Promise.promise();
     private volatile @Nullable NodeInfo own;
-    private volatile @Nullable VertxInternal vertx;
+    private volatile @Nullable Vertx vertx;
 
     BusDirectory(SluiceConfig config) {
         ClusterSettings cluster = config.cluster();
@@ -123,7 +123,7 @@ public final class BusDirectory implements ClusterManager {
     @Override
     public void join(Completable<Void> promise) {
         // The join blocks for seconds. On the caller's context, the blocking steps of the start would wait behind it.
-        Objects.requireNonNull(vertx).createEventLoopContext().runOnContext(now -> joinGrid());
+        VertxRuntime.newEventLoopContext(Objects.requireNonNull(vertx)).runOnContext(now -> joinGrid());
         promise.succeed(null);
     }
 
@@ -214,7 +214,7 @@ public final class BusDirectory implements ClusterManager {
 
     @Override
     public void init(Vertx owner) {
-        vertx = (VertxInternal) owner;
+        vertx = owner;
         grid.init(owner);
     }
 

@@ -15,11 +15,11 @@ import io.sluice.config.SluiceConfig.ClusterSettings;
 import io.sluice.config.SluiceConfig.Member;
 import io.sluice.gateway.ClientTransport;
 import io.sluice.log.api.NameResolution;
+import io.sluice.vertxaccess.VertxRuntime;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.eventbus.EventBusOptions;
-import io.vertx.core.internal.VertxInternal;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Map;
@@ -107,7 +107,7 @@ public final class Grid {
 
     /** How this node's event bus finds the others. */
     public static BusDirectory directory(Vertx vertx) {
-        return (BusDirectory) ((VertxInternal) vertx).clusterManager();
+        return (BusDirectory) VertxRuntime.clusterManager(vertx);
     }
 
     public static int eventLoops(SluiceConfig config) {

@@ -75,6 +75,15 @@ final class LayeringTest {
     }
 
     @Test
+    void onlyOnePackageNamesPrivateInterfacesOfVertx() {
+        Ours.obey(noClasses()
+                .that()
+                .resideOutsideOfPackage("io.sluice.vertxaccess")
+                .should()
+                .dependOnClassesThat(resideInAnyPackage("io.vertx..internal..", "io.vertx..impl..")));
+    }
+
+    @Test
     void onlyAppNamesHazelcast() {
         Ours.obey(noClasses()
                 .that()

@@ -12,16 +12,17 @@ enum Module {
     CONFIG("config", Shows.ROOT),
     METRICS("metrics", Shows.ROOT),
     PROTOCOL("protocol", Shows.ALL),
+    VERTX_ACCESS("vertxaccess", Shows.ROOT),
     ARCHIVE("archive", Shows.ROOT, PROTOCOL),
     LOG("log", Shows.API, CONFIG, METRICS),
-    QUEUE_GROUPS("queuegroups", Shows.API, PROTOCOL, LOG, CONFIG, METRICS),
-    TENANT_MANAGER("tenantmanager", Shows.API, PROTOCOL, ARCHIVE, LOG, QUEUE_GROUPS, CONFIG, METRICS),
-    GATEWAY("gateway", Shows.API, PROTOCOL, QUEUE_GROUPS, TENANT_MANAGER, CONFIG, METRICS),
+    QUEUE_GROUPS("queuegroups", Shows.API, PROTOCOL, LOG, CONFIG, METRICS, VERTX_ACCESS),
+    TENANT_MANAGER("tenantmanager", Shows.API, PROTOCOL, ARCHIVE, LOG, QUEUE_GROUPS, CONFIG, METRICS, VERTX_ACCESS),
+    GATEWAY("gateway", Shows.API, PROTOCOL, QUEUE_GROUPS, TENANT_MANAGER, CONFIG, METRICS, VERTX_ACCESS),
     GATEWAY_SQS("gatewaysqs", Shows.API, PROTOCOL, GATEWAY, TENANT_MANAGER, METRICS),
     FORMAT0("format0", Shows.ALL, PROTOCOL, ARCHIVE, GATEWAY),
     CONSOLE("console", Shows.ROOT),
     LOCAL("local", Shows.ALL),
-    CLIENT("client", Shows.ALL, PROTOCOL, LOCAL),
+    CLIENT("client", Shows.ALL, PROTOCOL, LOCAL, VERTX_ACCESS),
     TESTKIT("testkit", Shows.ALL, CLIENT, LOCAL),
     CLI("cli", Shows.NOTHING, CLIENT, LOCAL, PROTOCOL, CONFIG),
     APP(
@@ -37,7 +38,8 @@ enum Module {
             GATEWAY,
             GATEWAY_SQS,
             FORMAT0,
-            CONSOLE),
+            CONSOLE,
+            VERTX_ACCESS),
     BENCHMARK("benchmark", Shows.NOTHING, CLIENT, LOCAL, QUEUE_GROUPS, LOG, PROTOCOL, CONFIG, METRICS);
 
     /**

@@ -14,8 +14,9 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
+import io.sluice.vertxaccess.BoundedRequestDecoder;
+import io.sluice.vertxaccess.VertxSockets;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.net.impl.ConnectionBase;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,18 +46,18 @@ public final class HttpIntake extends ChannelDuplexHandler {
 
     /** For the connection handler of an HTTP/1 server. */
     public static void install(HttpConnection connection) {
-        install(((ConnectionBase) connection).channelHandlerContext());
+        install(VertxSockets.handlerContext(connection));
     }
 
     /** Closes at once, whatever is still unsent. */
     public static void abort(HttpConnection connection) {
-        Channels.abort(((ConnectionBase) connection).channel());
+        Channels.abort(VertxSockets.channel(connection));
     }
 
     static void install(ChannelHandlerContext vertx) {
         HttpIntake intake = new HttpIntake(vertx);
         String decoder = vertx.pipeline().context(HttpRequestDecoder.class).name();
-        vertx.pipeline().replace(decoder, decoder, new BoundedRequestDecoder(intake::abort));
+        vertx.pipeline().replace(decoder, decoder, new BoundedRequestDecoder(MAX_HEAD_BYTES, intake::abort));
         vertx.pipeline().addBefore(vertx.name(), "intake", intake);
     }
 

@@ -5,8 +5,8 @@ import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.EventExecutor;
 import io.sluice.gateway.api.Channels;
 import io.sluice.gateway.api.ClientNetwork;
+import io.sluice.vertxaccess.VertxSockets;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
@@ -91,7 +91,7 @@ public final class AcceptedSocket {
 
     /** The socket that an HTTP request came over. */
     public static AcceptedSocket of(HttpServerRequest request) {
-        return of(((ConnectionBase) request.connection()).channel());
+        return of(VertxSockets.channel(request.connection()));
     }
 
     private static long network(SocketAddress address) {
@@ -114,8 +114,7 @@ public final class AcceptedSocket {
         if (open != null && own != null) {
             own.cameFrom(network(client));
             // For who asks Vert.x for the address, as the audit log does.
-            open.attr(ConnectionBase.REMOTE_ADDRESS_OVERRIDE)
-                    .set(io.vertx.core.net.SocketAddress.inetSocketAddress(client));
+            VertxSockets.overrideRemoteAddress(open, client);
         }
     }
 

@@ -12,14 +12,14 @@ import io.sluice.gateway.spi.Inflow;
 import io.sluice.gateway.spi.Outflow;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.gateway.spi.WireReceiver;
+import io.sluice.vertxaccess.VertxSockets;
 import io.vertx.core.Future;
-import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
 import java.util.function.LongSupplier;
 
 /** A TCP socket, with or without TLS. */
 public final class TcpWire implements Wire {
-    private final NetSocketInternal socket;
+    private final NetSocket socket;
     private final AcceptedSocket accepted;
     private final ConnectionMemory memory;
     private final Inflow inflow;
@@ -27,16 +27,16 @@ public final class TcpWire implements Wire {
     private int stopCount;
 
     public TcpWire(NetSocket socket, ConnectionMemory memory, LongSupplier nowNs, GatewaySettings settings) {
-        this.socket = (NetSocketInternal) socket;
+        this.socket = socket;
         this.memory = memory;
-        this.accepted = AcceptedSocket.of(this.socket.channelHandlerContext().channel());
+        this.accepted = AcceptedSocket.of(VertxSockets.handlerContext(socket).channel());
         accepted.connected();
         this.inflow = new ChargedInflow(memory, this::read, nowNs, settings.writeStallTimeoutMs());
         this.outflow = new ChargedOutflow(memory.unsent(), this::abort);
     }
 
     private Channel channel() {
-        return socket.channelHandlerContext().channel();
+        return VertxSockets.handlerContext(socket).channel();
     }
 
     @Override
@@ -49,7 +49,7 @@ public final class TcpWire implements Wire {
         outflow.whenWritable(connection::writable);
         ReadSizes.bound(channel(), inflow::mostReadBytes);
         // The plain handler would get a copy on the heap. The socket is never paused, so Vert.x queues none of these.
-        socket.messageHandler(bytes -> {
+        VertxSockets.readUncopied(socket, bytes -> {
             try {
                 Guard.serve(this, () -> receiver.read((ByteBuf) bytes));
             } finally {
@@ -98,7 +98,7 @@ public final class TcpWire implements Wire {
 
     @Override
     public Future<Void> write(ByteBuf bytes) {
-        return Channels.write(socket.channelHandlerContext(), bytes);
+        return Channels.write(VertxSockets.handlerContext(socket), bytes);
     }
 
     /** Not through the socket, which would continue to read for a while. */

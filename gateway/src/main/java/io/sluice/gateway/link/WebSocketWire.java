@@ -17,12 +17,12 @@ import io.sluice.gateway.spi.Inflow;
 import io.sluice.gateway.spi.Outflow;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.gateway.spi.WireReceiver;
+import io.sluice.vertxaccess.VertxSockets;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClosedException;
 import io.vertx.core.http.ServerWebSocket;
 import io.vertx.core.http.WebSocketFrame;
-import io.vertx.core.internal.buffer.BufferInternal;
-import io.vertx.core.internal.http.WebSocketInternal;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -60,8 +60,7 @@ public final class WebSocketWire implements Wire {
         this.endpoint = endpoint;
         this.memory = memory;
         this.maxBytes = settings.maxFrameBytes();
-        this.accepted = AcceptedSocket.of(
-                ((WebSocketInternal) socket).channelHandlerContext().channel());
+        this.accepted = AcceptedSocket.of(VertxSockets.handlerContext(socket).channel());
         accepted.connected();
         this.messages = new ChargedInflow(memory, this::read, nowNs, settings.writeStallTimeoutMs());
         this.inflow = new ChargedInflow(memory, this::read, nowNs, settings.writeStallTimeoutMs());
@@ -69,7 +68,7 @@ public final class WebSocketWire implements Wire {
     }
 
     private ChannelHandlerContext context() {
-        return ((WebSocketInternal) socket).channelHandlerContext();
+        return VertxSockets.handlerContext(socket);
     }
 
     private Channel channel() {
@@ -118,7 +117,7 @@ public final class WebSocketWire implements Wire {
         if (frame.isText()) {
             connection.broken("subprotocol " + endpoint.subprotocol() + " takes binary messages, got text");
         } else if (frame.isBinary() || frame.isContinuation()) {
-            Guard.serve(this, () -> receiver.read(((BufferInternal) frame.binaryData()).getByteBuf()));
+            Guard.serve(this, () -> receiver.read(VertxSockets.unwrap(frame.binaryData())));
         } else if (frame.isClose()) {
             leave(connection);
         } else {
@@ -192,7 +191,7 @@ public final class WebSocketWire implements Wire {
 
     @Override
     public Future<Void> write(ByteBuf bytes) {
-        return socket.writeBinaryMessage(BufferInternal.buffer(bytes));
+        return socket.writeBinaryMessage(VertxSockets.wrap(bytes));
     }
 
     @Override
@@ -203,7 +202,7 @@ public final class WebSocketWire implements Wire {
     /** Clients answer a ping by themselves. */
     @Override
     public Future<Void> ping() {
-        return socket.writePing(BufferInternal.buffer(0));
+        return socket.writePing(Buffer.buffer(0));
     }
 
     /**

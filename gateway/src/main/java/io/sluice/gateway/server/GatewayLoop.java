@@ -15,6 +15,7 @@ import io.sluice.gateway.spi.LoopProtocol;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.protocol.frame.GoAway;
 import io.sluice.tenantmanager.api.TenantChange;
+import io.sluice.vertxaccess.VertxSockets;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -26,7 +27,6 @@ import io.vertx.core.http.ServerWebSocketHandshake;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.ServerSSLOptions;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -103,7 +103,7 @@ public final class GatewayLoop extends VerticleBase {
 
     /** A client that pipelines requests and reads no answers must not make the node hold all of them. */
     private void serveWhenWritable(HttpServerRequest request, Loop own, Protocols open) {
-        Channel channel = ((ConnectionBase) request.connection()).channel();
+        Channel channel = VertxSockets.channel(request.connection());
         if (channel.isWritable()) {
             serve(request, own, open);
             return;

@@ -1,9 +1,8 @@
 package io.sluice.gateway.server;
 
 import io.sluice.gateway.spi.Timers;
+import io.sluice.vertxaccess.VertxRuntime;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
-import java.util.concurrent.TimeUnit;
 
 /** {@link Timers} of the calling event loop. */
 final class VertxTimers implements Timers {
@@ -23,8 +22,7 @@ final class VertxTimers implements Timers {
         if (delayMs > 0) {
             vertx.setTimer(delayMs, id -> task.run());
         } else {
-            ContextInternal context = (ContextInternal) vertx.getOrCreateContext();
-            var unused = context.nettyEventLoop().schedule(() -> context.dispatch(task), 0, TimeUnit.NANOSECONDS);
+            VertxRuntime.afterReading(vertx.getOrCreateContext(), task);
         }
     }
 }

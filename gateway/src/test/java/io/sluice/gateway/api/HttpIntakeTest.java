@@ -15,6 +15,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.sluice.vertxaccess.BoundedRequestDecoder;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

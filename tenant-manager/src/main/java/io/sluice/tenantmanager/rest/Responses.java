@@ -1,9 +1,9 @@
 package io.sluice.tenantmanager.rest;
 
+import io.sluice.vertxaccess.VertxRuntime;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.http.HttpServerRequestInternal;
 import io.vertx.ext.web.RoutingContext;
 
 /** Writes responses on the event loop of their connection, as the clients' listener demands. Safe for any thread. */
@@ -12,8 +12,8 @@ final class Responses {
 
     /** Completes once the client's socket has taken the response, or is closed. */
     static Future<Void> end(RoutingContext ctx, int status, String type, Buffer body) {
-        ContextInternal loop = ((HttpServerRequestInternal) ctx.request()).context();
-        if (loop.nettyEventLoop().inEventLoop()) {
+        Context loop = VertxRuntime.contextOf(ctx.request());
+        if (VertxRuntime.isOnEventLoop(loop)) {
             return ctx.response()
                     .setStatusCode(status)
                     .putHeader("Content-Type", type)

@@ -6,10 +6,10 @@ import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.control.ShardTask;
 import io.sluice.tenantmanager.spi.DataShards;
+import io.sluice.vertxaccess.VertxRuntime;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.VertxInternal;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -78,7 +78,7 @@ final class Reconciler implements AutoCloseable {
         this.callOff = callOff;
         this.vertx = vertx;
         // Not an event loop: clients would wait while it goes through thousands of tasks.
-        this.context = ((VertxInternal) vertx).createWorkerContext();
+        this.context = VertxRuntime.newWorkerContext(vertx);
         this.state = state;
         this.shards = shards;
         this.confirm = confirm;

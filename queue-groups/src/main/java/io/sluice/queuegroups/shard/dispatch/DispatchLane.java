@@ -1,12 +1,11 @@
 package io.sluice.queuegroups.shard.dispatch;
 
 import io.sluice.queuegroups.api.Contention;
+import io.sluice.vertxaccess.VertxRuntime;
 import io.vertx.core.Context;
-import io.vertx.core.internal.ContextInternal;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -104,8 +103,6 @@ public final class DispatchLane {
 
     /** The rest has its turn later: a task would run before the loop reads from any client, for up to a second. */
     private void afterReading(Context context) {
-        var unused = ((ContextInternal) context)
-                .nettyEventLoop()
-                .schedule(() -> context.runOnContext(now -> turn(context)), 0, TimeUnit.NANOSECONDS);
+        VertxRuntime.afterReading(context, () -> context.runOnContext(now -> turn(context)));
     }
 }

@@ -1,4 +1,4 @@
-package io.sluice.gateway.api;
+package io.sluice.vertxaccess;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -15,10 +15,10 @@ import java.util.List;
  *
  * <p><em>Confined to:</em> the channel's event loop.
  */
-final class BoundedRequestDecoder extends VertxHttpRequestDecoder {
-    static final int MOST_HEADERS = 100;
+public final class BoundedRequestDecoder extends VertxHttpRequestDecoder {
+    public static final int MOST_HEADERS = 100;
     /** Of a body. Vert.x queues about 24 parts before it stops reading. */
-    static final int PART_BYTES = 1024;
+    public static final int PART_BYTES = 1024;
 
     private final Runnable sentEarly;
     private int headerCount;
@@ -28,10 +28,8 @@ final class BoundedRequestDecoder extends VertxHttpRequestDecoder {
      * @param sentEarly told if the client sent more before its WebSocket was accepted, which RFC 6455 forbids. Those
      *     bytes would pass the handlers that bound and charge them.
      */
-    BoundedRequestDecoder(Runnable sentEarly) {
-        super(new Http1ServerConfig()
-                .setMaxHeaderSize(HttpIntake.MAX_HEAD_BYTES)
-                .setMaxChunkSize(PART_BYTES));
+    public BoundedRequestDecoder(int maxHeadBytes, Runnable sentEarly) {
+        super(new Http1ServerConfig().setMaxHeaderSize(maxHeadBytes).setMaxChunkSize(PART_BYTES));
         this.sentEarly = sentEarly;
     }
 

@@ -1,0 +1,45 @@
+package io.sluice.vertxaccess;
+
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.internal.http.HttpServerRequestInternal;
+import io.vertx.core.spi.cluster.ClusterManager;
+import java.util.concurrent.TimeUnit;
+
+/** Reaches the contexts, event loops and cluster manager of a Vert.x instance. Safe for any thread. */
+public final class VertxRuntime {
+    private VertxRuntime() {}
+
+    /** A context whose blocking tasks do not wait behind those of the caller's context. */
+    public static Context newEventLoopContext(Vertx vertx) {
+        return ((VertxInternal) vertx).createEventLoopContext();
+    }
+
+    /** A context that runs its tasks in order on worker threads. */
+    public static Context newWorkerContext(Vertx vertx) {
+        return ((VertxInternal) vertx).createWorkerContext();
+    }
+
+    public static Context contextOf(HttpServerRequest request) {
+        return ((HttpServerRequestInternal) request).context();
+    }
+
+    /** Whether the calling thread is the context's event loop. */
+    public static boolean isOnEventLoop(Context context) {
+        return ((ContextInternal) context).nettyEventLoop().inEventLoop();
+    }
+
+    /** Runs the task on the context's event loop, after that has read from its sockets once more. */
+    public static void afterReading(Context context, Runnable task) {
+        ContextInternal internal = (ContextInternal) context;
+        var unused = internal.nettyEventLoop().schedule(() -> internal.dispatch(task), 0, TimeUnit.NANOSECONDS);
+    }
+
+    /** @param vertx must be clustered */
+    public static ClusterManager clusterManager(Vertx vertx) {
+        return ((VertxInternal) vertx).clusterManager();
+    }
+}
