@@ -1,12 +1,13 @@
 // Dead letters: where they came from, and the ways back or out. The server does it; this shows how far it is.
 
 import { html, nothing } from "../lit-html.js";
-import { call, get, mayWith } from "../api.js";
+import { call, get, mayWith, Problem } from "../api.js";
 import { count, several } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
 
 const REASONS = { failed: "failed", discarded: "discarded by a consumer", overflow: "the queue was full" };
+const STAYS = "The message did not go back: its queue is full or deleted, or it no longer waits here.";
 
 /** The addresses of the queues that take dead letters. @param groups of a tenant, with their queues */
 export const deadLetterQueues = (groups) => new Set(groups.flatMap(({ name, queues }) =>
@@ -60,16 +61,25 @@ function sendAllBack(path) {
         ? html`<button ?disabled=${busy} @click=${stop}>Stop</button>`
         : html`<button ?disabled=${busy || depth === 0} @click=${begin}>Send all back…</button>`}
       ${redrive
-        ? html`<span>${count(redrive.moved)} of ${several(redrive.messages, "message")} went back.</span>`
+        ? html`<span>${count(redrive.moved)} of ${several(redrive.messages, "message")} went back.
+          ${others(redrive)}</span>`
         : nothing}
     </p>${ui.trouble("dead letters")}`;
   });
 }
 
+/** Why not all messages have gone back. */
+function others({ moved, messages, running, stopped }) {
+  if (moved >= messages) return "";
+  if (running) return "The others follow as their queues have room.";
+  return stopped ? "It was stopped." : "The others have no queue to go back to, are with consumers, or have left.";
+}
+
 function actions(path, { position }) {
   const sendBack = ui.act("dead letters", async () => {
-    await call("POST", `${path}/redrive`, { positions: [position] });
+    const { messages } = await call("POST", `${path}/redrive`, { positions: [position] });
     await reload(path);
+    if (messages === 0) throw new Problem(409, { detail: STAYS });
     ui.tell("The message goes back to the queue that it came from.");
   });
   const discard = after(path, { title: "Discard this message?", action: "Discard", text: "It can't be undone." },

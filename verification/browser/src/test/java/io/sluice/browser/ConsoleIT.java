@@ -111,6 +111,10 @@ class ConsoleIT {
         signIn(cluster.node(0), shop.name(), new JsonObject(made).getString("key"));
         browser.sees("orders/dead has 1 failed message");
         browser.click("orders/dead");
+        shop.createQueue("orders/created", "{\"maxBytes\": 1, \"deadLetterQueue\": \"dead\"}");
+        browser.click("Send back");
+        browser.sees("The message did not go back");
+        shop.createQueue("orders/created", "{\"maxBytes\": 0, \"deadLetterQueue\": \"dead\"}");
         browser.click("Send all back");
         browser.sees("Send 1 message back");
         browser.agree();
