@@ -37,10 +37,8 @@ clientTls:
 clusterTls:
   secretName: ""
 
-# The next two secrets are made by `helm install`, but not by `helm template` (Argo CD, Kustomize), which could not keep
-# them from one rendering to the next. There, create them once, here for a release named sluice:
-#   kubectl create secret generic sluice-cluster --from-literal=cluster.secret="$(openssl rand -hex 32)"
-#   kubectl create secret generic sluice-admin --from-literal=token="$(openssl rand -hex 32)"
+# `helm install` makes the next two secrets. `helm template` (Argo CD, Kustomize) renders a job that creates them if they
+# are missing. It may create secrets, but neither read nor change one. If both are named here, there is no job.
 
 # The secret that the nodes share: a secret with the key cluster.secret. Empty to have one made. Keep a copy: without
 # it, signing keys must be made anew.

@@ -3,7 +3,7 @@
 {{- fail "replicas: two nodes can't go on without each other; give 1, or 3 and more" }}
 {{- end }}
 # Needs the secrets {{ include "sluice.clusterSecret" . }} (key cluster.secret) and {{ include "sluice.tokenSecret" . }}
-# (key token). `helm install` makes those that the values do not name; `helm template` does not: see values.yaml.
+# (key token). The chart makes those that the values do not name.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

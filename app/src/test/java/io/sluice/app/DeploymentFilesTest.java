@@ -45,6 +45,16 @@ class DeploymentFilesTest {
                 .containsPattern(variable + "\\s+value: \"" + expected + "\"");
     }
 
+    @Test
+    void aJobMakesTheSecretsThatTheValuesDoNotName() throws Exception {
+        assertThat(render("{}")).contains("kind: Job", "- sluice-cluster=cluster.secret", "- sluice-admin=token");
+        assertThat(render("clusterSecretName: a"))
+                .contains("- sluice-admin=token")
+                .doesNotContain("=cluster.secret");
+        assertThat(render("{clusterSecretName: a, admin: {tokenSecretName: b}}"))
+                .doesNotContain("kind: Job", "kind: Role");
+    }
+
     private String render(String values) throws Exception {
         Programs.require("helm", "version");
         Path file = Files.writeString(dir.resolve("values.yaml"), values);

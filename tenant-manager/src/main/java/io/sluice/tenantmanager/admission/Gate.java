@@ -86,6 +86,7 @@ final class Gate implements TenantGate {
         if (closed != null) {
             return closed;
         }
+        meters.startAtZero();
         return quotas.connect(b.limits());
     }
 

@@ -2,13 +2,27 @@ package io.sluice.tenantmanager.admission;
 
 import io.sluice.metrics.Meters.Counter;
 import io.sluice.metrics.Meters.TenantMeters;
+import io.sluice.tenantmanager.control.LimitName;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /** A tenant's figures of admission. Safe for any thread. */
 final class GateMeters {
+    private static final List<LimitName> REFUSING = List.of(
+            LimitName.PUBLISH_MESSAGES,
+            LimitName.PUBLISH_BYTES,
+            LimitName.OPERATIONS,
+            LimitName.CONNECTIONS,
+            LimitName.STORAGE_BYTES,
+            LimitName.MESSAGE_BYTES,
+            LimitName.UNACKED_MESSAGES);
+
     private final TenantMeters meters;
+    private final AtomicBoolean started = new AtomicBoolean();
     private final Map<String, Counter> refused = new ConcurrentHashMap<>();
     private final Map<String, HeldBack> heldBack = new ConcurrentHashMap<>();
 
@@ -16,20 +30,31 @@ final class GateMeters {
         this.meters = meters;
     }
 
+    /** Makes the series, so that an alarm sees their first increase. Tenants without clients need none. */
+    void startAtZero() {
+        if (started.getAndSet(true)) {
+            return;
+        }
+        REFUSING.forEach(limit -> refusals(limit.label()));
+        refusals("suspended");
+        Stream.of(LimitName.values()).filter(LimitName::isRate).forEach(limit -> throttledMs(limit.label()));
+    }
+
+    private Counter refusals(String reason) {
+        return meters.counter("sluice.refused", "Requests that admission refused", "reason", reason);
+    }
+
+    private Counter throttledMs(String limit) {
+        return meters.counter("sluice.throttled.ms", "Time a tenant spent over a rate, in ms", "limit", limit);
+    }
+
     void refused(String reason) {
-        refused.computeIfAbsent(
-                        reason,
-                        any -> meters.counter("sluice.refused", "Requests that admission refused", "reason", reason))
-                .add(1);
+        refused.computeIfAbsent(reason, any -> refusals(reason)).add(1);
     }
 
     /** Counts the part of the wait for a limit that no earlier wait for it covers, so overlapping waits count once. */
     void throttledUntil(String limit, long nowNs, long waitNs) {
-        heldBack.computeIfAbsent(
-                        limit,
-                        any -> new HeldBack(meters.counter(
-                                "sluice.throttled.ms", "Time a tenant spent over a rate, in ms", "limit", limit)))
-                .until(nowNs, waitNs);
+        heldBack.computeIfAbsent(limit, any -> new HeldBack(throttledMs(limit))).until(nowNs, waitNs);
     }
 
     private static final class HeldBack {

@@ -6,18 +6,22 @@ import java.util.function.Supplier;
 /** Waits for what must come to hold, however slow the machine is. */
 final class Eventually {
     private static final long PATIENCE_MS = 90_000;
-    private static final long PAUSE_MS = 20;
+    private static final long FIRST_PAUSE_MS = 20;
+    /** Most conditions ask a node, which needs the CPU for what is awaited. */
+    private static final long LONGEST_PAUSE_MS = 250;
 
     private Eventually() {}
 
     static void holds(Callable<Boolean> condition, Supplier<String> otherwise) {
         long endNs = System.nanoTime() + PATIENCE_MS * 1_000_000;
+        long pauseMs = FIRST_PAUSE_MS;
         try {
             while (!condition.call()) {
                 if (System.nanoTime() - endNs > 0) {
                     throw new AssertionError(otherwise.get());
                 }
-                Thread.sleep(PAUSE_MS);
+                Thread.sleep(pauseMs);
+                pauseMs = Math.min(LONGEST_PAUSE_MS, pauseMs + pauseMs / 4);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

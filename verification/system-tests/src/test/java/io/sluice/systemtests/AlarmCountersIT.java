@@ -1,0 +1,46 @@
+package io.sluice.systemtests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.client.Publisher;
+import io.sluice.client.SluiceClient;
+import io.sluice.protocol.Message;
+import io.sluice.testkit.SluiceExtension;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Prometheus sees no increase in the first value of a series. */
+class AlarmCountersIT {
+    @RegisterExtension
+    static final SluiceExtension sluice = SluiceExtension.nodes(1);
+
+    @Test
+    void everyCounterOfAnAlarmExistsBeforeItsFirstEvent() throws Exception {
+        TestNode node = new TestNode(sluice);
+        String key = node.onboard("alarmed", new JsonObject(), "orders/created");
+        try (SluiceClient client = node.connect("alarmed", key);
+                Publisher publisher = client.publisher("orders")) {
+            StoredTenant.publish(publisher, "created", Message.of("first"));
+        }
+        List<String> counters = Pattern.compile("sluice_\\w+_total")
+                .matcher(Files.readString(Path.of("../../docs/alarms.yml")))
+                .results()
+                .map(MatchResult::group)
+                .toList();
+
+        List<String> series = node.local()
+                .admin("GET", "/metrics", "")
+                .lines()
+                .filter(line -> !line.contains("tenant=") || line.endsWith("tenant=\"alarmed\"} 0.0"))
+                .map(line -> line.replaceFirst("[{ ].*", ""))
+                .toList();
+
+        assertThat(counters).contains("sluice_refused_total").isSubsetOf(series);
+    }
+}
