@@ -23,7 +23,9 @@ public enum ErrorCode {
     /** The server knows no sequence of this producer: it is new, or was forgotten. */
     UNKNOWN_PRODUCER(13, false),
     /** Somebody else may have done it: a message that was to be acked is no longer the client's. */
-    CONFLICT(14, false);
+    CONFLICT(14, false),
+    /** No subscription wants a mandatory message. */
+    NO_ROUTE(15, false);
 
     private final int wire;
     private final boolean retryable;

@@ -102,6 +102,10 @@ public final class QueueOption<T> {
     public static final QueueOption<String> DEFAULT_SUBSCRIPTION =
             new QueueOption<>(V3, 23, "defaultSubscription", String.class, "", Function.identity());
 
+    /** {@code header:NAME} if that header takes the place of the key in {@link #ORDER_BY_KEY}, else empty. */
+    public static final QueueOption<String> ORDER_BY =
+            new QueueOption<>(V3, 24, "orderBy", String.class, "", Function.identity());
+
     /** Every option, by ascending tag. */
     public static final List<QueueOption<?>> ALL = List.of(
             MAX_MESSAGES,
@@ -126,7 +130,8 @@ public final class QueueOption<T> {
             ACK_TIMEOUT_MS,
             PAUSED,
             MAX_AGE_MS,
-            DEFAULT_SUBSCRIPTION);
+            DEFAULT_SUBSCRIPTION,
+            ORDER_BY);
 
     private final int since;
     private final int tag;

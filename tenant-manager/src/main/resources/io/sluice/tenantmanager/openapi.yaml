@@ -1606,7 +1606,7 @@ components:
     FormOfGroup:
       description: The form of new queues. `transient` is short for form `topic` with storage `memory`.
       type: string
-      enum: [work, topic, stream, transient]
+      enum: [work, topic, stream, state, transient]
     Storage:
       description: >-
         Where a group keeps its messages; `disk` for a new group if not given. A group in `memory` loses its messages
@@ -1630,6 +1630,7 @@ components:
       description: >-
         `work`: consumers compete for the messages. `topic`: each subscription gets every message that matches its
         filter. `stream`: as a topic, but messages have offsets and stay until retention ends.
+        `state`: keeps the newest message of each key.
         A group's form is that of its new queues, dead-letter queues excepted. It cannot change afterwards.
       type: string
       enum: [work, topic]
@@ -1729,12 +1730,18 @@ components:
           $ref: "#/components/schemas/MaxAgeMs"
         defaultSubscription:
           $ref: "#/components/schemas/DefaultSubscription"
+        orderBy:
+          $ref: "#/components/schemas/OrderBy"
     AckTimeoutMs:
       description: >-
         Time that a consumer has for the oldest of its messages; then that one returns as failed. 0 for no limit.
       type: integer
       minimum: 0
       maximum: 86400000
+    OrderBy:
+      description: With `header:NAME`, that header takes the place of the key in `orderByKey`. It cannot change.
+      type: string
+      maxLength: 255
     MaxAgeMs:
       description: How long a stream keeps a message. 0 for no limit.
       type: integer
@@ -1879,6 +1886,8 @@ components:
           $ref: "#/components/schemas/MaxAgeMs"
         defaultSubscription:
           $ref: "#/components/schemas/DefaultSubscription"
+        orderBy:
+          $ref: "#/components/schemas/OrderBy"
     KeyRotation:
       type: object
       additionalProperties: false
@@ -2368,6 +2377,8 @@ components:
           type: integer
         defaultSubscription:
           type: string
+        orderBy:
+          type: string
     QueueFigures:
       type: object
       properties:
@@ -2408,6 +2419,9 @@ components:
         blockedKeys:
           type: integer
           description: Keys whose later messages wait for one of these.
+        outdated:
+          type: integer
+          description: Of a state queue, values that its subscriptions skipped since a newer one had come.
         deadLettered:
           type: integer
           description: Messages that went to the dead-letter queue since the queue exists.

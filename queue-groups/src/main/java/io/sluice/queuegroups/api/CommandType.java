@@ -31,7 +31,7 @@ public enum CommandType {
     CLOSE_PRODUCER(17),
     PUBLISH(18, 1, 3),
     SUBSCRIBE(19, 1, 3),
-    UNSUBSCRIBE(20),
+    UNSUBSCRIBE(20, 1, 3),
     SETTLE(21),
     SET_PREFETCH(22),
     DETACH_CONSUMER(23),
@@ -102,8 +102,8 @@ public enum CommandType {
     /** Whether this release reads that layout, and the layout has all these flags. */
     public boolean knows(int layout, int flags) {
         int known = switch (this) {
-            case PUBLISH -> layout >= 3 ? 0b111 : 0b11;
-            case SUBSCRIBE -> layout >= 3 ? 0b1 : 0;
+            case PUBLISH -> layout >= 3 ? ShardCommand.MANDATORY | 0b111 : 0b11;
+            case SUBSCRIBE, UNSUBSCRIBE -> layout >= 3 ? 0b1 : 0;
             case RECEIVE -> layout >= 3 ? 0b11 : layout >= 2 ? 0b1 : 0;
             case CLOSE_PRODUCER, PICK_MESSAGES, SETTLE -> 0b1;
             default -> 0;

@@ -39,6 +39,9 @@ public record ShardCommand(
     public static final String TOO_NEW =
             "not all nodes of the queue group's shard can do this yet: finish their upgrade";
 
+    /** Of a PUBLISH, from layout 3 on: messages that no subscription wants are rejected. */
+    public static final int MANDATORY = 0x80;
+
     /** Of a SETTLE: no client waits for its effect. Without meaning to the machine. */
     private static final int MAY_WAIT = 1;
 
@@ -62,6 +65,12 @@ public record ShardCommand(
      */
     public ShardCommand thatMayWait() {
         return new ShardCommand(type, layout, flags | MAY_WAIT, tenantId, groupId, origin, sender, head, tail);
+    }
+
+    /** The same PUBLISH with the flag {@link #MANDATORY}. */
+    public ShardCommand mandatory() {
+        return new ShardCommand(
+                type, Math.max(layout, 3), flags | MANDATORY, tenantId, groupId, origin, sender, head, tail);
     }
 
     /** The same command under another sender's number. */

@@ -270,7 +270,7 @@ public final class ShardMachine {
             return null;
         }
         WorkBacklog backlog = queue.backlog();
-        return backlog == null ? new QueueDetails(queue.stats(), List.of(), null) : backlog.details();
+        return backlog == null ? queue.describe(new QueueDetails(queue.stats(), List.of(), null)) : backlog.details();
     }
 
     /** Messages for somebody who only looks; null where there is no such queue. */

@@ -23,13 +23,18 @@ final class Messages {
      * @param key empty for none
      * @param ttlMs 0 for none
      * @param delayMs 0 for none
-     * @param bodyBytes at least 8
+     * @param bodyBytes at least 8, or 0 in a {@link #deletion}
      * @param header value of its only header, empty for none
      * @param priority -1 for none
      */
     record Spec(long id, String key, long ttlMs, long delayMs, int bodyBytes, String header, int priority) {
         Spec(long id, String key, long ttlMs, long delayMs, int bodyBytes) {
             this(id, key, ttlMs, delayMs, bodyBytes, "", -1);
+        }
+
+        /** Without a body. Its TTL, which a state queue ignores, carries the number. */
+        static Spec deletion(long id, String key) {
+            return new Spec(id, key, id, 0, 0);
         }
 
         Spec withKey(String newKey) {
@@ -98,7 +103,9 @@ final class Messages {
             if (spec.priority() >= 0) {
                 out.put((byte) spec.priority());
             }
-            out.put(new byte[spec.bodyBytes() - 8]).putLong(spec.id());
+            if (spec.bodyBytes() > 0) {
+                out.put(new byte[spec.bodyBytes() - 8]).putLong(spec.id());
+            }
         }
         return out.flip();
     }

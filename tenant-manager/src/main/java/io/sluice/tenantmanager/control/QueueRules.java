@@ -35,6 +35,9 @@ final class QueueRules {
         if (String.valueOf(form == null ? inherited : form).equals(GroupForm.STREAM.label())) {
             return FormRules.adapted(QueueOptions.DEFAULT, GroupForm.STREAM);
         }
+        if (String.valueOf(form == null ? inherited : form).equals(GroupForm.STATE.label())) {
+            return StateRules.DEFAULTS;
+        }
         boolean topic = String.valueOf(form == null ? inherited : form).equals(GroupForm.TOPIC.label());
         return topic
                 ? QueueOptions.DEFAULT
@@ -82,6 +85,8 @@ final class QueueRules {
         String name = group.name() + "/" + queue.name();
 
         Refused refused = FormRules.checkOptions(options, name, field);
+        refused = refused == null ? StateRules.check(options, name, field) : refused;
+        refused = refused == null ? OrderRules.check(group, queue, before, field) : refused;
         refused = refused == null ? checkSubscriptions(queue, before, name, field) : refused;
         refused = refused == null ? checkDeadLetters(group, queue, field) : refused;
         if (refused != null) {

@@ -103,7 +103,8 @@ public record Fault(Code code, String message) {
             case THROTTLED -> new Fault(Code.REQUEST_THROTTLED, message);
             case QUOTA_EXCEEDED -> new Fault(Code.OVER_LIMIT, message);
             case UNAVAILABLE -> new Fault(Code.SERVICE_UNAVAILABLE, message);
-            case INTERNAL, OUT_OF_SEQUENCE, UNKNOWN_PRODUCER, CONFLICT -> new Fault(Code.INTERNAL_FAILURE, message);
+            case INTERNAL, OUT_OF_SEQUENCE, UNKNOWN_PRODUCER, CONFLICT, NO_ROUTE ->
+                new Fault(Code.INTERNAL_FAILURE, message);
         };
     }
 }

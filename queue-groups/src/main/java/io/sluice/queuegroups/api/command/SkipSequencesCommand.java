@@ -34,7 +34,8 @@ public record SkipSequencesCommand(int epoch, long firstSequence, long lastSeque
     private static ErrorCode code(PayloadReader in) {
         int wire = in.u8();
         ErrorCode code = ErrorCode.find(wire);
-        if (code == null) {
+        // Only the machine says NO_ROUTE, and layout 1 does not have it.
+        if (code == null || code == ErrorCode.NO_ROUTE) {
             throw in.malformed("unknown error code " + wire);
         }
         return code;

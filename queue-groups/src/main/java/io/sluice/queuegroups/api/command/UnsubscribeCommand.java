@@ -4,8 +4,26 @@ import io.sluice.queuegroups.api.CommandType;
 
 /**
  * A consumer goes. What it has checked out returns to its queue at once, without a failure. Layout 1: no fields.
+ *
+ * @param delete flag 1, in layout 3: its subscription goes too, unless that is declared or others use it
  */
-public record UnsubscribeCommand() implements Payload {
+public record UnsubscribeCommand(boolean delete) implements Payload {
+    private static final int DELETE = 1;
+
+    public UnsubscribeCommand() {
+        this(false);
+    }
+
+    @Override
+    public int layout() {
+        return delete ? 3 : 1;
+    }
+
+    @Override
+    public int flags() {
+        return delete ? DELETE : 0;
+    }
+
     @Override
     public CommandType type() {
         return CommandType.UNSUBSCRIBE;
@@ -16,6 +34,6 @@ public record UnsubscribeCommand() implements Payload {
 
     public static UnsubscribeCommand read(PayloadReader in) {
         in.end();
-        return new UnsubscribeCommand();
+        return new UnsubscribeCommand((in.flags() & DELETE) != 0);
     }
 }

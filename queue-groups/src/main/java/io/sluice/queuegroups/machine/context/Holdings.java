@@ -76,6 +76,11 @@ public final class Holdings {
         return definition.ttl().expired(run, nowMs);
     }
 
+    /** See {@link Storage#supersede}. */
+    public boolean supersede(Run run) {
+        return storage.supersede(run);
+    }
+
     public void redefine(QueueDefinition newDefinition) {
         definition = newDefinition;
     }

@@ -117,7 +117,16 @@ public record QueueDefinition(
     }
 
     public boolean orderByKey() {
-        return options.get(QueueOption.ORDER_BY_KEY);
+        return options.get(QueueOption.ORDER_BY_KEY) || isState();
+    }
+
+    public boolean isState() {
+        return form() == GroupForm.STATE;
+    }
+
+    /** Whether the value of a header takes the place of the key in that order. */
+    public boolean ordersByHeader() {
+        return !options.get(QueueOption.ORDER_BY).isEmpty();
     }
 
     /** Delay of messages that name none. */

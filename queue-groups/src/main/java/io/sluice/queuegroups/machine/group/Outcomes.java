@@ -13,6 +13,9 @@ final class Outcomes {
     private final Producer producer;
     private long confirmFrom;
     private long next;
+    private int gatheredCount;
+    private ErrorCode gatheredCode = ErrorCode.INTERNAL;
+    private String gatheredMessage = "";
 
     /** @param first sequence whose outcome comes first */
     Outcomes(GroupContext context, Producers producers, ClientKey client, Producer producer, long first) {
@@ -25,10 +28,12 @@ final class Outcomes {
     }
 
     void confirm(long count) {
+        rejectGathered();
         next += count;
     }
 
     void reject(long count, ErrorCode code, String message) {
+        rejectGathered();
         if (count > 0) {
             flush();
             long last = next + count - 1;
@@ -39,7 +44,26 @@ final class Outcomes {
         }
     }
 
+    /** As {@link #reject} for one message. Neighbours with the same reason are told as one range. */
+    void rejectNext(ErrorCode code, String message) {
+        if (!message.equals(gatheredMessage)) {
+            rejectGathered();
+        }
+        gatheredCode = code;
+        gatheredMessage = message;
+        gatheredCount++;
+    }
+
+    private void rejectGathered() {
+        if (gatheredCount > 0) {
+            int count = gatheredCount;
+            gatheredCount = 0;
+            reject(count, gatheredCode, gatheredMessage);
+        }
+    }
+
     void finish() {
+        rejectGathered();
         flush();
         producer.used(next - 1, context.nowMs());
     }

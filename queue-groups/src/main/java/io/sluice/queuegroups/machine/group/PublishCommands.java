@@ -1,8 +1,10 @@
 package io.sluice.queuegroups.machine.group;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.PublishCommand;
@@ -17,6 +19,7 @@ import io.sluice.queuegroups.machine.queue.MessageScanner;
 import io.sluice.queuegroups.machine.queue.NewRun;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
+import io.sluice.queuegroups.machine.queue.Unwanted;
 import io.sluice.queuegroups.machine.queue.WorkBacklog;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -202,6 +205,9 @@ final class PublishCommands {
             outcomes.reject(count, ErrorCode.NOT_FOUND, NO_QUEUE);
             return;
         }
+        if (!wantsAll(parts, command, count, outcomes)) {
+            return;
+        }
         AtomicMessages transaction = new AtomicMessages(queues, command.entry());
         parts.forEach(part -> transaction.add(Objects.requireNonNull(part.queue()), part.newRuns()));
         AtomicMessages.Shortage shortage = transaction.check(0);
@@ -277,6 +283,10 @@ final class PublishCommands {
                 outcomes.reject(part.count(), ErrorCode.NOT_FOUND, NO_QUEUE);
                 continue;
             }
+            if (judgesEach(part.queue(), command)) {
+                takeEach(part.queue(), part.newRuns(), command, outcomes);
+                continue;
+            }
             int taken = queues.deduplication().offer(part.queue(), part.newRuns(), command.entry());
             outcomes.confirm(taken);
             if (taken < part.count()) {
@@ -284,6 +294,53 @@ final class PublishCommands {
             }
             queues.touch(part.queue());
         }
+    }
+
+    private static boolean isMandatory(CommandReader command) {
+        return (command.payload().flags() & ShardCommand.MANDATORY) != 0;
+    }
+
+    /** Whether the queue may reject a message and take the next one. */
+    private static boolean judgesEach(Queue queue, CommandReader command) {
+        return queue.definition().isState()
+                || isMandatory(command) && queue.definition().form() == GroupForm.TOPIC;
+    }
+
+    /** Whether no message of a transaction is unwanted; if one is, all are rejected. */
+    private static boolean wantsAll(List<Part> parts, CommandReader command, int count, Outcomes outcomes) {
+        for (Part part : parts) {
+            Queue queue = part.queue();
+            if (queue == null || !judgesEach(queue, command)) {
+                continue;
+            }
+            for (NewRun single : NewRun.singles(part.newRuns(), command.entry())) {
+                Unwanted why = queue.unwanted(single, command.entry(), isMandatory(command));
+                if (why != null) {
+                    outcomes.reject(count, why.code(), "nothing was stored: " + why.message(queue));
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    private void takeEach(Queue queue, List<NewRun> newRuns, CommandReader command, Outcomes outcomes) {
+        List<NewRun> singles = NewRun.singles(newRuns, command.entry());
+        for (int i = 0; i < singles.size(); i++) {
+            Unwanted why = queue.unwanted(singles.get(i), command.entry(), isMandatory(command));
+            if (why != null) {
+                outcomes.rejectNext(why.code(), why.message(queue));
+            } else if (queues.deduplication().offer(queue, List.of(singles.get(i)), command.entry()) == 1) {
+                outcomes.confirm(1);
+            } else if (queue.definition().isState()) {
+                // Updates of other keys may still fit.
+                outcomes.rejectNext(ErrorCode.QUOTA_EXCEEDED, full(queue));
+            } else {
+                refuse(queue, singles.size() - i, 1, outcomes);
+                break;
+            }
+        }
+        queues.touch(queue);
     }
 
     /** @param wanted messages for which the queue had no room */
@@ -311,6 +368,6 @@ final class PublishCommands {
         boolean moves = definition.overflow() == OverflowPolicy.DEAD_LETTER;
         return "queue " + definition.name() + " is full: maxMessages " + definition.maxMessages() + ", maxBytes "
                 + definition.maxBytes() + " (0 for none)" + (moves ? ", and its dead-letter queue takes no more" : "")
-                + "; consume, or raise the bound";
+                + (definition.isState() ? "; delete keys" : "; consume") + ", or raise the bound";
     }
 }

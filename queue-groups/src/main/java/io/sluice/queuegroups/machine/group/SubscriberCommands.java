@@ -14,11 +14,13 @@ import io.sluice.queuegroups.api.command.UnsubscribeCommand;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.entry.CommandReader;
+import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.subscription.Subscriber;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +46,9 @@ final class SubscriberCommands {
             return;
         }
         Subscriber subscriber = known == null ? subscription.subscriber(client, epochs.getAsInt()) : known;
+        if (known == null && subscribe.subscription().exclusive()) {
+            subscriber.excludeOthers();
+        }
         subscriber.prefetch(subscribe.prefetchCount(), subscribe.prefetchBytes());
         context.emit(client, subscription.subscribed(subscriber));
         consumers.add(subscription, subscriber);
@@ -70,15 +75,28 @@ final class SubscriberCommands {
     }
 
     void unsubscribe(CommandReader command) {
-        UnsubscribeCommand.read(command.payload());
+        boolean delete = UnsubscribeCommand.read(command.payload()).delete();
         Subscriber subscriber = consumers.get(ClientKey.of(command));
         if (subscriber == null) {
             fail(command, ErrorCode.NOT_FOUND, "no such consumer");
         } else {
             Subscription subscription = consumers.subscription(subscriber);
+            String kept = delete ? abandon(subscriber) : null;
             consumers.remove(subscriber);
-            subscription.announceClosed(subscriber, ErrorCode.NOT_FOUND, "unsubscribed");
+            subscription.announceClosed(
+                    subscriber,
+                    kept == null ? ErrorCode.NOT_FOUND : ErrorCode.FORBIDDEN,
+                    kept == null ? "unsubscribed" : "unsubscribed, but " + kept);
         }
+    }
+
+    /** Lets the subscription end with this consumer. @return why it does not, or null */
+    private @Nullable String abandon(Subscriber subscriber) {
+        NamedSubscriptions named =
+                Objects.requireNonNull(queues.find(subscriber.queueId())).named();
+        return named == null
+                ? "a work queue has no subscription to delete"
+                : named.abandon(subscriber.subscriptionId());
     }
 
     void setPrefetch(CommandReader command) {

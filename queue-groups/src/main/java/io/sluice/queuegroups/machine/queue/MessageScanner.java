@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.MessageFormat;
+import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
@@ -9,6 +10,7 @@ import io.sluice.queuegroups.machine.store.DelayedRuns;
 import io.sluice.queuegroups.machine.store.LaneSource;
 import io.sluice.queuegroups.machine.store.Run;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +48,7 @@ public final class MessageScanner {
         boolean keyed = looks && notesKeys(definition);
         boolean timed = looks && !definition.isStream();
         long standardDelayMs = context.shard().version() < 2 ? definition.delayMs() : DelayedRuns.OF_QUEUE;
+        byte[] orderHeader = orderHeader(definition);
         Group group = new Group();
         for (int i = 0; i < count; i++) {
             int size = 4 + entry.getInt(at);
@@ -59,7 +62,7 @@ public final class MessageScanner {
                 boolean own = (MessageFormat.flags(entry, at) & MessageFormat.HAS_DELAY) != 0;
                 delayMs = own ? Math.max(0, MessageFormat.delayMs(entry, at, 0)) : standardDelayMs;
             }
-            int key = keyed ? fold(MessageFormat.keyHash(entry, at)) : 0;
+            int key = keyed ? fold(orderHash(orderHeader)) : 0;
             int lane = lanes == null ? 0 : lanes.lane(entry, at);
             int priorityLane = priorityLane(looks);
             if (!group.takes(size, ttlMs, delayMs, key, lane, priorityLane)) {
@@ -72,6 +75,16 @@ public final class MessageScanner {
         }
         newRuns.add(group.newRun(definition));
         return newRuns;
+    }
+
+    /** Name of the header by which the queue orders; empty where the key counts. */
+    private static byte[] orderHeader(QueueDefinition definition) {
+        String orderBy = definition.options().get(QueueOption.ORDER_BY);
+        return orderBy.substring(orderBy.indexOf(':') + 1).getBytes(StandardCharsets.UTF_8);
+    }
+
+    private long orderHash(byte[] header) {
+        return header.length == 0 ? MessageFormat.keyHash(entry, at) : MessageFormat.headerHash(entry, at, header);
     }
 
     /** @param looks whether the message's fields were checked, and it may have a priority */
@@ -93,7 +106,7 @@ public final class MessageScanner {
                 | MessageFormat.HAS_DELAY
                 | (context.shard().version() >= 2 ? MessageFormat.HAS_PRIORITY : 0)
                 | (notesKeys(definition) ? MessageFormat.HAS_KEY : 0)
-                | (definition.dedupes() ? MessageFormat.HAS_HEADERS : 0)
+                | (definition.dedupes() || definition.ordersByHeader() ? MessageFormat.HAS_HEADERS : 0)
                 | (lanes == null ? 0 : lanes.flag);
     }
 

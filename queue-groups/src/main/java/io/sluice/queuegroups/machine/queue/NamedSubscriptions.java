@@ -7,6 +7,7 @@ import io.sluice.queuegroups.machine.subscription.Subscription;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The subscriptions of a queue, as operators list and change them by name. */
 public interface NamedSubscriptions {
@@ -29,4 +30,8 @@ public interface NamedSubscriptions {
     default void seek(String name, StartPosition to, BiConsumer<ErrorCode, String> refuse) {
         refuse.accept(ErrorCode.FORBIDDEN, "only a subscription of a stream can seek");
     }
+
+    /** Lets a subscription end with its only consumer. @return why it must stay, for people, or null */
+    @Nullable
+    String abandon(long id);
 }

@@ -50,6 +50,13 @@ public record NewRun(int offset, Run run, long delayMs) {
         return count;
     }
 
+    /** Each message of all of them alone. */
+    public static List<NewRun> singles(List<NewRun> newRuns, ByteBuffer entry) {
+        List<NewRun> singles = new ArrayList<>(newRuns.size());
+        newRuns.forEach(newRun -> singles.addAll(newRun.singles(entry)));
+        return singles;
+    }
+
     /** Each message alone. */
     List<NewRun> singles(ByteBuffer entry) {
         if (run.count() == 1) {

@@ -3,6 +3,7 @@ package io.sluice.queuegroups.machine.queue;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.Peek;
+import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.state.StateWriter;
@@ -72,6 +73,11 @@ public interface Queue {
      */
     boolean canTake(List<NewRun> newRuns, ByteBuffer entry);
 
+    /** Why it rejects that one message whatever room it has, or null. */
+    default @Nullable Unwanted unwanted(NewRun single, ByteBuffer entry, boolean mandatory) {
+        return null;
+    }
+
     /** Takes the messages that fit, in order, up to the first that does not. @return how many it took */
     int offer(List<NewRun> newRuns, ByteBuffer entry);
 
@@ -111,6 +117,11 @@ public interface Queue {
     List<StoredMessage> peek(Peek.Part part, long after, int most);
 
     QueueStats stats();
+
+    /** Adds the figures that only its form has. */
+    default QueueDetails describe(QueueDetails details) {
+        return details;
+    }
 
     /**
      * Hands its messages and consumers to a queue of the definition's form. It must not be used afterwards.

@@ -1,7 +1,6 @@
 package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.DeadLetter;
-import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.state.Check;
@@ -85,7 +84,7 @@ public final class Queues implements DeadLetters {
     private Queue make(QueueDefinition definition) {
         return switch (definition.form()) {
             case WORK -> new WorkQueue(context, definition, this);
-            case STATE -> throw new MalformedCommandException("form state is not supported");
+            case STATE -> new StateQueue(context, definition, this);
             case TOPIC, STREAM -> new TopicQueue(context, definition, this);
         };
     }
@@ -94,7 +93,7 @@ public final class Queues implements DeadLetters {
         QueueDefinition definition = QueueDefinition.restore(in);
         return switch (definition.form()) {
             case WORK -> WorkQueue.read(in, definition, context, this);
-            case STATE -> throw new MalformedCommandException("form state is not supported");
+            case STATE -> StateQueue.read(in, definition, context, this);
             case TOPIC, STREAM -> TopicQueue.read(in, definition, context, this);
         };
     }

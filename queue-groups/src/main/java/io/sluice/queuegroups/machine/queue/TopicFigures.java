@@ -3,6 +3,7 @@ package io.sluice.queuegroups.machine.queue;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.machine.context.Holdings;
 import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.store.StateTable;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import java.util.Collection;
 
@@ -29,17 +30,30 @@ final class TopicFigures {
         sums.bytes = sharedBytes;
         lines.forEach(sums::add);
         subscriptions.forEach(sums::add);
+        return sums.stats(holdings, nowMs);
+    }
+
+    /** Of a state queue: its ready messages are the current values. */
+    static QueueStats of(Holdings holdings, long nowMs, StateTable table, Collection<Subscription> subscriptions) {
+        TopicFigures sums = new TopicFigures();
+        subscriptions.forEach(sums::add);
+        sums.ready = table.keyCount();
+        sums.bytes = table.valueBytes();
+        return sums.stats(holdings, nowMs);
+    }
+
+    private QueueStats stats(Holdings holdings, long nowMs) {
         return new QueueStats(
                 holdings.acceptedCount(),
                 holdings.leftCount(),
-                sums.ready,
-                sums.delayed,
-                sums.unacked,
-                sums.consumers,
-                sums.bytes,
-                sums.oldestMs == Run.NEVER ? 0 : nowMs - sums.oldestMs,
-                sums.failing,
-                sums.blockedKeys,
+                ready,
+                delayed,
+                unacked,
+                consumers,
+                bytes,
+                oldestMs == Run.NEVER ? 0 : nowMs - oldestMs,
+                failing,
+                blockedKeys,
                 holdings.counters());
     }
 

@@ -31,6 +31,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -59,13 +60,19 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
     private final DueTimes due = new DueTimes();
 
     TopicQueue(GroupContext context, QueueDefinition definition, DeadLetters deadLetters) {
+        this(context, definition, deadLetters, null);
+    }
+
+    /** @param cursors from which its subscriptions read instead of from lines, if it is part of a state queue */
+    TopicQueue(
+            GroupContext context, QueueDefinition definition, DeadLetters deadLetters, @Nullable StateCursors cursors) {
         this.context = context;
         this.holdings = new Holdings(context.ledger(), definition);
         this.deadLetters = deadLetters;
-        this.shared = new SharedRuns(context.ledger());
+        this.shared = cursors == null ? new SharedRuns(context.ledger()) : cursors.leased;
         this.lines = new TopicLines(new TopicLine.Shared(context, holdings, positions, this::readersOf));
         this.subscriptions = new TopicSubscriptions(
-                new TopicSubscription.Shared(context, holdings, shared, deadLetters), lines, due);
+                new TopicSubscription.Shared(context, holdings, shared, deadLetters, cursors), lines, due);
         this.place = new Changes.Place(context, definition.queueId());
     }
 
@@ -132,6 +139,24 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
         return subscriptions.active().stream()
                 .map(TopicSubscription::subscription)
                 .toList();
+    }
+
+    Holdings holdings() {
+        return holdings;
+    }
+
+    boolean has(String subscription) {
+        return subscriptions.find(subscription) != null;
+    }
+
+    @Override
+    public @Nullable String abandon(long id) {
+        return Objects.requireNonNull(subscriptions.find(id)).abandon();
+    }
+
+    @Override
+    public @Nullable Unwanted unwanted(NewRun single, ByteBuffer entry, boolean mandatory) {
+        return mandatory && lines.route(List.of(single), entry).get(0).lines().isEmpty() ? Unwanted.NO_ROUTE : null;
     }
 
     private List<LineReader> readersOf(TopicLine line) {
@@ -302,6 +327,7 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
 
     @Override
     public void tick(WorkBudget budget) {
+        subscriptions.expire(budget, this::trim);
         for (long id : due.dueById(context.nowMs())) {
             TopicSubscription subscription = subscriptions.find(id);
             if (subscription == null) {
@@ -321,7 +347,7 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
 
     @Override
     public long nextDueMs() {
-        return due.nextMs();
+        return Math.min(due.nextMs(), subscriptions.nextExpiryMs());
     }
 
     @Override
@@ -422,11 +448,15 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
 
     static TopicQueue read(StateReader in, QueueDefinition definition, GroupContext context, DeadLetters deadLetters) {
         TopicQueue queue = new TopicQueue(context, definition, deadLetters);
-        queue.holdings.read(in);
-        queue.positions.restore(in.varint());
-        queue.lines.read(in);
-        queue.subscriptions.read(in);
-        queue.lines.all().forEach(queue::noteDue);
+        queue.read(in);
         return queue;
+    }
+
+    void read(StateReader in) {
+        holdings.read(in);
+        positions.restore(in.varint());
+        lines.read(in);
+        subscriptions.read(in);
+        lines.all().forEach(this::noteDue);
     }
 }

@@ -1,6 +1,8 @@
 package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.ConsumerMode;
+import io.sluice.protocol.MessageValidator;
+import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.StartPosition;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.SubscriptionStats;
@@ -16,6 +18,7 @@ import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
 import io.sluice.queuegroups.machine.store.SharedRuns;
+import io.sluice.queuegroups.machine.store.UnreadMessages;
 import io.sluice.queuegroups.machine.subscription.Attempts;
 import io.sluice.queuegroups.machine.subscription.DeadLetters;
 import io.sluice.queuegroups.machine.subscription.Subscription;
@@ -39,6 +42,7 @@ final class TopicSubscription implements RedriveTarget {
     private static final int DURABLE = 1;
     private static final int PAUSED = 2;
     private static final int ACTIVE = 4;
+    private static final int EXPIRES = 32;
 
     final String name;
     final TopicLine line;
@@ -46,12 +50,21 @@ final class TopicSubscription implements RedriveTarget {
     private final long id;
     private final Shared shared;
     private final LineReader reader;
+
+    /** What it reads instead of its line, in a state queue. */
+    private final @Nullable StateCursor cursor;
     /** Whether it stays when its last consumer goes. */
     private boolean durable;
     /** Name of the key that made it durable while the topic served one consumer at a time; else empty. */
     private String owner = "";
 
     private boolean paused;
+
+    /** How long it stays unused; 0 for ever. */
+    private long expireAfterMs;
+
+    /** Never while it is in use. */
+    private long expiryMs = Run.NEVER;
     /** Messages that expired before it last became active. */
     private long expired;
 
@@ -64,7 +77,12 @@ final class TopicSubscription implements RedriveTarget {
         this.shared = shared;
         this.name = options.name();
         this.line = options.line();
-        this.reader = reader.apply(run -> active().holdings.restore(run));
+        Consumer<Run> taker = run -> active().holdings.restore(run);
+        this.reader = reader.apply(taker);
+        this.cursor = shared.cursors() == null ? null : shared.cursors().open(id, line.filter);
+        if (cursor != null) {
+            cursor.takenBy(taker);
+        }
     }
 
     /** A new one, which gets what is published from now on. */
@@ -83,12 +101,23 @@ final class TopicSubscription implements RedriveTarget {
      * What all subscriptions of a topic have in common.
      *
      * @param topic counts what they count
+     * @param cursors null unless the topic is part of a state queue
      * @param activeIds of those that are not dormant
      */
     record Shared(
-            GroupContext context, Holdings topic, SharedRuns runs, DeadLetters deadLetters, LongSortedSet activeIds) {
-        Shared(GroupContext context, Holdings topic, SharedRuns runs, DeadLetters deadLetters) {
-            this(context, topic, runs, deadLetters, new LongAVLTreeSet());
+            GroupContext context,
+            Holdings topic,
+            SharedRuns runs,
+            DeadLetters deadLetters,
+            @Nullable StateCursors cursors,
+            LongSortedSet activeIds) {
+        Shared(
+                GroupContext context,
+                Holdings topic,
+                SharedRuns runs,
+                DeadLetters deadLetters,
+                @Nullable StateCursors cursors) {
+            this(context, topic, runs, deadLetters, cursors, new LongAVLTreeSet());
         }
     }
 
@@ -108,8 +137,55 @@ final class TopicSubscription implements RedriveTarget {
 
     /** The topic's definition declares it. */
     void keepForAll() {
+        expireAfterMs = 0;
+        expiryMs = Run.NEVER;
         owner = "";
         durable = true;
+    }
+
+    private boolean isDeclared() {
+        QueueDefinition definition = shared.topic().definition();
+        return definition.options().get(QueueOption.SUBSCRIPTIONS).entries().containsKey(name)
+                || !name.isEmpty() && name.equals(definition.defaultSubscription());
+    }
+
+    /** @param newExpireAfterMs 0 leaves it as it is */
+    void use(long newExpireAfterMs) {
+        expiryMs = Run.NEVER;
+        if (newExpireAfterMs > 0 && durable && !isDeclared()) {
+            expireAfterMs = Math.min(newExpireAfterMs, MessageValidator.MAX_DURATION_MS);
+        }
+    }
+
+    /** @return whether its last user has just left, and it has an expiry now */
+    boolean beginExpiry() {
+        boolean begins =
+                expireAfterMs > 0 && expiryMs == Run.NEVER && subscription().userCount() == 0;
+        if (begins) {
+            expiryMs = shared.context().nowMs() + expireAfterMs;
+        }
+        return begins;
+    }
+
+    long expiryMs() {
+        return expiryMs;
+    }
+
+    /** See {@link NamedSubscriptions#abandon}. */
+    @Nullable
+    String abandon() {
+        if (isDeclared()) {
+            return "subscription " + name + " stays, since its queue declares it: take it out of the queue's options";
+        }
+        if (subscription().userCount() > 1) {
+            return "subscription " + name + " stays, since others use it: close them first";
+        }
+        durable = false;
+        return null;
+    }
+
+    private UnreadMessages unread() {
+        return cursor == null ? reader : cursor;
     }
 
     boolean isOpenTo(String keyName) {
@@ -126,9 +202,10 @@ final class TopicSubscription implements RedriveTarget {
 
     private Active active() {
         if (active == null) {
-            Holdings holdings = new Holdings(shared.runs(), shared.topic().definition(), shared.topic());
+            Holdings holdings = new Holdings(
+                    cursor == null ? shared.runs() : cursor, shared.topic().definition(), shared.topic());
             active = new Active(
-                    holdings, new Subscription(id, shared.context(), holdings, reader, shared.deadLetters()));
+                    holdings, new Subscription(id, shared.context(), holdings, unread(), shared.deadLetters()));
             active.consumers.dispatcher().pauseAlone(paused);
             shared.activeIds().add(id);
         }
@@ -214,25 +291,25 @@ final class TopicSubscription implements RedriveTarget {
 
     SubscriptionStats stats() {
         Subscription consumers = active == null ? null : active.consumers;
-        long oldestMs = Math.min(reader.oldestMs(), consumers == null ? Run.NEVER : consumers.oldestMs());
+        long oldestMs = Math.min(unread().oldestMs(), consumers == null ? Run.NEVER : consumers.oldestMs());
         return new SubscriptionStats(
                 name,
                 line.filter,
                 durable,
                 paused,
                 consumers == null ? 0 : consumers.subscribers().size(),
-                reader.messages()
+                unread().messages()
                         + (consumers == null ? 0 : consumers.redeliveries().messages()),
-                reader.bytes()
+                unread().bytes()
                         + (consumers == null ? 0 : consumers.redeliveries().bytes()),
                 oldestMs == Run.NEVER ? 0 : shared.context().nowMs() - oldestMs,
                 consumers == null ? 0 : consumers.unacked(),
-                reader.missed() + expired());
+                unread().missed() + expired());
     }
 
     /** Drops everything that no consumer has. */
     void purge() {
-        long count = reader.skipAll();
+        long count = unread().skipAll();
         if (active != null) {
             count += active.consumers.redeliveries().messages();
             active.consumers.purge();
@@ -286,16 +363,26 @@ final class TopicSubscription implements RedriveTarget {
         subscription().leave();
         shared.activeIds().remove(id);
         reader.leave();
+        if (shared.cursors() != null) {
+            shared.cursors().close(id);
+        }
     }
 
     void write(StateWriter out) {
         out.varint(id());
         out.string(name);
-        out.varint((durable ? DURABLE : 0) | (paused ? PAUSED : 0) | (active != null ? ACTIVE : 0));
+        out.varint((durable ? DURABLE : 0)
+                | (paused ? PAUSED : 0)
+                | (expireAfterMs > 0 ? EXPIRES : 0)
+                | (active != null ? ACTIVE : 0));
         out.varint(line.id);
         reader.write(out);
         out.string(owner);
         out.varint(expired());
+        if (expireAfterMs > 0) {
+            out.varint(expireAfterMs);
+            out.i64(expiryMs);
+        }
         if (active != null) {
             active.consumers.write(out);
         }
@@ -312,6 +399,10 @@ final class TopicSubscription implements RedriveTarget {
         subscription.owner = in.string();
         subscription.paused = (flags & PAUSED) != 0;
         subscription.expired = in.varint();
+        if ((flags & EXPIRES) != 0) {
+            subscription.expireAfterMs = in.varint();
+            subscription.expiryMs = in.i64();
+        }
         if ((flags & ACTIVE) != 0) {
             subscription.subscription().read(in);
         }

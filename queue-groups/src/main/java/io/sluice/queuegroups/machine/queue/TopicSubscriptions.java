@@ -11,6 +11,7 @@ import io.sluice.queuegroups.machine.state.DueTimes;
 import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.LineReader;
 import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Run;
@@ -21,6 +22,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +38,9 @@ final class TopicSubscriptions {
     private final StateMap<TopicSubscription> byId = new StateMap<>();
     private final TreeMap<String, TopicSubscription> byName = new TreeMap<>();
     private final ObjectLinkedOpenHashSet<TopicSubscription> waiting = new ObjectLinkedOpenHashSet<>(2);
+    /** Apart from {@code due}, so that a subscription stays dormant until it expires. */
+    private final DueTimes expiries = new DueTimes();
+
     /** Of subscriptions and lines. */
     private long nextId = 1;
 
@@ -157,11 +162,11 @@ final class TopicSubscriptions {
             return null;
         }
         if (known != null) {
-            boolean joins = known.subscription().admitsAnother(refuse);
+            boolean joins = known.subscription().admitsAnother(spec, refuse);
             if (joins && spec.durable()) {
                 known.keepFor(keyName);
             }
-            return joins ? known : null;
+            return joins ? use(known, spec) : null;
         }
         String problem = spec.problem();
         int most = shared.context().limits().maxSubscriptionsPerTenant();
@@ -177,7 +182,7 @@ final class TopicSubscriptions {
             if (spec.durable()) {
                 opened.keepFor(keyName);
             }
-            return opened;
+            return use(opened, spec);
         }
         return null;
     }
@@ -195,15 +200,45 @@ final class TopicSubscriptions {
         } else if (found == null || !found.isDurable()) {
             refuse.accept(ErrorCode.NOT_FOUND, "there is no durable subscription " + name + ": declare it first");
         } else {
-            return found.subscription();
+            return use(found, spec).subscription();
         }
         return null;
+    }
+
+    /** A consumer or a pull receive comes. The subscription's next turn notes when it expires. */
+    private TopicSubscription use(TopicSubscription subscription, SubscriptionSpec spec) {
+        subscription.use(spec.expireAfterMs());
+        noteExpiry(subscription);
+        return subscription;
+    }
+
+    private void noteExpiry(TopicSubscription subscription) {
+        expiries.set(subscription.id(), subscription.expiryMs());
+    }
+
+    long nextExpiryMs() {
+        return expiries.nextMs();
+    }
+
+    /** Removes those that were unused for too long. @param left told of the line of each */
+    void expire(WorkBudget budget, Consumer<TopicLine> left) {
+        for (long id : expiries.dueBy(shared.context().nowMs(), WorkBudget.MOST_VISITS)) {
+            if (!budget.visit()) {
+                return;
+            }
+            TopicSubscription expired = byId.get(id);
+            remove(expired);
+            left.accept(expired.line);
+        }
     }
 
     /** There must be such a subscription, whether or not it has consumers; one that exists keeps its filter. */
     void declare(String name, String filter) {
         TopicSubscription known = find(name);
         (known == null ? open(new SubscriptionSpec(name, filter, true)) : known).keepForAll();
+        if (known != null) {
+            noteExpiry(known);
+        }
     }
 
     private TopicSubscription open(SubscriptionSpec spec) {
@@ -215,6 +250,7 @@ final class TopicSubscriptions {
 
     private TopicSubscription add(TopicSubscription subscription) {
         byId.put(subscription.id(), subscription);
+        noteExpiry(subscription);
         if (!subscription.name.isEmpty()) {
             byName.put(subscription.name, subscription);
         }
@@ -225,6 +261,7 @@ final class TopicSubscriptions {
     /** It goes, with all that it has. */
     void remove(TopicSubscription subscription) {
         subscription.end();
+        expiries.set(subscription.id(), DueTimes.NEVER);
         due.set(subscription.id(), DueTimes.NEVER);
         byId.remove(subscription.id());
         byName.remove(subscription.name);
@@ -255,6 +292,9 @@ final class TopicSubscriptions {
 
     /** It had its turn. */
     void served(TopicSubscription subscription) {
+        if (subscription.beginExpiry()) {
+            noteExpiry(subscription);
+        }
         if (subscription.subscription().dispatcher().isPending()) {
             enqueue(subscription);
             return;
@@ -302,6 +342,7 @@ final class TopicSubscriptions {
 
     void verify() {
         for (TopicSubscription each : byId.all()) {
+            Check.same(each.expiryMs(), expiries.of(each.id()), "expiry of a subscription");
             boolean listed = shared.activeIds().contains(each.id())
                     || waiting.contains(each)
                     || due.of(each.id()) != DueTimes.NEVER;

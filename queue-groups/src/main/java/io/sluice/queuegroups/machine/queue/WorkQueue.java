@@ -129,8 +129,8 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
 
     @Override
     public @Nullable Subscription join(SubscriptionSpec spec, String keyName, BiConsumer<ErrorCode, String> refuse) {
-        if (spec.equals(SubscriptionSpec.NONE)) {
-            return subscription.admitsAnother(refuse) ? subscription : null;
+        if (spec.withExclusive(false).equals(SubscriptionSpec.NONE)) {
+            return subscription.admitsAnother(spec, refuse) ? subscription : null;
         }
         refuse.accept(
                 ErrorCode.FORBIDDEN,

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><em>Invariants:</em> from where it begins, it gets each message once and in order, or counts it as missed.
  */
-public final class LineReader implements Source {
+public final class LineReader implements UnreadMessages {
     private final Line line;
     private final LineCursor cursor;
     private final Consumer<Run> taker;
@@ -90,22 +90,26 @@ public final class LineReader implements Source {
     }
 
     /** Bytes of these messages: as if all in the line were of one size. */
+    @Override
     public long bytes() {
         return line.messages() == 0 ? 0 : (long) ((double) line.bytes() * messages() / line.messages());
     }
 
     /** Messages that were dropped before it got them. */
+    @Override
     public long missed() {
         return missed + Math.max(0, line.released() - passed);
     }
 
     /** When its next message was published; {@link Run#NEVER} without one. Leaves no trace in the state. */
+    @Override
     public long oldestMs() {
         Run next = new LineCursor(line).at(Math.max(position, line.front()));
         return next == null ? Run.NEVER : next.publishedMs();
     }
 
     /** Goes to the end. @return how many messages it passed over */
+    @Override
     public long skipAll() {
         long skipped = messages();
         missed = missed();

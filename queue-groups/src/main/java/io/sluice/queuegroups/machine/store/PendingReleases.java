@@ -11,12 +11,15 @@ public final class PendingReleases {
     private final Ledger ledger;
     private final ArrayDeque<RunDeque> pending = new ArrayDeque<>(2);
 
+    /** Of state queues, from format version 3 on. */
+    private final ArrayDeque<StateTable> tables = new ArrayDeque<>(1);
+
     public PendingReleases(Ledger ledger) {
         this.ledger = ledger;
     }
 
     public boolean isEmpty() {
-        return pending.isEmpty();
+        return pending.isEmpty() && tables.isEmpty();
     }
 
     public void releaseLater(RunDeque runs) {
@@ -25,7 +28,14 @@ public final class PendingReleases {
         }
     }
 
+    public void releaseLater(StateTable table) {
+        tables.addLast(table);
+    }
+
     public void step(WorkBudget budget) {
+        while (!tables.isEmpty() && tables.getFirst().releaseSome(budget)) {
+            tables.removeFirst();
+        }
         RunDeque runs = pending.peekFirst();
         while (runs != null && budget.take(1)) {
             Run run = runs.peek();
@@ -41,11 +51,16 @@ public final class PendingReleases {
 
     public void forEach(Consumer<Run> visitor) {
         pending.forEach(runs -> runs.forEach(visitor));
+        tables.forEach(table -> table.forEach(block -> true, row -> visitor.accept(row.run())));
     }
 
     public void write(StateWriter out) {
         out.varint(pending.size());
         pending.forEach(runs -> runs.write(out));
+        if (out.version() >= 3) {
+            out.varint(tables.size());
+            tables.forEach(table -> table.write(out));
+        }
     }
 
     public void read(StateReader in) {
@@ -53,6 +68,9 @@ public final class PendingReleases {
             RunDeque runs = RunDeque.read(in);
             runs.forEach(ledger::hold);
             pending.addLast(runs);
+        }
+        for (int left = in.version() >= 3 ? in.count() : 0; left > 0; left--) {
+            tables.addLast(StateTable.read(in, ledger));
         }
     }
 }

@@ -16,4 +16,9 @@ public interface Source {
     default boolean isEmpty() {
         return messages() == 0;
     }
+
+    /** Whether further commands may find messages that are stored already. */
+    default boolean isSearching() {
+        return false;
+    }
 }

@@ -8,4 +8,9 @@ public interface Storage {
 
     /** Another queue of the group refers to the messages from now on, instead of the one that held them. */
     void handOver(Run run);
+
+    /** Whether a newer message replaces these. They then count as outdated, and the caller must release them. */
+    default boolean supersede(Run run) {
+        return false;
+    }
 }

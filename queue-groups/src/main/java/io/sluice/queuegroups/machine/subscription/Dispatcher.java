@@ -157,6 +157,7 @@ public final class Dispatcher {
             requests.endWaits(context.nowMs() - 1);
         }
         giveOut();
+        pending |= source.isSearching() && requests.anyWaits();
         if (!pending) {
             requests.endWaits(context.nowMs());
         }
@@ -240,13 +241,18 @@ public final class Dispatcher {
         return holdings.definition().ordering(source.take(count), context.shard());
     }
 
+    /** Clients keep the order of a key, but know of no header: they get one message of each value at a time. */
+    private boolean goesSingly(Run run) {
+        return run.key() != 0 && holdings.definition().ordersByHeader();
+    }
+
     private int giveFresh(Subscriber subscriber, int most) {
         Run first = peek();
         if (first == null) {
             throw new IllegalStateException("nothing is ready");
         }
         stepsLeft--;
-        Run run = take(Math.min(most, subscriber.room(first)));
+        Run run = take(goesSingly(first) ? 1 : Math.min(most, subscriber.room(first)));
         checkedOut.give(subscriber, run, Attempts.NONE);
         return run.count();
     }
@@ -258,7 +264,8 @@ public final class Dispatcher {
     private int giveAgain(Subscriber subscriber, Waiting offer, int most) {
         int key = offer.run().key();
         // No other consumer may have the rest of the key, so it does not count as more than a fair share.
-        int limit = key == 0 ? redeliveries.offers().turn(most) : Math.max(most, MAX_TURN);
+        int limit =
+                key == 0 ? redeliveries.offers().turn(most) : goesSingly(offer.run()) ? 1 : Math.max(most, MAX_TURN);
         int given = 0;
         Waiting next = offer;
         while (next != null && !failures.isSpent(next) && given < limit && stepsLeft > 0 && subscriber.hasCredit()) {
@@ -313,7 +320,7 @@ public final class Dispatcher {
             return false;
         }
         Subscriber owner = redeliveries.soleOwner(run.key());
-        if (owner != null && owner.hasCredit() && owner.mayContinue(run.key())) {
+        if (owner != null && owner.hasCredit() && owner.mayContinue(run.key()) && !goesSingly(run)) {
             giveFresh(owner, run.count());
         } else {
             redeliveries.add(new Waiting(take(run.count()), Attempts.NONE, 0));

@@ -193,13 +193,18 @@ public final class RedeliveryQueue {
     /** The first of a key whether or not it is checked out, if it may be given out together with others of the key. */
     @Nullable
     Waiting firstOf(int key) {
-        KeyLine line = keys.get(key);
-        Waiting first = line == null ? null : first(line.waiting);
+        Waiting first = oldestOf(key);
         return first == null
                         || first.notBeforeMs() > promotedMs
                         || first.attempts().alone()
                 ? null
                 : first;
+    }
+
+    @Nullable
+    Waiting oldestOf(int key) {
+        KeyLine line = keys.get(key);
+        return line == null ? null : first(line.waiting);
     }
 
     private static <K> @Nullable Waiting first(TreeMap<K, Waiting> of) {

@@ -37,7 +37,7 @@ final class ReturnedMessages {
     /** @param delayMs with REQUEUE only; -1 for the queue's back-off */
     void settle(Lease lease, Outcome outcome, long delayMs) {
         Run run = lease.run();
-        if (outcome == Outcome.ACK) {
+        if (outcome == Outcome.ACK || holdings.supersede(run)) {
             holdings.release(run);
         } else if (outcome == Outcome.DISCARD) {
             discard(lease);
@@ -116,6 +116,10 @@ final class ReturnedMessages {
 
     /** A consumer was lost over them. */
     void lose(Lease lease) {
+        if (holdings.supersede(lease.run())) {
+            holdings.release(lease.run());
+            return;
+        }
         fail(lease.run(), lease.attempts().lost(holdings.definition().maxDeliveries()), -1);
     }
 

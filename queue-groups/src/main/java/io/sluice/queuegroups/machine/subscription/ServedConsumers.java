@@ -39,12 +39,18 @@ final class ServedConsumers {
         if (mode() == ConsumerMode.EXCLUSIVE && !all.isEmpty()) {
             refuse.accept(
                     ErrorCode.ALREADY_EXISTS, "there is a consumer, and the queue has consumerMode \"exclusive\"");
+        } else if (hasExclusive()) {
+            refuse.accept(ErrorCode.ALREADY_EXISTS, "the subscription has an exclusive consumer: wait until that ends");
         } else if (all.size() >= context.limits().maxConsumersPerQueue()) {
             refuse.accept(ErrorCode.QUOTA_EXCEEDED, "the queue has the most consumers it may have");
         } else {
             return true;
         }
         return false;
+    }
+
+    boolean hasExclusive() {
+        return all.size() == 1 && all.iterator().next().exclusive;
     }
 
     /** Before a consumer is added. */

@@ -37,6 +37,9 @@ public final class Subscriber {
     boolean inLine;
     /** Whether another one is served in its place. */
     boolean standsBy;
+
+    /** Whether its subscription admits nobody else. */
+    boolean exclusive;
     /** Whether it gets nothing more until it has settled what it has. */
     boolean keptFree;
 
@@ -300,6 +303,10 @@ public final class Subscriber {
         Check.same(bytes, outBytes, "bytes checked out by a consumer");
     }
 
+    public void excludeOthers() {
+        exclusive = true;
+    }
+
     void write(StateWriter out) {
         client.write(out);
         out.i32(epoch);
@@ -310,6 +317,9 @@ public final class Subscriber {
         out.varint(nextTag);
         out.varint(settledFrames);
         out.bool(standsBy);
+        if (out.version() >= 3) {
+            out.bool(exclusive);
+        }
         leases.write(out);
     }
 
@@ -321,6 +331,7 @@ public final class Subscriber {
         subscriber.nextTag = in.varint();
         subscriber.settledFrames = in.varint();
         subscriber.standsBy = in.bool();
+        subscriber.exclusive = in.version() >= 3 && in.bool();
         Leases.read(in, subscriber::hold);
         return subscriber;
     }

@@ -3,6 +3,7 @@ package io.sluice.queuegroups.machine.subscription;
 import io.sluice.protocol.ConsumerMode;
 import io.sluice.protocol.DeadLetterReason;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.Origin;
@@ -142,13 +143,34 @@ public final class Subscription {
     }
 
     /** Whether it may have one more consumer. @param refuse told why not */
-    public boolean admitsAnother(BiConsumer<ErrorCode, String> refuse) {
+    public boolean admitsAnother(SubscriptionSpec spec, BiConsumer<ErrorCode, String> refuse) {
+        if (spec.exclusive() && userCount() > 0) {
+            refuse.accept(
+                    ErrorCode.ALREADY_EXISTS,
+                    "others use the subscription, so this consumer cannot be exclusive: close them first");
+            return false;
+        }
         return served.admitsAnother(refuse);
+    }
+
+    /** Its consumers, and one more while pull receives wait or have messages. */
+    public int userCount() {
+        return subscribers.size()
+                + (pulls != null && (pulls.anyWaits() || pulls.holder().leaseCount() > 0) ? 1 : 0);
+    }
+
+    /** Releases the message of that key which waits for redelivery, if a newer one replaces it. */
+    public void dropOutdated(int key) {
+        Waiting waiting = redeliveries.oldestOf(key);
+        if (waiting != null && holdings.supersede(waiting.run())) {
+            redeliveries.remove(waiting);
+            holdings.release(waiting.run());
+        }
     }
 
     /** Whether all who ask get messages, and not one consumer only. */
     boolean isShared() {
-        return holdings.definition().consumerMode() == ConsumerMode.SHARED;
+        return holdings.definition().consumerMode() == ConsumerMode.SHARED && !served.hasExclusive();
     }
 
     /** A consumer comes, or has other credit. */
@@ -203,7 +225,7 @@ public final class Subscription {
         return new ShardEvent.Subscribed(
                 subscriber.client().sender(),
                 subscriber.epoch(),
-                holdings.definition().orderByKey(),
+                holdings.definition().orderByKey() && !holdings.definition().ordersByHeader(),
                 holdings.definition().bounds());
     }
 

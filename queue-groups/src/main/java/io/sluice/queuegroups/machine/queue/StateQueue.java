@@ -1,0 +1,384 @@
+package io.sluice.queuegroups.machine.queue;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.StartPosition;
+import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.queuegroups.api.DropReason;
+import io.sluice.queuegroups.api.Peek;
+import io.sluice.queuegroups.api.QueueDetails;
+import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.state.WorkBudget;
+import io.sluice.queuegroups.machine.store.Chunk;
+import io.sluice.queuegroups.machine.store.PendingReleases;
+import io.sluice.queuegroups.machine.store.RowSet;
+import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.store.RunDeque;
+import io.sluice.queuegroups.machine.store.StateRow;
+import io.sluice.queuegroups.machine.store.StateTable;
+import io.sluice.queuegroups.machine.subscription.DeadLetters;
+import io.sluice.queuegroups.machine.subscription.Subscription;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A queue of form {@code state}: it keeps the newest message of each key.
+ *
+ * <p>Its subscriptions are those of an inner topic, to which nothing is published. They read from the table through
+ * {@link StateCursors}. Work over all rows takes steps, in FAN_OUT commands that the tenant pays for.
+ */
+public final class StateQueue implements Queue {
+    /** So many rows cost about as much as one run that is given out. */
+    private static final int ROWS_A_STEP = 16;
+
+    private final GroupContext context;
+    private final StateTable table;
+    private final StateCursors cursors;
+    private final TopicQueue topic;
+
+    /** The next row that a purge looks at, or {@link RowSet#NONE}. Nothing is given out until it is through. */
+    private int purgeRow = RowSet.NONE;
+
+    /** Updates from this position on came after the purge. */
+    private long purgePosition;
+
+    /** Whether the table was given up. The command that did so may still dispatch. */
+    private boolean left;
+
+    StateQueue(GroupContext context, QueueDefinition definition, DeadLetters deadLetters) {
+        this(context, definition, deadLetters, new StateTable(context.ledger()));
+    }
+
+    private StateQueue(GroupContext context, QueueDefinition definition, DeadLetters deadLetters, StateTable table) {
+        this.context = context;
+        this.table = table;
+        this.cursors = new StateCursors(table, context.ledger());
+        this.topic = new TopicQueue(context, definition, deadLetters, cursors);
+    }
+
+    @Override
+    public QueueDefinition definition() {
+        return topic.definition();
+    }
+
+    @Override
+    public void redefine(QueueDefinition definition) {
+        topic.redefine(definition);
+    }
+
+    @Override
+    public void changed() {
+        topic.changed();
+    }
+
+    @Override
+    public NamedSubscriptions named() {
+        return topic;
+    }
+
+    @Override
+    public Collection<Subscription> subscriptions() {
+        return topic.subscriptions();
+    }
+
+    @Override
+    public @Nullable Subscription subscription(long id) {
+        return topic.subscription(id);
+    }
+
+    @Override
+    public @Nullable Subscription join(SubscriptionSpec spec, String keyName, BiConsumer<ErrorCode, String> refuse) {
+        return open(spec, refuse, () -> topic.join(atEnd(spec), keyName, refuse));
+    }
+
+    @Override
+    public @Nullable Subscription pullFrom(SubscriptionSpec spec, BiConsumer<ErrorCode, String> refuse) {
+        return open(spec, refuse, () -> topic.pullFrom(atEnd(spec), refuse));
+    }
+
+    /** The inner topic has no earlier messages. */
+    private static SubscriptionSpec atEnd(SubscriptionSpec spec) {
+        return spec.start().equals(StartPosition.EARLIEST) ? spec.withStart(StartPosition.LATEST) : spec;
+    }
+
+    private @Nullable Subscription open(
+            SubscriptionSpec spec, BiConsumer<ErrorCode, String> refuse, Supplier<@Nullable Subscription> inTopic) {
+        boolean isNew = !topic.has(spec.name());
+        String queue = "state queue " + definition().name();
+        StartPosition.Kind start = spec.start().kind();
+        if (!spec.where().isEmpty()) {
+            refuse.accept(ErrorCode.FORBIDDEN, queue + " does not support where: choose keys with a filter");
+        } else if (start == StartPosition.Kind.OFFSET || start == StartPosition.Kind.TIME) {
+            refuse.accept(
+                    ErrorCode.FORBIDDEN,
+                    queue + " keeps no history: start must be earliest or latest, is " + spec.start());
+        } else if (isNew && topic.subscriptionCount() >= cursors.most()) {
+            refuse.accept(
+                    ErrorCode.QUOTA_EXCEEDED,
+                    queue + " may have " + cursors.most() + " subscriptions with its " + table.keyCount()
+                            + " keys: delete one, or share one by its name");
+        } else {
+            Subscription opened = inTopic.get();
+            if (opened != null && isNew && start == StartPosition.Kind.LATEST) {
+                cursors.open(opened.id(), spec.filter()).skipAll();
+            }
+            return opened;
+        }
+        return null;
+    }
+
+    @Override
+    public void touched(Subscription subscription) {
+        topic.touched(subscription);
+    }
+
+    @Override
+    public @Nullable RedriveTarget redriveTarget(long subscriptionId) {
+        return null;
+    }
+
+    /** Later subscriptions get the value too, so a mandatory message needs none now. */
+    @Override
+    public @Nullable Unwanted unwanted(NewRun single, ByteBuffer entry, boolean mandatory) {
+        return StateUpdate.keyBytes(entry, single.offset()) == 0 ? Unwanted.NO_KEY : null;
+    }
+
+    @Override
+    public boolean canTake(List<NewRun> newRuns, ByteBuffer entry) {
+        Map<byte[], Long> updated = new TreeMap<>(Arrays::compare);
+        long keys = table.keyCount();
+        long bytes = table.valueBytes();
+        for (NewRun single : NewRun.singles(newRuns, entry)) {
+            StateUpdate update = StateUpdate.of(single, entry);
+            Long earlier = updated.put(update.key(), update.valueBytes());
+            long before = earlier == null ? valueBytes(table.find(update.key())) : earlier;
+            if (!fits(update, before, keys, bytes)) {
+                return false;
+            }
+            keys += Long.signum(update.valueBytes()) - Long.signum(before);
+            bytes += update.valueBytes() - before;
+        }
+        return true;
+    }
+
+    private static long valueBytes(@Nullable StateRow row) {
+        return row == null || row.isDeleted() ? 0 : row.bytes();
+    }
+
+    /** An update that needs no more room always fits. @param before bytes of the key's value, 0 without one */
+    private boolean fits(StateUpdate update, long before, long keys, long bytes) {
+        long more = update.valueBytes() - before;
+        long maxKeys = definition().maxMessages();
+        long maxBytes = definition().maxBytes();
+        boolean hasRoom = (before > 0 || maxKeys == 0 || keys < maxKeys) && (maxBytes == 0 || bytes + more <= maxBytes);
+        return update.key().length > 0 && (more <= 0 || hasRoom);
+    }
+
+    @Override
+    public int offer(List<NewRun> newRuns, ByteBuffer entry) {
+        int taken = 0;
+        for (NewRun single : NewRun.singles(newRuns, entry)) {
+            StateUpdate update = StateUpdate.of(single, entry);
+            StateRow row = table.find(update.key());
+            if (!fits(update, valueBytes(row), table.keyCount(), table.valueBytes())) {
+                break;
+            }
+            apply(update, row);
+            taken++;
+        }
+        topic.holdings().accepted(taken);
+        return taken;
+    }
+
+    private void apply(StateUpdate update, @Nullable StateRow known) {
+        if (update.deletes() && valueBytes(known) == 0) {
+            return;
+        }
+        StateRow row = known == null ? table.add(update.key(), update.message()) : known;
+        if (known != null) {
+            table.update(row, update.message(), update.deletes());
+        }
+        cursors.updated(row);
+        List<StateCursor> readers = cursors.of(row);
+        context.shard().touched(readers.size() / ROWS_A_STEP);
+        for (StateCursor cursor : readers) {
+            Subscription subscription = cursor.announce(row.number()) ? topic.subscription(cursor.id) : null;
+            if (subscription != null) {
+                subscription.dropOutdated(row.run().key());
+                topic.touched(subscription);
+            }
+        }
+    }
+
+    @Override
+    public void purge(PendingReleases releases) {
+        purgeRow = 0;
+        purgePosition = table.nextPosition();
+        for (Subscription subscription : topic.subscriptions()) {
+            subscription.purge();
+            topic.touched(subscription);
+        }
+    }
+
+    /** @return rows and cursors that it looked at */
+    private int purgeSome(int most) {
+        int visits = 0;
+        for (; purgeRow < table.end() && visits < most; purgeRow++) {
+            StateRow row = table.find(purgeRow);
+            visits++;
+            if (row != null && row.position() < purgePosition) {
+                topic.holdings().dropped(row.isDeleted() ? 0 : 1, DropReason.PURGED);
+                table.update(row, row.run(), true);
+                cursors.updated(row);
+                for (StateCursor cursor : cursors.of(row)) {
+                    cursor.forget(purgeRow);
+                    visits++;
+                }
+            }
+        }
+        purgeRow = purgeRow == table.end() ? RowSet.NONE : purgeRow;
+        return visits;
+    }
+
+    @Override
+    public void leave(PendingReleases releases) {
+        topic.leave(releases);
+        releases.releaseLater(table);
+        left = true;
+    }
+
+    @Override
+    public void dispatch() {
+        if (left) {
+            return;
+        }
+        int most = ROWS_A_STEP * context.shard().grantSteps(context.shard().fanOut());
+        int visits = purgeRow == RowSet.NONE ? 0 : purgeSome(most);
+        if (purgeRow == RowSet.NONE) {
+            visits += fillSome(most);
+            topic.dispatch();
+        }
+        visits += cursors.removeDeleted(most);
+        context.shard().tookSteps(visits / ROWS_A_STEP);
+    }
+
+    /** @return rows that it looked at, at most */
+    private int fillSome(int most) {
+        StateCursor cursor = cursors.firstFilling();
+        if (cursor == null) {
+            return 0;
+        }
+        cursor.fill(most);
+        if (!cursor.isSearching()) {
+            cursors.filled(cursor);
+        }
+        Subscription subscription = topic.subscription(cursor.id);
+        if (subscription != null) {
+            topic.touched(subscription);
+        }
+        return Math.min(most, table.end());
+    }
+
+    @Override
+    public boolean hasWaiting() {
+        return topic.hasWaiting() || purgeRow != RowSet.NONE || cursors.hasWork();
+    }
+
+    @Override
+    public void tick(WorkBudget budget) {
+        topic.tick(budget);
+    }
+
+    @Override
+    public long nextDueMs() {
+        return topic.nextDueMs();
+    }
+
+    @Override
+    public void rewrite(Predicate<Chunk> wanted, Predicate<Run> wantedRun, RunDeque.Rewriter rewriter) {
+        table.rewrite(wanted, wantedRun, rewriter);
+        topic.rewrite(wanted, wantedRun, rewriter);
+    }
+
+    @Override
+    public void forEachRun(Predicate<Chunk> wanted, Consumer<Run> visitor) {
+        table.forEach(wanted, row -> visitor.accept(row.run()));
+        topic.forEachRun(wanted, visitor);
+    }
+
+    @Override
+    public long heldMessages() {
+        return table.keyCount();
+    }
+
+    @Override
+    public long heapBytes() {
+        return table.heapBytes() + cursors.heapBytes();
+    }
+
+    /** The ready messages are the current values. Their places are the numbers of their rows, from 1 on. */
+    @Override
+    public List<StoredMessage> peek(Peek.Part part, long after, int most) {
+        if (part != Peek.Part.READY) {
+            return topic.peek(part, after, most);
+        }
+        List<StoredMessage> found = new ArrayList<>();
+        for (long number = Math.max(0, after); number < table.end() && found.size() < most; number++) {
+            StateRow row = table.find((int) number);
+            if (row != null && !row.isDeleted()) {
+                Run run = row.run();
+                found.add(new StoredMessage(
+                        number + 1, run.index(), run.ordinal(), run.bytes(), 0, 0, run.publishedMs(), 0, null));
+            }
+        }
+        return found;
+    }
+
+    @Override
+    public QueueStats stats() {
+        return TopicFigures.of(topic.holdings(), context.nowMs(), table, subscriptions());
+    }
+
+    @Override
+    public QueueDetails describe(QueueDetails details) {
+        return details.with("outdated", cursors.outdatedCount());
+    }
+
+    @Override
+    public void verify() {
+        table.verify();
+        cursors.verify(topic.subscriptionCount());
+        topic.verify();
+    }
+
+    @Override
+    public void write(StateWriter out) {
+        table.write(out);
+        out.zigzag(purgeRow);
+        out.varint(purgePosition);
+        cursors.write(out);
+        topic.write(out);
+    }
+
+    static StateQueue read(StateReader in, QueueDefinition definition, GroupContext context, DeadLetters deadLetters) {
+        StateQueue queue = new StateQueue(context, definition, deadLetters, StateTable.read(in, context.ledger()));
+        queue.purgeRow = (int) in.zigzag();
+        queue.purgePosition = in.varint();
+        queue.cursors.read(in);
+        queue.topic.read(in);
+        return queue;
+    }
+}

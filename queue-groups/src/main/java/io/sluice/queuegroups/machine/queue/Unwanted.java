@@ -1,0 +1,25 @@
+package io.sluice.queuegroups.machine.queue;
+
+import io.sluice.protocol.ErrorCode;
+
+/** Why a queue rejects a message for which it may have room. */
+public enum Unwanted {
+    NO_KEY(ErrorCode.FORBIDDEN, "keeps the last value of each key, and the message has no key: give it one"),
+    NO_ROUTE(ErrorCode.NO_ROUTE, "has no subscription that wants this mandatory message: subscribe, or check its key");
+
+    private final ErrorCode code;
+    private final String text;
+
+    Unwanted(ErrorCode code, String text) {
+        this.code = code;
+        this.text = text;
+    }
+
+    public ErrorCode code() {
+        return code;
+    }
+
+    public String message(Queue queue) {
+        return "queue " + queue.definition().name() + " " + text;
+    }
+}

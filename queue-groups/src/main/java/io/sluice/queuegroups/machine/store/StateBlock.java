@@ -1,0 +1,88 @@
+package io.sluice.queuegroups.machine.store;
+
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Neighbouring rows of a {@link StateTable}. A snapshot encodes them in one step, and a search skips them as one. */
+final class StateBlock {
+    static final int ROWS = 256;
+    static final int HEAP_BYTES = 4 * ROWS + 192;
+
+    private final @Nullable StateRow[] rows = new StateRow[ROWS];
+    private @Nullable Chunk summary;
+
+    @Nullable
+    StateRow get(int number) {
+        return rows[number % ROWS];
+    }
+
+    /** Also for a row that is here and changes. */
+    void set(int number, @Nullable StateRow row) {
+        rows[number % ROWS] = row;
+        summary = null;
+    }
+
+    void forEach(Consumer<StateRow> visitor) {
+        for (StateRow row : rows) {
+            if (row != null) {
+                visitor.accept(row);
+            }
+        }
+    }
+
+    /** The sums and log indexes of its messages, without their runs. */
+    Chunk summary() {
+        if (summary == null) {
+            int count = 0;
+            long bytes = 0;
+            long minIndex = Long.MAX_VALUE;
+            long maxIndex = 0;
+            for (StateRow row : rows) {
+                if (row != null) {
+                    count++;
+                    bytes += row.bytes();
+                    minIndex = Math.min(minIndex, row.index());
+                    maxIndex = Math.max(maxIndex, row.index());
+                }
+            }
+            summary = new Chunk(
+                    new byte[0],
+                    0,
+                    count,
+                    count,
+                    bytes,
+                    Run.NEVER,
+                    Run.NEVER,
+                    false,
+                    Math.min(minIndex, maxIndex),
+                    maxIndex,
+                    0,
+                    0);
+        }
+        return summary;
+    }
+
+    void write(StateWriter out) {
+        out.varint(summary().runs());
+        RunCodec codec = new RunCodec();
+        forEach(row -> {
+            out.bytes(row.key);
+            out.bool(row.deleted);
+            codec.write(row.run(), out);
+        });
+    }
+
+    static void read(StateReader in, Consumer<StateRow> into) {
+        RunCodec codec = new RunCodec();
+        for (int left = in.count(); left > 0; left--) {
+            StateRow row = new StateRow(in.bytes(in.count()));
+            row.deleted = in.bool();
+            Run message = codec.read(in);
+            row.number = StateRow.numberOf(message);
+            row.refer(message);
+            into.accept(row);
+        }
+    }
+}

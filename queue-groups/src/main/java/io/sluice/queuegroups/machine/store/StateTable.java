@@ -1,0 +1,202 @@
+package io.sluice.queuegroups.machine.store;
+
+import io.sluice.queuegroups.machine.state.Check;
+import io.sluice.queuegroups.machine.state.StateMap;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.state.WorkBudget;
+import it.unimi.dsi.fastutil.ints.Int2ObjectLinkedOpenHashMap;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The newest message of each key, in numbered rows. It knows nothing of subscriptions.
+ *
+ * <p><em>Invariants:</em> the storage holds the message of each row once. A new key gets the lowest free number, so a
+ * restored table goes on like the original.
+ */
+public final class StateTable {
+    /** One hash table of a million keys would hold the machine while it grows. */
+    private static final int INDEX_BITS = 6;
+
+    private final Storage storage;
+    private final Int2ObjectLinkedOpenHashMap<Map<StateRow, StateRow>> index = new Int2ObjectLinkedOpenHashMap<>(2);
+    private final List<StateBlock> blocks = new ArrayList<>();
+
+    /** The same blocks, for snapshots. */
+    private final StateMap<StateBlock> captured = new StateMap<>();
+
+    private final RowSet free = new RowSet();
+    private long nextPosition = 1;
+    private long keyCount;
+    private long valueBytes;
+    private long rowHeapBytes;
+
+    public StateTable(Storage storage) {
+        this.storage = storage;
+    }
+
+    /** Keys that have a value. */
+    public long keyCount() {
+        return keyCount;
+    }
+
+    /** Bytes of their messages. */
+    public long valueBytes() {
+        return valueBytes;
+    }
+
+    public long heapBytes() {
+        return rowHeapBytes + (long) StateBlock.HEAP_BYTES * blocks.size();
+    }
+
+    /** The position that the next update gets. */
+    public long nextPosition() {
+        return nextPosition;
+    }
+
+    /** All rows have lower numbers. */
+    public int end() {
+        return blocks.size() * StateBlock.ROWS;
+    }
+
+    public @Nullable StateRow find(byte[] key) {
+        StateRow probe = new StateRow(key);
+        return indexOf(probe).get(probe);
+    }
+
+    /** @param number below {@link #end} */
+    public @Nullable StateRow find(int number) {
+        return blocks.get(number / StateBlock.ROWS).get(number);
+    }
+
+    public StateRow get(int number) {
+        return Objects.requireNonNull(find(number));
+    }
+
+    private Map<StateRow, StateRow> indexOf(StateRow row) {
+        int part = (row.hashCode() * 0x9E3779B9) >>> (Integer.SIZE - INDEX_BITS);
+        return index.computeIfAbsent(part, any -> new LinkedHashMap<>(2));
+    }
+
+    /** Makes the row of a key that has none. @param key must not be altered afterwards */
+    public StateRow add(byte[] key, Run message) {
+        if (free.isEmpty()) {
+            addBlock();
+        }
+        StateRow row = new StateRow(key);
+        row.number = free.next(0);
+        row.refer(message.at(nextPosition++));
+        enter(row);
+        return row;
+    }
+
+    private void addBlock() {
+        for (int i = 0; i < StateBlock.ROWS; i++) {
+            free.add(end() + i);
+        }
+        StateBlock block = new StateBlock();
+        captured.put(blocks.size(), block);
+        blocks.add(block);
+    }
+
+    private void enter(StateRow row) {
+        change(row.number, row);
+        free.remove(row.number);
+        indexOf(row).put(row, row);
+        storage.hold(row.run());
+        count(row, 1);
+    }
+
+    /** Replaces the row's message. @param deleted whether the key has no value from now on */
+    public void update(StateRow row, Run message, boolean deleted) {
+        change(row.number, row);
+        storage.hold(message);
+        storage.release(row.run());
+        count(row, -1);
+        row.refer(message.at(nextPosition++));
+        row.deleted = deleted;
+        count(row, 1);
+    }
+
+    public void remove(StateRow row) {
+        change(row.number, null);
+        free.add(row.number);
+        indexOf(row).remove(row);
+        storage.release(row.run());
+        count(row, -1);
+    }
+
+    /** Must come before the row is altered: a snapshot may still need it as it is. */
+    private void change(int number, @Nullable StateRow row) {
+        captured.beforeChange(number / StateBlock.ROWS);
+        blocks.get(number / StateBlock.ROWS).set(number, row);
+    }
+
+    private void count(StateRow row, long sign) {
+        rowHeapBytes += sign * row.heapBytes();
+        if (!row.deleted) {
+            keyCount += sign;
+            valueBytes += sign * row.bytes();
+        }
+    }
+
+    /** Releases the next rows of a table that is no longer used. @return whether none is left */
+    boolean releaseSome(WorkBudget budget) {
+        while (!blocks.isEmpty() && budget.take(StateBlock.ROWS)) {
+            captured.remove(blocks.size() - 1L);
+            blocks.remove(blocks.size() - 1).forEach(row -> storage.release(row.run()));
+        }
+        return blocks.isEmpty();
+    }
+
+    /** @param wanted asked with the summary of each block */
+    public void forEach(Predicate<Chunk> wanted, Consumer<StateRow> visitor) {
+        for (StateBlock block : blocks) {
+            if (wanted.test(block.summary())) {
+                block.forEach(visitor);
+            }
+        }
+    }
+
+    /** Lets rows refer to copies of their messages. The rewriter tells the storage. */
+    public void rewrite(Predicate<Chunk> wanted, Predicate<Run> wantedRun, RunDeque.Rewriter rewriter) {
+        forEach(wanted, row -> {
+            if (wantedRun.test(row.run())) {
+                change(row.number, row);
+                rewriter.rewrite(row.run(), row::refer);
+            }
+        });
+    }
+
+    public void verify() {
+        List<StateRow> rows = new ArrayList<>();
+        forEach(block -> true, rows::add);
+        Check.same(end(), (long) rows.size() + free.size(), "rows of a state table");
+        Check.same(rows.size(), index.values().stream().mapToLong(Map::size).sum(), "indexed rows");
+        rows.removeIf(StateRow::isDeleted);
+        Check.same(rows.size(), keyCount, "keys of a state table");
+        Check.same(rows.stream().mapToLong(StateRow::bytes).sum(), valueBytes, "bytes of a state table");
+    }
+
+    public void write(StateWriter out) {
+        out.varint(nextPosition);
+        captured.write(out, StateBlock::write);
+    }
+
+    public static StateTable read(StateReader in, Storage storage) {
+        StateTable table = new StateTable(storage);
+        table.nextPosition = in.varint();
+        for (int left = in.count(); left > 0; left--) {
+            table.addBlock();
+            StateBlock.read(in, table::enter);
+        }
+        return table;
+    }
+}
