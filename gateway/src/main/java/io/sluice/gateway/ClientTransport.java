@@ -1,18 +1,6 @@
 package io.sluice.gateway;
 
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFactory;
-import io.netty.channel.EventLoopGroup;
-import io.sluice.gateway.server.NewClients;
-import io.vertx.core.Context;
-import io.vertx.core.Vertx;
 import io.vertx.core.transport.Transport;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
-import java.util.concurrent.ThreadFactory;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,14 +16,12 @@ public final class ClientTransport implements Transport {
     private static final Logger LOG = LoggerFactory.getLogger(ClientTransport.class);
 
     private final Transport actual;
-    private final io.vertx.core.spi.transport.Transport observed;
+    private final ObservedTransport observed;
 
     private ClientTransport(Transport actual) {
         this.actual = actual;
-        this.observed = (io.vertx.core.spi.transport.Transport) Proxy.newProxyInstance(
-                ClientTransport.class.getClassLoader(),
-                new Class<?>[] {io.vertx.core.spi.transport.Transport.class},
-                (self, method, arguments) -> invoke(method, arguments));
+        this.observed =
+                new ObservedTransport(actual.implementation(), actual.name().equals("epoll"));
     }
 
     public static ClientTransport best() {
@@ -53,42 +39,6 @@ public final class ClientTransport implements Transport {
                             : String.valueOf(Transport.EPOLL.unavailabilityCause()));
         }
         return new ClientTransport(Transport.NIO);
-    }
-
-    private Object invoke(Method method, Object[] arguments) throws Throwable {
-        if (method.getName().equals("eventLoopGroup")) {
-            return loops((Integer) arguments[1], (ThreadFactory) arguments[2]);
-        }
-        if (method.getName().equals("configure") && arguments[arguments.length - 1] instanceof ServerBootstrap server) {
-            Context listener = Vertx.currentContext();
-            NewClients clients = listener == null ? null : listener.get(NewClients.class);
-            if (clients != null) {
-                clients.observe(
-                        server, threads -> loops(1, threads), actual.name().equals("epoll"));
-            }
-        }
-        try {
-            Object result = method.invoke(actual.implementation(), arguments);
-            return switch (method.getName()) {
-                case "channelFactory" -> with(BrokenConnections::ignore, (ChannelFactory<?>) result);
-                case "serverChannelFactory" -> with(BrokenConnections::ignoreAccepted, (ChannelFactory<?>) result);
-                default -> result;
-            };
-        } catch (InvocationTargetException e) {
-            throw e.getCause();
-        }
-    }
-
-    private EventLoopGroup loops(int count, ThreadFactory threads) {
-        return FairEventLoop.group(count, threads, actual.implementation().ioHandlerFactory());
-    }
-
-    private static ChannelFactory<Channel> with(Consumer<Channel> first, ChannelFactory<?> factory) {
-        return () -> {
-            Channel channel = factory.newChannel();
-            first.accept(channel);
-            return channel;
-        };
     }
 
     @Override

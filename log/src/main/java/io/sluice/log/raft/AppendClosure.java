@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 final class AppendClosure implements Closure {
     /**
      * JRaft's words when it refuses before logging; with the same code it also fails entries that are logged and may
-     * still commit.
+     * still commit. {@code AppendClosureTest} pins the distinction, {@code ThreeNodesTest} the words.
      */
     private static final String REFUSED = "Is not leader.";
 
