@@ -60,7 +60,7 @@ final class StorageRules {
 
     private static @Nullable Refused refuseStreams(GroupRecord group, String field) {
         for (QueueRecord queue : group.queues().values()) {
-            if (queue.form().label().equals("stream")) {
+            if (queue.form() == GroupForm.STREAM) {
                 return Refused.invalid(
                         field + "storage",
                         "stream " + group.name() + "/" + queue.name()
