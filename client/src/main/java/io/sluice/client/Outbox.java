@@ -349,6 +349,23 @@ final class Outbox {
         return List.of(unknown, notStored);
     }
 
+    /** As {@link #failAll}, for a producer that is gone with its group. Further messages begin at sequence 1. */
+    List<DueCallbacks> restart(ErrorCode code, String message) {
+        List<DueCallbacks> failed = failAll(code, message);
+        begin(0, 0);
+        return failed;
+    }
+
+    /** The producer is open for the first time since {@link #restart}. @return what had to be given up */
+    List<DueCallbacks> openedAnew(long lastSequence, long newCreditLimit) {
+        creditUsed = 0;
+        creditLimit = newCreditLimit;
+        // The server would take sequences that it knows for repeats, and confirm them without storing anything.
+        return lastSequence == 0
+                ? List.of()
+                : List.of(forgotten(lastSequence, ErrorCode.UNAVAILABLE, "the queue group was made anew: try again"));
+    }
+
     private int index(long sequence) {
         return (int) sequence & (ring.length - 1);
     }

@@ -41,6 +41,11 @@ final class ProducerChannel implements Channel {
 
     private boolean begun;
     private boolean ended;
+    /** Whether its group was deleted. The next message opens the producer again. */
+    private boolean groupMissing;
+    /** Whether the sequences began anew since the producer was last open. */
+    private boolean restarted;
+
     /** Whether the tenant's limits, or this publisher's options, say so. */
     private boolean rejectsOverRate;
 
@@ -73,6 +78,7 @@ final class ProducerChannel implements Channel {
 
     private void open(Link on) {
         opening = true;
+        groupMissing = false;
         session.request(
                 on,
                 new PendingRequest(frame -> opened(on, (ProducerOpened) frame), refusal -> refused(on, refusal)),
@@ -116,6 +122,10 @@ final class ProducerChannel implements Channel {
             buffer.change(outbox -> outbox.begin(frame.lastSequence(), frame.creditLimit()));
             return List.of();
         }
+        if (restarted) {
+            restarted = false;
+            return buffer.update(outbox -> outbox.openedAnew(frame.lastSequence(), frame.creditLimit()));
+        }
         return switch (buffer.update(outbox -> outbox.reopened(frame.lastSequence(), frame.creditLimit()))) {
             case GOES_ON -> List.of();
             case FORGOTTEN ->
@@ -135,6 +145,11 @@ final class ProducerChannel implements Channel {
         // The first time as long as its caller waits.
         if (refusal.code().retryable()) {
             session.later(Math.max(reopenBackoff.nextMs(), refusal.retryAfterMs()), () -> reopen(on));
+        } else if (refusal.code() == ErrorCode.NOT_FOUND && begun) {
+            groupMissing = true;
+            restarted = true;
+            buffer.update(outbox -> outbox.restart(refusal.code(), refusal.message()))
+                    .forEach(runner::tell);
         } else {
             end(refusal.code(), refusal.message());
         }
@@ -149,8 +164,12 @@ final class ProducerChannel implements Channel {
     // Sending
 
     private void send() {
+
         while (true) {
             PublishBatch batch = buffer.next(handle >= 0);
+            if (groupMissing && link != null && buffer.ask(Outbox::pending) > 0) {
+                reopen(link);
+            }
             if (batch == null || link == null) {
                 return;
             }

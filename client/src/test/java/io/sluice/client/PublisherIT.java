@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.frame.Connect;
+import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.FrameType;
 import io.sluice.protocol.frame.OpenProducer;
@@ -24,6 +25,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @VertxTest
 class PublisherIT {
@@ -354,5 +357,30 @@ class PublisherIT {
     void doesNotShowTheKeyInTexts() throws Exception {
         assertThat(server.await(Connect.class).toString()).doesNotContain("key");
         assertThat(options().key("slk_secret").build().toString()).doesNotContain("slk_secret");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void goesOnOnceItsDeletedGroupIsBack(boolean producerIsNew) throws Exception {
+        Publisher publisher = client.publisher("orders");
+        awaitAll(publish(publisher, 0, 10));
+        server.script = (peer, frame) -> {
+            if (frame instanceof Publish publish) {
+                peer.send(new ProducerClosed(publish.handle(), ErrorCode.UNAVAILABLE, "no such group"));
+            } else if (frame instanceof OpenProducer open) {
+                peer.send(new Failure(open.requestId(), ErrorCode.NOT_FOUND, "no such group"));
+            }
+            return frame instanceof Publish || frame instanceof OpenProducer;
+        };
+        assertThatThrownBy(() -> awaitAll(publish(publisher, 98, 99))).hasMessageContaining("no such group");
+        assertThatThrownBy(() -> awaitAll(publish(publisher, 99, 100))).hasMessageContaining("NOT_FOUND");
+
+        if (producerIsNew) {
+            server.forgetProducers();
+        }
+        server.script = (peer, frame) -> false;
+        awaitAll(publish(publisher, 10, 30));
+
+        assertStored(30);
     }
 }
