@@ -112,20 +112,21 @@ public record NodeReport(
     JsonObject toJson() {
         JsonArray array = new JsonArray();
         replicas.forEach(replica -> array.add(replica.toJson()));
-        return new JsonObject()
+        JsonObject json = new JsonObject()
                 .put("node", node)
                 .put("wallMs", clock.wallMs())
                 .put("clusterMs", clock.clusterMs())
                 .put("tcp", tcp)
                 .put("http", http)
                 .put("ws", ws)
-                .put("format0", format0)
                 .put("freeDisk", freeDiskBytes)
                 .put("diskShort", diskShort)
                 .put("gridAnswers", gridAnswers)
                 .put("mostShards", mostShards)
                 .put("load", load == null ? null : loadToJson(load))
                 .put("replicas", array);
+        // Without that port, the report is exactly that of format 1.
+        return format0.isEmpty() ? json : json.put("format0", format0);
     }
 
     static NodeReport of(JsonObject json) {

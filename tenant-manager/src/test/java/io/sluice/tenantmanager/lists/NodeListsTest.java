@@ -2,12 +2,19 @@ package io.sluice.tenantmanager.lists;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.metrics.Event;
+import io.sluice.metrics.Events;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.tenantmanager.fakes.SomeClients;
 import io.sluice.tenantmanager.spi.ClusterView;
 import io.sluice.tenantmanager.spi.NodeClients.Search;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxTest;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -53,5 +60,36 @@ class NodeListsTest {
                     .as("it is gone")
                     .isFalse();
         }
+    }
+
+    /** Nodes of different releases ask each other. */
+    @Test
+    void questionsAndAnswersKeepTheirAddressesAndFields(Vertx vertx) throws Exception {
+        List<String> sent = new CopyOnWriteArrayList<>();
+        vertx.eventBus().addOutboundInterceptor(delivery -> {
+            String address = delivery.message().address();
+            String line = (address.startsWith("lists.") ? address : "reply") + " " + delivery.body();
+            sent.add(line.replace("\"knows\":" + FormatVersion.NEWEST, "\"knows\":2"));
+            delivery.next();
+        });
+        SomeClients clients = new SomeClients();
+        clients.connect("acme", 1);
+        Events events = new Events(() -> 5);
+        events.happened(Event.Kind.RATE_REACHED, "acme", "subject", "text", 3);
+        try (NodeLists first = new NodeLists(vertx, new Members("n1"));
+                NodeLists second = new NodeLists(vertx, new Members("n2"))) {
+            new ConnectionList(second, "n2").serve(clients);
+            new VersionList(second).serve("n2", () -> 1, version -> Future.succeededFuture());
+            var unused = new EventList(second, events);
+
+            new ConnectionList(first, "n1").find(ALL).await();
+            new ConnectionList(first, "n1").close(SomeClients.FIRST, 1, "why").await();
+            new EventList(first, events)
+                    .find(new EventList.Search("acme", "", "", 9, 10))
+                    .await();
+            new VersionList(first).allow(2).await();
+        }
+
+        assertThat(sent).isEqualTo(Files.readAllLines(Path.of("src/test/resources/golden/lists-2.txt")));
     }
 }

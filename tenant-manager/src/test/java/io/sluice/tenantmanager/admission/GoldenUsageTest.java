@@ -1,0 +1,27 @@
+package io.sluice.tenantmanager.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.tenantmanager.api.ShardUsage;
+import io.vertx.core.buffer.Buffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Nodes of different releases read each other's reports of usage. */
+class GoldenUsageTest {
+    @Test
+    void reportsKeepTheirBytes() throws Exception {
+        List<Buffer> golden = Files.readAllLines(Path.of("src/test/resources/golden/usage-1.hex")).stream()
+                .map(line -> Buffer.buffer(HexFormat.of().parseHex(line)))
+                .toList();
+        ShardUsage shard = new ShardUsage(7, List.of(new ShardUsage.Tenant(1, 2, 3)));
+        NodeUsage node = new NodeUsage("n1", List.of(new NodeUsage.Tenant(1, 2, 3)));
+
+        assertThat(golden).containsExactly(UsageCodec.write(shard), UsageCodec.write(node));
+        assertThat(UsageCodec.shard(golden.get(0))).isEqualTo(shard);
+        assertThat(UsageCodec.node(golden.get(1))).isEqualTo(node);
+    }
+}
