@@ -10,6 +10,7 @@ import io.sluice.config.Resources;
 import io.sluice.config.SluiceConfig.ClusterTlsSettings;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -52,6 +53,10 @@ class GatewayCertificateIT {
 
     @Test
     void bothListenersServeARenewedCertificateButNeverABrokenOne() throws Exception {
+        // As Windows PowerShell saves them.
+        for (Path file : List.of(Path.of(files.cert()), Path.of(files.key()))) {
+            Files.writeString(file, "\uFEFF" + Files.readString(file), StandardCharsets.UTF_16LE);
+        }
         Node node = Node.start(config());
         try {
             JsonObject ready = new JsonObject(node.readyLine().substring("ready ".length()));

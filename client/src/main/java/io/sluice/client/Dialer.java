@@ -10,11 +10,16 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.PemTrustOptions;
+import java.io.IOException;
 import java.net.ConnectException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /** Makes one connection: TCP, TLS, CONNECT and its answer. <em>Confined to:</em> the client's event loop. */
@@ -49,10 +54,20 @@ final class Dialer {
                     .setSslHandshakeTimeoutUnit(TimeUnit.MILLISECONDS);
         }
         if (options.trustPem() != null) {
-            net.setTrustOptions(
-                    new PemTrustOptions().addCertPath(options.trustPem().toString()));
+            net.setTrustOptions(trusted(options.trustPem()));
         }
         return net;
+    }
+
+    private static PemTrustOptions trusted(Path file) {
+        try {
+            // PEM is ASCII. Without zeros and a byte order mark, UTF-16 is too.
+            String pem = Files.readString(file, StandardCharsets.ISO_8859_1).replaceAll("[^\\x01-\\x7F]", "");
+            return new PemTrustOptions().addCertValue(Buffer.buffer(pem));
+        } catch (IOException unreadable) {
+            // Vert.x also looks on the class path, and else reports the file when it connects.
+            return new PemTrustOptions().addCertPath(file.toString());
+        }
     }
 
     /** Fails with a {@link SluiceException}: UNAVAILABLE where no server answered, else with the server's code. */

@@ -27,7 +27,6 @@ import java.util.concurrent.TimeoutException;
  * until the server refuses the credentials. Safe for any thread; its blocking methods refuse to run on its event loop.
  */
 public final class SluiceClient implements AutoCloseable {
-    private static final int NAME_CACHE_SECONDS = 2;
 
     private static final long CLOSE_WAIT_MS = 5_000;
 
@@ -64,11 +63,7 @@ public final class SluiceClient implements AutoCloseable {
     public static SluiceClient connect(ClientOptions options) {
         VertxOptions small = new VertxOptions().setEventLoopPoolSize(1).setWorkerPoolSize(1);
         small.setInternalBlockingPoolSize(1).setPreferNativeTransport(true);
-        // A node may return under another address. By default an answer is kept for its whole TTL, the hosts for ever.
-        small.getAddressResolverOptions()
-                .setCacheMaxTimeToLive(NAME_CACHE_SECONDS)
-                .setHostsRefreshPeriod(NAME_CACHE_SECONDS)
-                .setHostsRefreshPeriodUnit(TimeUnit.SECONDS);
+        small.setAddressResolverOptions(SeedLookup.options());
         return new SluiceClient(options, Vertx.vertx(small), true).start();
     }
 

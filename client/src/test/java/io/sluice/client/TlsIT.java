@@ -12,6 +12,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.junit5.VertxTest;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -137,6 +138,15 @@ final class TlsIT {
                             .build()))
                     .hasMessageContaining("UNAVAILABLE: no connection to " + server.address());
             assertThat(server.received).noneMatch(frame -> frame instanceof Connect);
+        }
+    }
+
+    @Test
+    void trustsAnAuthorityWhoseFileWasSavedAsUtf16() throws Exception {
+        Files.writeString(trusted, ca.getCertificatePEM(), StandardCharsets.UTF_16);
+        try (FakeServer server = server(loopback(), ca)) {
+            SluiceClient.connect(options(server.address()).tls(trusted).build()).close();
+            assertThat(server.await(Connect.class).tenant()).isEqualTo("acme");
         }
     }
 }

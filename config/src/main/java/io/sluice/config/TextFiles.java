@@ -2,6 +2,7 @@ package io.sluice.config;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
@@ -42,6 +43,23 @@ public final class TextFiles {
             throw new IOException("line " + line + " of " + file + " is not UTF-8 or UTF-16: save the file as UTF-8");
         }
         return (text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text).replace("\r\n", "\n");
+    }
+
+    /**
+     * Returns a file of certificates or keys as their parsers take it: text as UTF-8, anything else as it is.
+     *
+     * @throws UncheckedIOException when it cannot be read
+     */
+    public static byte[] pem(String file) {
+        try {
+            return read(Path.of(file)).getBytes(StandardCharsets.UTF_8);
+        } catch (IOException noText) {
+            try {
+                return Files.readAllBytes(Path.of(file));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e.getMessage(), e);
+            }
+        }
     }
 
     /** UTF-16 without a mark shows by the zero byte of its first character. */

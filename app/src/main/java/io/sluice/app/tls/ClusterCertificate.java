@@ -2,12 +2,11 @@ package io.sluice.app.tls;
 
 import io.sluice.app.start.StartRefused;
 import io.sluice.config.SluiceConfig.ClusterTlsSettings;
+import io.sluice.config.TextFiles;
 import io.sluice.log.api.NodeCertificate;
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
@@ -71,16 +70,17 @@ final class ClusterCertificate {
 
     private List<X509Certificate> certificates(String setting, String file) {
         try {
-            List<X509Certificate> found = CertificateFactory.getInstance("X.509")
-                    .generateCertificates(new ByteArrayInputStream(Files.readAllBytes(Path.of(file))))
-                    .stream()
-                    .map(X509Certificate.class::cast)
-                    .toList();
+            List<X509Certificate> found =
+                    CertificateFactory.getInstance("X.509")
+                            .generateCertificates(new ByteArrayInputStream(TextFiles.pem(file)))
+                            .stream()
+                            .map(X509Certificate.class::cast)
+                            .toList();
             if (found.isEmpty()) {
                 problems.add(setting + " " + file + " holds no certificate");
             }
             return found;
-        } catch (IOException | GeneralSecurityException e) {
+        } catch (UncheckedIOException | GeneralSecurityException e) {
             problems.add(setting + " " + file + " can't be read as PEM certificates (" + e.getMessage() + ")");
             return List.of();
         }
@@ -106,7 +106,7 @@ final class ClusterCertificate {
 
     private void checkKey(PublicKey certified) {
         try {
-            Matcher pem = PKCS8.matcher(Files.readString(Path.of(settings.key()), StandardCharsets.US_ASCII));
+            Matcher pem = PKCS8.matcher(new String(TextFiles.pem(settings.key()), StandardCharsets.US_ASCII));
             if (!pem.find()) {
                 problems.add(
                         "cluster.tls.key holds no PKCS#8 private key (openssl pkcs8 -topk8 -nodes converts others)");
@@ -118,7 +118,7 @@ final class ClusterCertificate {
             if (!belong(key, certified)) {
                 problems.add("cluster.tls.key is not the key of cluster.tls.cert");
             }
-        } catch (IOException | GeneralSecurityException e) {
+        } catch (UncheckedIOException | GeneralSecurityException e) {
             problems.add("cluster.tls.key can't be read as the key of cluster.tls.cert (" + e.getMessage() + ")");
         }
     }

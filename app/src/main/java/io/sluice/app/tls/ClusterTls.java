@@ -1,7 +1,9 @@
 package io.sluice.app.tls;
 
 import io.sluice.config.SluiceConfig.ClusterTlsSettings;
+import io.sluice.config.TextFiles;
 import io.sluice.log.api.LogNodeOptions;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.EventBusOptions;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.net.NetClientOptions;
@@ -55,10 +57,12 @@ public final class ClusterTls {
     }
 
     private PemKeyCertOptions own() {
-        return new PemKeyCertOptions().addCertPath(settings.cert()).addKeyPath(settings.key());
+        return new PemKeyCertOptions()
+                .addCertValue(Buffer.buffer(TextFiles.pem(settings.cert())))
+                .addKeyValue(Buffer.buffer(TextFiles.pem(settings.key())));
     }
 
     private PemTrustOptions trusted() {
-        return new PemTrustOptions().addCertPath(settings.ca());
+        return new PemTrustOptions().addCertValue(Buffer.buffer(TextFiles.pem(settings.ca())));
     }
 }

@@ -2,12 +2,11 @@ package io.sluice.app.tls;
 
 import io.sluice.app.start.StartRefused;
 import io.sluice.config.SluiceConfig.TlsSettings;
+import io.sluice.config.TextFiles;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.PemKeyCertOptions;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.io.UncheckedIOException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
@@ -22,9 +21,9 @@ record GatewayCertificate(Buffer chain, Buffer key) {
 
     private static Buffer read(String setting, String file) throws StartRefused {
         try {
-            return Buffer.buffer(Files.readAllBytes(Path.of(file)));
-        } catch (IOException e) {
-            throw refused(setting + " " + file + " can't be read (" + e + "): check its path and its mode");
+            return Buffer.buffer(TextFiles.pem(file));
+        } catch (UncheckedIOException e) {
+            throw refused(setting + " " + file + " can't be read (" + e.getCause() + "): check its path and its mode");
         }
     }
 

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.app.start.StartRefused;
 import io.sluice.config.SluiceConfig.ClusterTlsSettings;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,5 +82,15 @@ final class ClusterCertificateTest {
                 "cluster.tls.ca",
                 "node n2",
                 "PKCS#8");
+    }
+
+    @Test
+    void takesFilesThatWereSavedAsUtf16() throws Exception {
+        ClusterTlsSettings files = ours.issue("n1");
+        for (String file : List.of(files.cert(), files.key(), files.ca())) {
+            Files.writeString(Path.of(file), Files.readString(Path.of(file)), StandardCharsets.UTF_16);
+        }
+
+        assertThat(ClusterCertificate.check(files, "n1", Instant.now())).isInTheFuture();
     }
 }

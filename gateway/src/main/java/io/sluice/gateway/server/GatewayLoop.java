@@ -172,7 +172,7 @@ public final class GatewayLoop extends VerticleBase {
 
     /** Replaces the certificate of all listeners; any thread, after the start. */
     public Future<?> useCertificate(KeyCertOptions certificate) {
-        ServerSSLOptions tls = ListenerOptions.tcp(node.settings()).getSslOptions();
+        ServerSSLOptions tls = ListenerOptions.tls(node.settings());
         tls.setKeyCertOptions(certificate);
         List<Future<?>> updates = new ArrayList<>();
         tcp.forEach(each -> updates.add(each.server.updateSSLOptions(tls, true)));

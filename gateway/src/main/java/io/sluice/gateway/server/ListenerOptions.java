@@ -1,9 +1,12 @@
 package io.sluice.gateway.server;
 
 import io.sluice.config.SluiceConfig.GatewaySettings;
+import io.sluice.config.TextFiles;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.PemKeyCertOptions;
+import io.vertx.core.net.ServerSSLOptions;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -54,9 +57,16 @@ final class ListenerOptions {
         return options;
     }
 
+    /** Without a certificate. */
+    static ServerSSLOptions tls(GatewaySettings settings) {
+        return new ServerSSLOptions()
+                .setSslHandshakeTimeout(settings.connectTimeoutMs())
+                .setSslHandshakeTimeoutUnit(TimeUnit.MILLISECONDS);
+    }
+
     private static PemKeyCertOptions pem(GatewaySettings settings) {
         return new PemKeyCertOptions()
-                .addCertPath(settings.tls().cert())
-                .addKeyPath(settings.tls().key());
+                .addCertValue(Buffer.buffer(TextFiles.pem(settings.tls().cert())))
+                .addKeyValue(Buffer.buffer(TextFiles.pem(settings.tls().key())));
     }
 }

@@ -1,0 +1,41 @@
+package io.sluice.client;
+
+import io.vertx.core.dns.AddressResolverOptions;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+
+/** How the client looks up the names of nodes, which may return under another address at any time. */
+final class SeedLookup {
+    private static final int CACHE_SECONDS = 2;
+    private static final Pattern SEARCH = Pattern.compile("(?m)^(?:search|domain)[ \\t]+([^#;\\s][^#;\\n]*)");
+    private static final Pattern NDOTS = Pattern.compile("(?m)^options[^#;\\n]*ndots:(\\d{1,2})");
+
+    private SeedLookup() {}
+
+    static AddressResolverOptions options() {
+        try {
+            return options(Files.readString(Path.of("/etc/resolv.conf"), StandardCharsets.ISO_8859_1));
+        } catch (IOException notOnThisSystem) {
+            return options("");
+        }
+    }
+
+    /** By default Vert.x keeps an answer for its whole TTL, reads the hosts file once, and ignores {@code ndots}. */
+    static AddressResolverOptions options(String resolvConf) {
+        AddressResolverOptions options = new AddressResolverOptions()
+                .setCacheMaxTimeToLive(CACHE_SECONDS)
+                .setHostsRefreshPeriod(CACHE_SECONDS)
+                .setHostsRefreshPeriodUnit(TimeUnit.SECONDS);
+        SEARCH.matcher(resolvConf)
+                .results()
+                .forEach(line ->
+                        options.setSearchDomains(List.of(line.group(1).strip().split("\\s+", -1))));
+        NDOTS.matcher(resolvConf).results().forEach(line -> options.setNdots(Integer.parseInt(line.group(1))));
+        return options;
+    }
+}
