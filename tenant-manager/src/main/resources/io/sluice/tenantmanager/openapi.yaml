@@ -1633,7 +1633,7 @@ components:
         `state`: keeps the newest message of each key.
         A group's form is that of its new queues, dead-letter queues excepted. It cannot change afterwards.
       type: string
-      enum: [work, topic]
+      enum: [work, topic, stream, state]
     ConsumerMode:
       description: >-
         Who gets messages, in a topic of each subscription. `shared`: all consumers, in turn. `exclusive`: one, and
