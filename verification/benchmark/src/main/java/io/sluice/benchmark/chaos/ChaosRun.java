@@ -48,11 +48,13 @@ public final class ChaosRun {
             Judge judge = new Judge(journal, this::nowUs, patience);
             Stage stage = new Stage(ground.cluster(), Observations.of(judge, patience, this::nowUs));
             Admin admin = new Admin(ground.cluster());
-            try (Workload workload = new Workload(stage, admin, random.split())) {
+            try (Workload workload = new Workload(stage, admin, random.split());
+                    RequestTraffic requests = new RequestTraffic(stage, admin)) {
                 workload.begin(options.perSecond(), options.load());
                 suffer(ground, stage, admin, workload);
                 progress.accept("healed; draining");
                 workload.drain();
+                requests.judgeEnd();
             }
             ground.stop();
             NodeLogs logs = new NodeLogs(ground.logs());
