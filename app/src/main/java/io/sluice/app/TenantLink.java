@@ -2,6 +2,7 @@ package io.sluice.app;
 
 import io.sluice.metrics.Meters;
 import io.sluice.queuegroups.api.GroupBlueprint;
+import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.TenantLookup;
 import io.sluice.queuegroups.api.UsageListener;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
@@ -13,6 +14,7 @@ import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.ShardUsage;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.api.TenantView;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -73,18 +75,15 @@ final class TenantLink implements TenantLookup, UsageListener {
     }
 
     private static GroupBlueprint blueprint(GroupDefinition group) {
-        return new GroupBlueprint(
-                group.tenantId(),
-                group.groupId(),
-                new DefineGroupCommand(0, group.form(), group.tenant(), group.name()),
-                group.queues().stream()
-                        .map(queue -> new DefineQueueCommand(
-                                queue.revision(),
-                                queue.queueId(),
-                                queue.deadLetterQueueId(),
-                                queue.name(),
-                                queue.options()))
-                        .toList());
+        List<ShardCommand> commands = new ArrayList<>();
+        commands.add(new DefineGroupCommand(0, group.form(), group.tenant(), group.name())
+                .forGroup(group.tenantId(), group.groupId()));
+        for (GroupDefinition.DefinedQueue queue : group.queues()) {
+            commands.add(new DefineQueueCommand(
+                            queue.revision(), queue.queueId(), queue.deadLetterQueueId(), queue.name(), queue.options())
+                    .forGroup(group.tenantId(), group.groupId()));
+        }
+        return new GroupBlueprint(group.tenantId(), group.groupId(), List.copyOf(commands));
     }
 
     @Override

@@ -100,8 +100,10 @@ final class Twin {
 
     private void serve(Message<Object> message) {
         Object body = message.body();
-        if (body instanceof ShardAsk.Define define && !room.admitsMove(define.command())) {
-            message.fail(ErrorCode.QUOTA_EXCEEDED.wire(), MemoryRoom.FULL);
+        if (body instanceof ShardAsk.Define define && !room.admits(define.command())) {
+            // An outbox waits, a move is called off.
+            boolean waits = define.command().type() == CommandType.FORWARD;
+            message.fail((waits ? ErrorCode.UNAVAILABLE : ErrorCode.QUOTA_EXCEEDED).wire(), MemoryRoom.FULL);
         } else if (body instanceof ShardAsk.Define define && define.command().type() == CommandType.LEAVE_GROUP) {
             // The machine refuses this if the group left an earlier twin. Then there is nothing to release.
             propose(define.command()).onComplete(left -> message.reply(0L), failure -> unavailable(message, failure));

@@ -2,6 +2,8 @@ package io.sluice.queuegroups.shard.memory;
 
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.command.ForwardCommand;
+import io.sluice.queuegroups.api.command.PayloadReader;
 import io.sluice.queuegroups.shard.replica.ShardStateMachine;
 import it.unimi.dsi.fastutil.longs.Long2LongOpenHashMap;
 
@@ -33,11 +35,16 @@ public final class MemoryRoom {
         return ownBytes + pendingBytes < freeBytes && log.heldBytes() + pendingBytes < log.capacityBytes();
     }
 
-    /** Counts what a move brings; returns false if that does not fit. Other commands always fit. */
-    public boolean admitsMove(ShardCommand command) {
+    /** Whether the messages fit that a move or an outbox brings. Other commands of nodes always fit. */
+    public boolean admits(ShardCommand command) {
         long tenantId = command.tenantId();
         if (command.type() == CommandType.IMPORT_MESSAGES) {
             return admits(tenantId, arrivingBytes.addTo(tenantId, command.sizeBytes()));
+        }
+        if (command.type() == CommandType.FORWARD) {
+            // A group's own outbox frees as much as it brings, and must drain also when its tenant is full.
+            boolean own = ForwardCommand.read(new PayloadReader(command)).fromGroupId() == command.groupId();
+            return own ? log.heldBytes() < log.capacityBytes() : admits(tenantId, 0);
         }
         if (command.type() == CommandType.ADOPT_GROUP || command.type() == CommandType.FORGET_IMPORT) {
             arrivingBytes.remove(tenantId);

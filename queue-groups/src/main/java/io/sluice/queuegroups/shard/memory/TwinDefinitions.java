@@ -3,7 +3,6 @@ package io.sluice.queuegroups.shard.memory;
 import io.sluice.queuegroups.api.GroupBlueprint;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.TenantLookup;
-import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.DeleteGroupCommand;
 import io.sluice.queuegroups.api.command.HoldGroupCommand;
 import io.sluice.queuegroups.api.command.HoldGroupCommand.Step;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +54,7 @@ public final class TwinDefinitions {
         List<Future<Void>> logged = new ArrayList<>();
         for (GroupBlueprint group : tenants.groupsIn(shard)) {
             copied.put(group.groupId(), group);
-            changes(before.remove(group.groupId()), group).forEach(payload -> logged.add(log(group, payload)));
+            changes(before.remove(group.groupId()), group).forEach(command -> logged.add(log.apply(command)));
         }
         for (GroupBlueprint gone : before.values()) {
             removal(gone).forEach(payload -> logged.add(log(gone, payload)));
@@ -62,14 +62,9 @@ public final class TwinDefinitions {
         return Future.join(logged);
     }
 
-    private static List<Payload> changes(@Nullable GroupBlueprint before, GroupBlueprint now) {
-        List<Payload> changes = new ArrayList<>();
-        if (before == null) {
-            changes.add(now.group());
-        }
-        Set<DefineQueueCommand> known = before == null ? Set.of() : new HashSet<>(before.queues());
-        now.queues().stream().filter(queue -> !known.contains(queue)).forEach(changes::add);
-        return changes;
+    private static Stream<ShardCommand> changes(@Nullable GroupBlueprint before, GroupBlueprint now) {
+        Set<ShardCommand> known = before == null ? Set.of() : new HashSet<>(before.commands());
+        return now.commands().stream().filter(command -> !known.contains(command));
     }
 
     /** A group that an earlier twin moved away leaves as by a move, so that it can come back. */
