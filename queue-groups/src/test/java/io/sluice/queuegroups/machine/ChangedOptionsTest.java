@@ -113,7 +113,7 @@ class ChangedOptionsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(GroupForm.class)
+    @EnumSource(names = {"WORK", "TOPIC"})
     void delayEndsOnTimeAndTheQueuesTtlBeginsThen(GroupForm of) {
         form = of;
         raise();
@@ -169,7 +169,7 @@ class ChangedOptionsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(GroupForm.class)
+    @EnumSource(names = {"WORK", "TOPIC"})
     void orderByKeyHoldsForTheBacklog(GroupForm of) {
         form = of;
         raise();
@@ -180,6 +180,33 @@ class ChangedOptionsTest {
 
         assertThat(first.ids()).containsExactly(1L);
         assertThat(consumer().ids()).containsExactly(3L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"WORK,0", "WORK,1", "TOPIC,0", "TOPIC,1"})
+    void messagesOfVersion1GoOneAtATimeOnceTheQueueOrders(GroupForm of, int outBefore) {
+        form = of;
+        define(PLAIN);
+        clients.send(QUEUE, List.of(keyed(1, "a"), keyed(2, "a")));
+        h.apply(new RaiseVersionCommand(3).forShard());
+        clients.send(QUEUE, List.of(keyed(3, "a"), keyed(4, "b")));
+        Taker early = clients.subscribe(QUEUE, outBefore, of == GroupForm.TOPIC ? SLOW : SubscriptionSpec.NONE);
+        define(ORDERED);
+        h.restart();
+
+        Taker worker = consumer();
+        assertThat(worker.ids()).hasSize(1 - outBefore);
+        early.unsubscribe();
+        worker.settle(Outcome.REQUEUE, 1, 500);
+        h.restart();
+        clients.pass(499);
+        assertThat(worker.ids()).isEmpty();
+        clients.pass(1);
+        assertThat(worker.ids()).containsExactly(1L);
+        worker.settle(Outcome.ACK, 1, 0);
+        assertThat(worker.ids()).containsExactly(2L);
+        worker.settle(Outcome.ACK, 2, 0);
+        assertThat(worker.ids()).containsExactly(3L, 4L);
     }
 
     @Test

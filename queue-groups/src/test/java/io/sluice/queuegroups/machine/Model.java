@@ -360,7 +360,7 @@ final class Model {
     /** After a tick with nothing left to do: no consumer has credit while a message could be given to it. */
     void checkNothingWaits() {
         for (ModelQueue queue : ModelTopic.everyQueue(this).stream()
-                .filter(each -> !each.paused())
+                .filter(each -> !each.paused() && !each.hasUnknownKeys())
                 .toList()) {
             List<ModelConsumer> able = consumers.values().stream()
                     .filter(c -> c.queue == queue && c.hasCredit())

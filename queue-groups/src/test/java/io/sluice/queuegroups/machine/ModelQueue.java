@@ -22,6 +22,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A queue as one would write it without care for cost: a map of messages. */
 final class ModelQueue {
+    static final String UNKNOWN_KEY = "(unknown)";
+
+    /** Whether order by key was switched on under format version 3. */
+    boolean orderedLate;
+
     final Model owner;
     final long id;
     QueueOptions options;
@@ -142,6 +147,9 @@ final class ModelQueue {
             if (queue.owner.version >= 2) {
                 key = queue.options.get(QueueOption.ORDER_BY_KEY) ? knownKey : "";
             }
+            if (queue.orderedLate && !noted && key.isEmpty()) {
+                key = UNKNOWN_KEY;
+            }
             if (queue.options.get(QueueOption.PRIORITY)) {
                 sort();
             }
@@ -260,6 +268,11 @@ final class ModelQueue {
         boolean awaitsOrder = options.get(QueueOption.ORDER_BY_KEY)
                 && messages().anyMatch(m -> m.owner != null && !m.key.equals(m.knownKey));
         return pausedAlone || options.get(QueueOption.PAUSED) || awaitsOrder;
+    }
+
+    /** Whether messages of format version 1 may make it deliver one at a time. */
+    boolean hasUnknownKeys() {
+        return orderedLate && messages().anyMatch(m -> !m.noted && m.knownKey.isEmpty());
     }
 
     private Stream<Message> messages() {
@@ -428,6 +441,9 @@ final class ModelQueue {
         if (ttlMs != options.get(QueueOption.TTL_MS)) {
             messages().forEach(message -> message.ttlChanged(ttlMs, model.nowMs));
         }
+        orderedLate = model.version >= 3
+                && options.get(QueueOption.ORDER_BY_KEY)
+                && (orderedLate || !before.get(QueueOption.ORDER_BY_KEY));
         messages().filter(message -> message.owner == null).forEach(Message::order);
         deadLetterQueueId = newDeadLetterQueueId;
         lanes.arrange();

@@ -19,24 +19,36 @@ import io.sluice.queuegroups.machine.store.Ttl;
 /**
  * How a queue behaves, as the control shard defined it last.
  *
- * @param ttl its option {@code ttlMs}, or {@code maxAgeMs} of a stream
+ * @param ttl its option {@code ttlMs}
+ * @param orderedLate whether {@code orderByKey} was switched on under format version 3 or later, or {@code maxAgeMs} of a stream
  */
 public record QueueDefinition(
-        long controlIndex, long queueId, long deadLetterQueueId, String name, QueueOptions options, Ttl ttl) {
+        long controlIndex,
+        long queueId,
+        long deadLetterQueueId,
+        String name,
+        QueueOptions options,
+        Ttl ttl,
+        boolean orderedLate) {
 
     public QueueDefinition(long controlIndex, long queueId, long deadLetterQueueId, String name, QueueOptions options) {
-        this(controlIndex, queueId, deadLetterQueueId, name, options, new Ttl(lifeMs(options), Ttl.UNCHANGED));
+        this(controlIndex, queueId, deadLetterQueueId, name, options, new Ttl(lifeMs(options), Ttl.UNCHANGED), false);
     }
 
     /** This one as the successor of another, from format version 2 on. */
-    public QueueDefinition after(QueueDefinition before) {
+    public QueueDefinition after(QueueDefinition before, ShardScope shard) {
         Ttl old = before.ttl;
-        return withFormerTtl(old.formerMs() == Ttl.UNCHANGED && old.ms() != ttl.ms() ? old.ms() : old.formerMs());
+        return withFormerTtl(old.formerMs() == Ttl.UNCHANGED && old.ms() != ttl.ms() ? old.ms() : old.formerMs())
+                .withOrderedLate(shard.version() >= 3 && orderByKey() && (before.orderedLate || !before.orderByKey()));
     }
 
     private QueueDefinition withFormerTtl(long formerMs) {
         return new QueueDefinition(
-                controlIndex, queueId, deadLetterQueueId, name, options, new Ttl(ttl.ms(), formerMs));
+                controlIndex, queueId, deadLetterQueueId, name, options, new Ttl(ttl.ms(), formerMs), orderedLate);
+    }
+
+    private QueueDefinition withOrderedLate(boolean late) {
+        return new QueueDefinition(controlIndex, queueId, deadLetterQueueId, name, options, ttl, late);
     }
 
     public static QueueDefinition of(DefineQueueCommand define) {
@@ -198,6 +210,9 @@ public record QueueDefinition(
         if (shard.version() < 2) {
             return run;
         }
+        if (orderedLate && run.mayHaveUnnotedKey()) {
+            return run.withUnknownKey();
+        }
         return (options.get(QueueOption.PRIORITY) ? inLane(run) : run).ordered(orderByKey());
     }
 
@@ -241,11 +256,15 @@ public record QueueDefinition(
         if (out.version() >= 2) {
             out.zigzag(ttl.formerMs());
         }
+        if (out.version() >= 3) {
+            out.bool(orderedLate);
+        }
     }
 
     public static QueueDefinition restore(StateReader in) {
         QueueDefinition read = new QueueDefinition(
                 in.i64(), in.i64(), in.i64(), in.string(), QueueOptions.ofBytes(in.bytes(in.count())));
-        return in.version() >= 2 ? read.withFormerTtl(in.zigzag()) : read;
+        read = in.version() >= 2 ? read.withFormerTtl(in.zigzag()) : read;
+        return read.withOrderedLate(in.version() >= 3 && in.bool());
     }
 }

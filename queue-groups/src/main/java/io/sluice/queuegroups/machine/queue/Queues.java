@@ -119,7 +119,10 @@ public final class Queues implements DeadLetters {
                 queue = queue.reform(definition, closing, releases);
                 queues.put(definition.queueId(), queue);
             }
-            queue.redefine(context.shard().version() >= 2 ? definition.after(queue.definition()) : definition);
+            queue.redefine(
+                    context.shard().version() >= 2
+                            ? definition.after(queue.definition(), context.shard())
+                            : definition);
             touch(queue);
         }
     }

@@ -40,6 +40,8 @@ public record Run(
     public static final int SMALL_BYTES = 1024;
     public static final long NEVER = DueTimes.NEVER;
     public static final long VERSION_1 = -1;
+    /** In place of the key of messages that may have any key. */
+    public static final int UNKNOWN_KEY = Integer.MIN_VALUE;
 
     public long endPosition() {
         return position + count;
@@ -254,6 +256,28 @@ public record Run(
                         lane,
                         priorityLane,
                         origin);
+    }
+
+    /** Format version 1 noted keys only in queues that ordered by key. */
+    public boolean mayHaveUnnotedKey() {
+        return (priorityLane | key | idleKey) == 0;
+    }
+
+    public Run withUnknownKey() {
+        return new Run(
+                position,
+                index,
+                ordinal,
+                count,
+                bytes,
+                expiryMs,
+                publishedMs,
+                readyMs,
+                UNKNOWN_KEY,
+                0,
+                lane,
+                0,
+                origin);
     }
 
     /** As if it were new: it can become a dead letter again. */

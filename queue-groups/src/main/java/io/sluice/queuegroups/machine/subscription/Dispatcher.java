@@ -103,7 +103,20 @@ public final class Dispatcher {
     private boolean paused() {
         return pausedAlone
                 || holdings.definition().paused()
-                || redeliveries.anyIdleKeyIsOut() && holdings.definition().orderByKey();
+                || redeliveries.anyIdleKeyIsOut() && holdings.definition().orderByKey()
+                || redeliveries.anyUnnotedKeyIsOut() && holdings.definition().orderedLate()
+                || awaitsSettlement();
+    }
+
+    /** A message whose key is unknown may share it with any other: none is out beside it, and no ready one passes it. */
+    private boolean oneAtATime() {
+        return !redeliveries.isFree(Run.UNKNOWN_KEY)
+                && context.shard().version() >= 3
+                && holdings.definition().orderByKey();
+    }
+
+    private boolean awaitsSettlement() {
+        return oneAtATime() && checkedOut.unacked() > 0;
     }
 
     /** Pauses this subscription of a topic, whatever the topic's definition says. */
@@ -266,6 +279,7 @@ public final class Dispatcher {
         // No other consumer may have the rest of the key, so it does not count as more than a fair share.
         int limit =
                 key == 0 ? redeliveries.offers().turn(most) : goesSingly(offer.run()) ? 1 : Math.max(most, MAX_TURN);
+        limit = oneAtATime() ? 1 : limit;
         int given = 0;
         Waiting next = offer;
         while (next != null && !failures.isSpent(next) && given < limit && stepsLeft > 0 && subscriber.hasCredit()) {
@@ -286,10 +300,13 @@ public final class Dispatcher {
     /** Whether something can be given out; puts aside what stands before it and can't. */
     private boolean findNext() {
         while (stepsLeft > 0) {
+            if (awaitsSettlement()) {
+                return false;
+            }
             returned = redeliveries.offers().next();
             if (returned == null) {
                 Run run = peek();
-                if (run == null || loose.full()) {
+                if (run == null || loose.full() || oneAtATime()) {
                     returned = redeliveries.offers().first();
                     if (returned == null) {
                         return false;
@@ -316,6 +333,10 @@ public final class Dispatcher {
             holdings.drop(take(run.count()), DropReason.EXPIRED);
             return true;
         }
+        if (run.key() == Run.UNKNOWN_KEY && context.shard().version() >= 3) {
+            redeliveries.add(new Waiting(take(1), Attempts.NONE, 0));
+            return true;
+        }
         if (run.key() == 0 || redeliveries.isFree(run.key())) {
             return false;
         }
@@ -330,7 +351,7 @@ public final class Dispatcher {
 
     void verify(Iterable<Subscriber> subscribers, boolean served) {
         boolean idle = redeliveries.offers().first() == null
-                && (source.isEmpty() || loose.full() || loose.nextDueMs() != Run.NEVER);
+                && (source.isEmpty() || loose.full() || oneAtATime() || loose.nextDueMs() != Run.NEVER);
         int standing = 0;
         boolean stopped = pending || !served || paused();
         for (Subscriber subscriber : subscribers) {

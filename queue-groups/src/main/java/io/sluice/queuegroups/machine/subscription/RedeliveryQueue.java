@@ -46,6 +46,7 @@ public final class RedeliveryQueue {
     private long failingMessages;
     private long blockedKeys;
     private long idleKeysOut;
+    private long unnotedKeysOut;
 
     private record Moment(long atMs, long position) implements Comparable<Moment> {
         @Override
@@ -229,10 +230,15 @@ public final class RedeliveryQueue {
         return idleKeysOut > 0;
     }
 
+    boolean anyUnnotedKeyIsOut() {
+        return unnotedKeysOut > 0;
+    }
+
     void checkOut(Lease lease, Subscriber owner) {
         int key = lease.run().key();
         KeyLine line = key == 0 ? null : keys.computeIfAbsent(key, k -> new KeyLine());
         offers.checkOut(lease.run(), 1);
+        unnotedKeysOut += lease.run().mayHaveUnnotedKey() ? lease.run().count() : 0;
         idleKeysOut += lease.run().idleKey() == 0 ? 0 : lease.run().count();
         countFailing(line, lease.attempts(), lease.run().count());
         if (line != null) {
@@ -246,6 +252,7 @@ public final class RedeliveryQueue {
         int key = lease.run().key();
         KeyLine line = key == 0 ? null : Objects.requireNonNull(keys.get(key));
         offers.checkOut(lease.run(), -1);
+        unnotedKeysOut -= lease.run().mayHaveUnnotedKey() ? lease.run().count() : 0;
         idleKeysOut -= lease.run().idleKey() == 0 ? 0 : lease.run().count();
         countFailing(line, lease.attempts(), -lease.run().count());
         if (line != null) {
