@@ -1,6 +1,7 @@
 package io.sluice.app;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.Peek;
@@ -9,6 +10,7 @@ import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.queuegroups.api.QueueReports.Report;
 import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.queuegroups.api.SubscriptionList;
 import io.sluice.queuegroups.api.SubscriptionStats;
@@ -23,11 +25,13 @@ import io.sluice.queuegroups.api.command.LeaveGroupCommand;
 import io.sluice.queuegroups.api.command.PickMessagesCommand;
 import io.sluice.queuegroups.api.command.PurgeQueueCommand;
 import io.sluice.queuegroups.api.command.RedriveCommand;
+import io.sluice.queuegroups.api.command.SeekCommand;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.ReplyException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 
@@ -141,6 +145,21 @@ final class RoutedShards implements DataShards {
         Change change = paused ? Change.PAUSE : Change.RESUME;
         ShardCommand command = new ChangeSubscriptionCommand(queueId, change, subscription).forGroup(tenantId, groupId);
         return ask(router -> router.tell(shard, command)).map(true).recover(RoutedShards::unknown);
+    }
+
+    @Override
+    public Future<Optional<ShardEvent.Failed>> seek(int shard, long tenantId, long groupId, SeekCommand seek) {
+        return ask(router -> router.tell(shard, seek.forGroup(tenantId, groupId)))
+                .map(Optional.<ShardEvent.Failed>empty())
+                .recover(RoutedShards::refusedSeek);
+    }
+
+    private static Future<Optional<ShardEvent.Failed>> refusedSeek(Throwable failure) {
+        int code = failure instanceof ReplyException refused ? refused.failureCode() : 0;
+        return code == ErrorCode.NOT_FOUND.wire() || code == ErrorCode.FORBIDDEN.wire()
+                ? Future.succeededFuture(Optional.of(new ShardEvent.Failed(
+                        0, CommandType.SEEK, ErrorCode.ofWire(code), String.valueOf(failure.getMessage()))))
+                : Future.failedFuture(failure);
     }
 
     private static Future<Boolean> unknown(Throwable failure) {

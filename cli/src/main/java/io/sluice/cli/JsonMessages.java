@@ -26,7 +26,7 @@ final class JsonMessages {
 
     /** Facts of a delivery, which mean nothing to a publisher. */
     private static final Set<String> DELIVERED =
-            Set.of("timestampMs", "deliveryCount", "firstDeliveredMs", "receipt", "queue", "deadLetter");
+            Set.of("timestampMs", "offset", "deliveryCount", "firstDeliveredMs", "receipt", "queue", "deadLetter");
 
     private static final String FIELDS = "body or bodyBase64, key, headers, ttlMs, delayMs, priority";
 
@@ -37,6 +37,9 @@ final class JsonMessages {
         node.put("receipt", message.receipt().toString());
         node.put("timestampMs", message.timestampMs()).put("deliveryCount", message.deliveryCount());
         node.put("firstDeliveredMs", message.firstDeliveredMs());
+        if (message.offset() != 0) {
+            node.put("offset", message.offset());
+        }
         writeDeadLetter(message.deadLetter(), node);
         JsonBody.write(message.body(), node::put);
         return node.toString().getBytes(StandardCharsets.UTF_8);
@@ -64,6 +67,9 @@ final class JsonMessages {
     static byte[] write(Delivery delivery) {
         ObjectNode node = described(delivery.key(), delivery.headers());
         node.put("timestampMs", delivery.timestampMs()).put("deliveryCount", delivery.deliveryCount());
+        if (delivery.offset() != 0) {
+            node.put("offset", delivery.offset());
+        }
         writeDeadLetter(delivery.deadLetter(), node);
         if (delivery.ttlMs() > 0) {
             node.put("ttlMs", delivery.ttlMs());

@@ -130,7 +130,7 @@ final class QueueCommand extends CommandGroup {
                     List<String> queue) {
         String path = path(admin.queue(queue));
         ObjectNode found = (ObjectNode) admin.api().get(path);
-        if (found.path("form").asText().equals("topic")) {
+        if (!found.path("form").asText().equals("work")) {
             found.set("subscriptionFigures", admin.api().all(path + "/subscriptions", "subscriptions"));
         }
         admin.printer().print(found);
@@ -282,6 +282,27 @@ final class QueueCommand extends CommandGroup {
         admin.done(
                 admin.api().patch(path(queue, subscription), change),
                 (paused ? "paused " : "resumed ") + name(queue, subscription));
+    }
+
+    @Command(
+            description = "Move a subscription of a stream, to read messages again or to skip them.",
+            mixinStandardHelpOptions = true)
+    void seek(
+            @Mixin AdminOptions admin,
+            @Parameters(index = "0..1", arity = "1..2", paramLabel = QUEUE, hideParamSyntax = true) List<String> queue,
+            @Option(names = "--subscription", required = true, paramLabel = "NAME", description = "the one to move")
+                    String subscription,
+            @Option(
+                            names = "--to",
+                            required = true,
+                            paramLabel = "PLACE",
+                            description = "earliest, latest, an offset, or a time such as 2026-01-31T08:00:00Z")
+                    String to) {
+        TenantItem item = admin.queue(queue);
+        ObjectNode body = AdminApi.JSON.createObjectNode().put("to", to);
+        admin.done(
+                admin.api().post(path(item, subscription) + "/seek", body),
+                "moved " + name(item, subscription) + " to " + to);
     }
 
     @Command(description = "Drop single messages that no consumer has.", mixinStandardHelpOptions = true)

@@ -30,7 +30,7 @@ final class ConsumerChannel implements Channel {
 
     private final ClientSession session;
     private final String queue;
-    private final SubscriptionSpec subscription;
+    private SubscriptionSpec subscription;
     private final Settlements settlements;
     private final java.util.function.Consumer<DeliveredRun> runs;
     private final JitteredBackoff backoff = new JitteredBackoff(50, 5_000, Math::random);
@@ -181,6 +181,8 @@ final class ConsumerChannel implements Channel {
         if (link == on) {
             attach(frame);
             leaveOrGoOn(on);
+            // Subscribing again after a failure must not move the subscription a second time.
+            subscription = subscription.withSeek(false);
             subscribed.complete(null);
         }
     }
@@ -270,7 +272,8 @@ final class ConsumerChannel implements Channel {
                 frame.timestampMs(),
                 settledFrames,
                 frame.deadLetter(),
-                messages));
+                messages,
+                frame.offsetOf(frame.firstTag() + seenCount)));
     }
 
     /** Has the server send nothing more, and gives back what no handler has begun with. */

@@ -78,6 +78,11 @@ public record ConsumerOptions(
         return with(subscription.withStart(start));
     }
 
+    /** Moves a subscription of a stream there, once, also if it exists. That holds for all its consumers. */
+    public ConsumerOptions withSeek(StartPosition to) {
+        return with(subscription.withStart(to).withSeek(true));
+    }
+
     /** Has the server delete the durable subscription, with its messages, once nobody has used it for so long. */
     public ConsumerOptions withExpireAfterMs(long value) {
         return with(subscription.withExpireAfterMs(value));

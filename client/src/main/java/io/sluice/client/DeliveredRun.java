@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *     gave them out
  * @param deadLetter where they come from, in a dead-letter queue; else null
  * @param messages good messages in wire form, from position 0
+ * @param firstOffset of the first in its stream; 0 in other forms
  */
 record DeliveredRun(
         long generation,
@@ -21,10 +22,19 @@ record DeliveredRun(
         long timestampMs,
         long settledFrames,
         @Nullable DeadLetter deadLetter,
-        ByteBuffer messages) {
+        ByteBuffer messages,
+        long firstOffset) {
     /** The first of its messages. */
     DeliveredRun first(int good) {
         return new DeliveredRun(
-                generation, firstTag, good, deliveryCount, timestampMs, settledFrames, deadLetter, messages);
+                generation,
+                firstTag,
+                good,
+                deliveryCount,
+                timestampMs,
+                settledFrames,
+                deadLetter,
+                messages,
+                firstOffset);
     }
 }

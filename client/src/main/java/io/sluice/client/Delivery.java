@@ -99,6 +99,11 @@ public final class Delivery {
         return run.deadLetter();
     }
 
+    /** Its place in a stream, from 1 on; 0 in a queue of another form. */
+    public long offset() {
+        return run.firstOffset() == 0 ? 0 : run.firstOffset() + tag - run.firstTag();
+    }
+
     /** Number of this delivery to its consumer. */
     public long tag() {
         return tag;
@@ -193,7 +198,8 @@ public final class Delivery {
                         run.timestampMs(),
                         run.settledFrames(),
                         run.deadLetter(),
-                        message));
+                        message,
+                        offset()));
     }
 
     private ByteBuffer messages() {

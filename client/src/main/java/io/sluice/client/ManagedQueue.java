@@ -2,6 +2,7 @@ package io.sluice.client;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Names;
+import io.sluice.protocol.StartPosition;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
@@ -149,6 +150,11 @@ public final class ManagedQueue {
     /** The same for one subscription of a topic. */
     public void setPaused(String subscription, boolean paused) {
         requests.send("PATCH", pathOf(subscription), new JsonObject().put("paused", paused));
+    }
+
+    /** Moves a subscription of a stream. Its consumers stay, and their acks of earlier deliveries have no effect. */
+    public void seek(String subscription, StartPosition to) {
+        requests.send("POST", pathOf(subscription) + "/seek", new JsonObject().put("to", to.toString()));
     }
 
     private String pathOf(String subscription) {

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param timestampMs when it was published, by the server's clock
  * @param firstDeliveredMs when a receiver got it for the first time
  * @param deadLetter why it is in a dead-letter queue, null in others
+ * @param offset its place in a stream, from 1 on; 0 in a queue of another form
  */
 public record ReceivedMessage(
         byte[] body,
@@ -22,4 +23,18 @@ public record ReceivedMessage(
         long timestampMs,
         long firstDeliveredMs,
         @Nullable DeadLetter deadLetter,
-        Receipt receipt) {}
+        Receipt receipt,
+        long offset) {
+    /** Of a queue that is no stream. */
+    public ReceivedMessage(
+            byte[] body,
+            String key,
+            Map<String, String> headers,
+            int deliveryCount,
+            long timestampMs,
+            long firstDeliveredMs,
+            @Nullable DeadLetter deadLetter,
+            Receipt receipt) {
+        this(body, key, headers, deliveryCount, timestampMs, firstDeliveredMs, deadLetter, receipt, 0);
+    }
+}

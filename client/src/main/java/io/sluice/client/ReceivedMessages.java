@@ -50,7 +50,8 @@ final class ReceivedMessages {
                 item.publishedMs(),
                 item.firstDeliveredMs(),
                 item.deadLetter(),
-                new Receipt(receipts, item.receipt()));
+                new Receipt(receipts, item.receipt()),
+                item.offset());
     }
 
     private byte[] body(ByteBuffer message, int at) {

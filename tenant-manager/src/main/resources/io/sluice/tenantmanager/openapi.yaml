@@ -727,6 +727,27 @@ paths:
           $ref: "#/components/responses/SubscriptionPurged"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/queues/{queue}/subscriptions/{subscription}/seek:
+    post:
+      operationId: seekSubscription
+      x-permission: manage
+      summary: Move a subscription of a stream, and forget what its consumers have
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Queue"
+        - $ref: "#/components/parameters/Subscription"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/Seek"
+      responses:
+        "200":
+          $ref: "#/components/responses/SubscriptionMoved"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/plans:
     get:
       operationId: listPlans
@@ -1294,6 +1315,12 @@ components:
         application/json:
           schema:
             $ref: "#/components/schemas/SubscriptionPatched"
+    SubscriptionMoved:
+      description: The subscription reads on from there.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/SubscriptionMoved"
     SubscriptionPurged:
       description: It is purged.
       content:
@@ -2875,6 +2902,26 @@ components:
           $ref: "#/components/schemas/Name"
         deleted:
           const: true
+    Seek:
+      type: object
+      additionalProperties: false
+      required: [to]
+      properties:
+        to:
+          type: string
+          minLength: 1
+          description: One of `earliest`, `latest`, an offset, or a time such as `2026-01-31T08:00:00Z`.
+    SubscriptionMoved:
+      type: object
+      required: [queue, subscription, to]
+      properties:
+        queue:
+          type: string
+          description: As `group/queue`.
+        subscription:
+          $ref: "#/components/schemas/Name"
+        to:
+          type: string
     SubscriptionPatch:
       type: object
       additionalProperties: false

@@ -110,6 +110,9 @@ final class JsonFrames {
                     .put("settled", deliver.settledFrames())
                     .put("queue", queue)
                     .put("timestampMs", deliver.timestampMs());
+            if (deliver.firstOffset() != 0) {
+                json.put("offset", deliver.firstOffset() + i);
+            }
             if (deliver.deadLetter() != null) {
                 json.put("deadLetter", deadLetter(deliver.deadLetter()));
             }
@@ -127,6 +130,9 @@ final class JsonFrames {
                     .put("deliveryCount", item.deliveryCount())
                     .put("timestampMs", item.publishedMs())
                     .put("firstDeliveredMs", item.firstDeliveredMs());
+            if (item.offset() != 0) {
+                json.put("offset", item.offset());
+            }
             if (item.deadLetter() != null) {
                 json.put("deadLetter", deadLetter(item.deadLetter()));
             }

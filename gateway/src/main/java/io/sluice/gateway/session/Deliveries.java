@@ -150,7 +150,8 @@ final class Deliveries {
                 next.timestampMs(),
                 next.settledFrames(),
                 next.deadLetter(),
-                next.messages()));
+                next.messages(),
+                next.firstOffset()));
     }
 
     /**

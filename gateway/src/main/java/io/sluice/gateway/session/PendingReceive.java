@@ -137,7 +137,8 @@ final class PendingReceive implements PullReceive.Client {
                         run.timestampMs(),
                         part.firstDeliveredMs(),
                         run.deadLetter(),
-                        messages.slice(at, size)));
+                        messages.slice(at, size),
+                        run.offsetOf(tag)));
                 at += size;
             }
         }

@@ -42,6 +42,7 @@ final class Runs {
                 run.timestampMs(),
                 run.settledFrames(),
                 run.deadLetter(),
-                messages);
+                messages,
+                run.offsetOf(firstTag));
     }
 }

@@ -87,6 +87,11 @@ final class BodyReader {
         return value;
     }
 
+    /** A field at the end that older peers do not send; 0 without it. */
+    long optional64(String field) {
+        return end - at < Long.BYTES ? 0 : i64(field);
+    }
+
     long i64(String field) {
         return take(field, 8) ? in.getLong(at - 8) : 0;
     }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param settledFrames number of the consumer's last ACK or NACK frame that was applied when they were given out: in a
  *     queue with order by key, a later NACK may have taken them back
  * @param deadLetter where they come from, in a dead-letter queue; else null
+ * @param firstOffset of the first in its stream; 0 in other forms. On the wire it follows the messages, unless it is 0
  */
 public record Deliver(
         int handle,
@@ -23,12 +24,31 @@ public record Deliver(
         long timestampMs,
         long settledFrames,
         @Nullable DeadLetter deadLetter,
-        ByteBuffer messages)
+        ByteBuffer messages,
+        long firstOffset)
         implements Carrier {
+    /** Of a queue that is no stream. */
+    public Deliver(
+            int handle,
+            long firstTag,
+            int count,
+            int deliveryCount,
+            long timestampMs,
+            long settledFrames,
+            @Nullable DeadLetter deadLetter,
+            ByteBuffer messages) {
+        this(handle, firstTag, count, deliveryCount, timestampMs, settledFrames, deadLetter, messages, 0);
+    }
+
     /** @deprecated Name {@code settledFrames} and {@code deadLetter} too. */
     @Deprecated
     public Deliver(int handle, long firstTag, int count, int deliveryCount, long timestampMs, ByteBuffer messages) {
         this(handle, firstTag, count, deliveryCount, timestampMs, 0, null, messages);
+    }
+
+    /** Offset of the message with that tag; 0 outside a stream. */
+    public long offsetOf(long tag) {
+        return firstOffset == 0 ? 0 : firstOffset + tag - firstTag;
     }
 
     static Frame read(BodyReader in) {
@@ -44,7 +64,9 @@ public record Deliver(
             in.fail("count is " + count + ", but there are only " + bytes + " bytes of messages");
         }
         ByteBuffer messages = in.view("messages", bytes);
-        return new Deliver(handle, firstTag, count, deliveryCount, timestampMs, settledFrames, deadLetter, messages);
+        long firstOffset = in.optional64("firstOffset");
+        return new Deliver(
+                handle, firstTag, count, deliveryCount, timestampMs, settledFrames, deadLetter, messages, firstOffset);
     }
 
     @Override

@@ -11,16 +11,21 @@ public final class FrameEncoder {
 
     /** Appends the whole frame. */
     public static void encode(Frame frame, ByteBuf out) {
+        int start = out.writerIndex();
         encodeHead(frame, out);
         if (frame instanceof Carrier carrier) {
             out.writeBytes(carrier.messages().duplicate());
+        }
+        if (frame instanceof Deliver deliver && deliver.firstOffset() != 0) {
+            out.writeLong(deliver.firstOffset());
+            out.setInt(start, out.getInt(start) + Long.BYTES);
         }
     }
 
     /**
      * Appends the frame without its messages, though the length counts them: the caller sends
      * {@link Carrier#messages()} right after, without a copy. The same as {@link #encode} for a frame that carries
-     * none.
+     * none. The offset of a {@link Deliver} is left out.
      */
     public static void encodeHead(Frame frame, ByteBuf out) {
         int start = out.writerIndex();

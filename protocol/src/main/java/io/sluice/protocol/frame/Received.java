@@ -20,6 +20,7 @@ public record Received(int requestId, List<Item> items) implements Frame {
      * @param deliveryCount 1 for the first delivery
      * @param firstDeliveredMs when it was first delivered to any client
      * @param deadLetter where it comes from, in a dead-letter queue; else null
+     * @param offset in its stream; 0 in other forms. On the wire the offsets follow the list, unless all are 0
      * @param message its encoding, as in {@link Deliver}; must not be moved: duplicate it
      */
     public record Item(
@@ -28,7 +29,23 @@ public record Received(int requestId, List<Item> items) implements Frame {
             long publishedMs,
             long firstDeliveredMs,
             @Nullable DeadLetter deadLetter,
-            ByteBuffer message) {}
+            ByteBuffer message,
+            long offset) {
+        /** Of a queue that is no stream. */
+        public Item(
+                byte[] receipt,
+                int deliveryCount,
+                long publishedMs,
+                long firstDeliveredMs,
+                @Nullable DeadLetter deadLetter,
+                ByteBuffer message) {
+            this(receipt, deliveryCount, publishedMs, firstDeliveredMs, deadLetter, message, 0);
+        }
+
+        private Item at(long newOffset) {
+            return new Item(receipt, deliveryCount, publishedMs, firstDeliveredMs, deadLetter, message, newOffset);
+        }
+    }
 
     static Frame read(BodyReader in) {
         int requestId = in.u32("requestId");
@@ -43,6 +60,7 @@ public record Received(int requestId, List<Item> items) implements Frame {
                     DeadLetterField.read(in),
                     in.message()));
         }
+        items.replaceAll(item -> item.at(in.optional64("offset")));
         return new Received(requestId, List.copyOf(items));
     }
 
@@ -59,6 +77,9 @@ public record Received(int requestId, List<Item> items) implements Frame {
             out.writeInt(item.deliveryCount()).writeLong(item.publishedMs()).writeLong(item.firstDeliveredMs());
             DeadLetterField.write(item.deadLetter(), out);
             out.writeBytes(item.message().duplicate());
+        }
+        if (items.stream().anyMatch(item -> item.offset() != 0)) {
+            items.forEach(item -> out.writeLong(item.offset()));
         }
     }
 }

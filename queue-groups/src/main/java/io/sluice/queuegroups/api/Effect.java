@@ -26,6 +26,7 @@ public sealed interface Effect
      * @param bytes size of the messages in wire form, for accounting: exact for whole runs, else a share of the run's
      *     bytes
      * @param deadLetter where they come from, in a dead-letter queue; else null
+     * @param firstOffset of the first in its stream; 0 in other forms
      */
     record Deliver(
             long sender,
@@ -40,8 +41,41 @@ public sealed interface Effect
             int firstOrdinal,
             long settledFrames,
             long bytes,
-            @Nullable DeadLetter deadLetter)
-            implements Effect {}
+            @Nullable DeadLetter deadLetter,
+            long firstOffset)
+            implements Effect {
+        /** Of a queue that is no stream. */
+        public Deliver(
+                long sender,
+                int epoch,
+                long previousTag,
+                long firstTag,
+                int count,
+                int deliveryCount,
+                long queueId,
+                long timestampMs,
+                long index,
+                int firstOrdinal,
+                long settledFrames,
+                long bytes,
+                @Nullable DeadLetter deadLetter) {
+            this(
+                    sender,
+                    epoch,
+                    previousTag,
+                    firstTag,
+                    count,
+                    deliveryCount,
+                    queueId,
+                    timestampMs,
+                    index,
+                    firstOrdinal,
+                    settledFrames,
+                    bytes,
+                    deadLetter,
+                    0);
+        }
+    }
 
     /**
      * The consumer's settlements up to {@code settledFrames} are applied.

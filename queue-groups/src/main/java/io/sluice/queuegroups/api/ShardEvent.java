@@ -58,6 +58,7 @@ public sealed interface ShardEvent extends Effect {
      * @param settledFrames number of the consumer's last settlement that was applied when this was made; messages that
      *     a later one returned may be among these
      * @param deadLetter where they come from, in a dead-letter queue; else null
+     * @param firstOffset of the first in its stream; 0 in other forms
      * @param messages the messages in wire form, one after the other, exactly as published
      */
     record Delivered(
@@ -71,8 +72,42 @@ public sealed interface ShardEvent extends Effect {
             long timestampMs,
             long settledFrames,
             @Nullable DeadLetter deadLetter,
-            ByteBuffer messages)
-            implements ShardEvent {}
+            ByteBuffer messages,
+            long firstOffset)
+            implements ShardEvent {
+        /** Of a queue that is no stream. */
+        public Delivered(
+                long sender,
+                int epoch,
+                long previousTag,
+                long firstTag,
+                int count,
+                int deliveryCount,
+                long queueId,
+                long timestampMs,
+                long settledFrames,
+                @Nullable DeadLetter deadLetter,
+                ByteBuffer messages) {
+            this(
+                    sender,
+                    epoch,
+                    previousTag,
+                    firstTag,
+                    count,
+                    deliveryCount,
+                    queueId,
+                    timestampMs,
+                    settledFrames,
+                    deadLetter,
+                    messages,
+                    0);
+        }
+
+        /** Offset of the message with that tag; 0 outside a stream. */
+        public long offsetOf(long tag) {
+            return firstOffset == 0 ? 0 : firstOffset + tag - firstTag;
+        }
+    }
 
     /** This consumer's settlements up to {@code settledFrames} are applied. */
     record Settled(long sender, int epoch, long settledFrames) implements ShardEvent {}

@@ -80,6 +80,7 @@ public final class AdminRoutes {
         handlers.put("deleteSubscription", subscriptions::delete);
         handlers.put("patchSubscription", subscriptions::patch);
         handlers.put("purgeSubscription", subscriptions::purge);
+        handlers.put("seekSubscription", subscriptions::seek);
         addRedrives(handlers, new RedriveHandlers(control.state(), new Redrives(requests, shards)));
         handlers.put("listAllQueues", new QueueList(control.state(), admission, shards)::list);
         addOperator(handlers, operator, new NodeHandlers(control.state(), changes, cluster));

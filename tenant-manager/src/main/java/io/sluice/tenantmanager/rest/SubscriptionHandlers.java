@@ -1,13 +1,19 @@
 package io.sluice.tenantmanager.rest;
 
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.StartPosition;
 import io.sluice.queuegroups.api.SubscriptionStats;
+import io.sluice.queuegroups.api.command.SeekCommand;
 import io.sluice.tenantmanager.control.ControlCommand;
+import io.sluice.tenantmanager.control.ControlResult.Reason;
 import io.sluice.tenantmanager.control.ControlResult.Refused;
 import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Subscriptions of a topic. They are made by consumers, or with their queue. */
 final class SubscriptionHandlers {
@@ -95,6 +101,63 @@ final class SubscriptionHandlers {
                                     .put("subscription", name)
                                     .put("paused", paused));
                 });
+    }
+
+    void seek(Request request) {
+        Refused refused = request.requester().refuse(request.path("group"), request.path("queue"));
+        if (refused != null) {
+            request.refuse(Problem.of(refused));
+            return;
+        }
+        QueuePath at = QueuePath.find(state, request);
+        StartPosition to = at == null ? null : target(request, at);
+        if (at == null || to == null) {
+            return;
+        }
+        String name = request.path("subscription");
+        shards.seek(
+                        at.group().shard(),
+                        at.tenant().id(),
+                        at.group().id(),
+                        new SeekCommand(at.queue().id(), name, to))
+                .timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                .onFailure(failure -> at.shardFailed(request, failure))
+                .onSuccess(failed -> {
+                    if (failed.isPresent()) {
+                        String why = failed.get().message();
+                        request.refuse(
+                                failed.get().code() == ErrorCode.NOT_FOUND
+                                        ? Problem.notFound(why)
+                                        : invalidTarget(why));
+                        return;
+                    }
+                    changes.note(
+                            request,
+                            "seek subscription",
+                            at.tenant().name() + ":" + at.address() + "/" + name,
+                            "to " + to);
+                    request.answer(
+                            200, JsonObject.of("queue", at.address(), "subscription", name, "to", to.toString()));
+                });
+    }
+
+    /** Null where the request was refused. */
+    private static @Nullable StartPosition target(Request request, QueuePath at) {
+        if (at.queue().form() != GroupForm.STREAM) {
+            request.refuse(invalidTarget("queue " + at.address() + " has form '"
+                    + at.queue().form() + "': only a subscription of a stream can seek"));
+            return null;
+        }
+        try {
+            return StartPosition.parse(request.body().getString("to"));
+        } catch (IllegalArgumentException e) {
+            request.refuse(invalidTarget(String.valueOf(e.getMessage())));
+            return null;
+        }
+    }
+
+    private static Problem invalidTarget(String why) {
+        return Problem.of(new Refused(Reason.INVALID, "to", why));
     }
 
     void purge(Request request) {

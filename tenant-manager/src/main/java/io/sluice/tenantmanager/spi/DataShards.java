@@ -6,15 +6,18 @@ import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports.Report;
+import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.PickMessagesCommand;
 import io.sluice.queuegroups.api.command.RedriveCommand;
+import io.sluice.queuegroups.api.command.SeekCommand;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * What the tenant manager asks of the data shards; `app` implements it on the shard router. Futures fail with a cause
@@ -78,4 +81,11 @@ public interface DataShards {
 
     /** Messages of a queue for somebody who only looks: nothing is given out, counted or changed. */
     Future<PeekedMessages> peek(int shard, Peek peek);
+
+    /**
+     * Moves a subscription of a stream.
+     *
+     * @return the shard's refusal, if there is one
+     */
+    Future<Optional<ShardEvent.Failed>> seek(int shard, long tenantId, long groupId, SeekCommand seek);
 }

@@ -19,11 +19,13 @@ import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports.Report;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.RedriveStatus;
+import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.PickMessagesCommand;
 import io.sluice.queuegroups.api.command.RedriveCommand;
+import io.sluice.queuegroups.api.command.SeekCommand;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -32,6 +34,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -275,5 +278,10 @@ public final class RecordingShards implements DataShards {
         ByteBuffer shown = peek.content() ? content.nioBuffer() : ByteBuffer.allocate(0);
         return Future.succeededFuture(new PeekedMessages(
                 List.of(new InspectedMessage(7, 2, 1, 1_000, 0, shown.remaining(), DEAD_LETTER, shown)), 7));
+    }
+
+    @Override
+    public Future<Optional<ShardEvent.Failed>> seek(int shard, long tenantId, long groupId, SeekCommand seek) {
+        return Future.succeededFuture(Optional.empty());
     }
 }

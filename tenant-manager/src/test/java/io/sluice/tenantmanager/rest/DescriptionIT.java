@@ -71,6 +71,8 @@ class DescriptionIT {
             "GET " + QUEUES + "/events/subscriptions?limit=1",
             "PATCH " + QUEUES + "/events/subscriptions/billing {'paused':true}",
             "POST " + QUEUES + "/events/subscriptions/billing/purge",
+            "PUT " + QUEUES + "/history {'form':'stream','maxAgeMs':60000}",
+            "POST " + QUEUES + "/history/subscriptions/billing/seek {'to':'earliest'}",
             "DELETE " + QUEUES + "/events/subscriptions/billing",
             "POST /tenants/acme/groups/orders/move {'shard':3}",
             "DELETE /tenants/acme/groups/orders",

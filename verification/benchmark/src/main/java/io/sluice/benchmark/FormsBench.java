@@ -28,6 +28,8 @@ final class FormsBench implements Callable<Integer> {
         FAN_OUT_SINGLY,
         WIDE_FAN_OUT,
         IDLE_SUBSCRIPTIONS,
+        REPLAY,
+        REPLAY_SINGLY,
         FAIR_TURNS;
 
         @Override
@@ -44,6 +46,8 @@ final class FormsBench implements Callable<Integer> {
                 case FAN_OUT_SINGLY -> new FanOut(10, true);
                 case WIDE_FAN_OUT -> new FanOut(10_000, false);
                 case IDLE_SUBSCRIPTIONS -> new IdleSubscriptions();
+                case REPLAY -> new StreamReplay(1_000_000, false);
+                case REPLAY_SINGLY -> new StreamReplay(200_000, true);
                 case FAIR_TURNS -> new FairTurns();
             };
             Medians medians = new Medians(kind.toString());

@@ -77,7 +77,8 @@ final class CheckedOutMessages {
                         run.ordinal(),
                         subscriber.settledFrames(),
                         run.bytes(),
-                        deadLetters.describe(run)));
+                        deadLetters.describe(run),
+                        holdings.definition().isStream() ? run.position() : 0));
     }
 
     /** Sends again what lies above the tag, under the same tags. */

@@ -5,6 +5,7 @@ import io.sluice.queuegroups.shard.dispatch.Bodies.EntryContent;
 import it.unimi.dsi.fastutil.longs.Long2ObjectRBTreeMap;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,9 @@ final class BlockedDeliveries {
      * could otherwise pile up.
      */
     static final int MOST_CONSUMERS = 32_768;
+
+    /** Entries of a stream that one read takes beside its first. */
+    private static final int MOST_FOLLOWING = 63;
 
     private final QueueGroupVerticle verticle;
     private final Bodies bodies;
@@ -130,8 +134,11 @@ final class BlockedDeliveries {
             if (deliveries.isEmpty()) {
                 end();
             } else if (window.mayRead()) {
-                bodies.read(first(), verticle, window);
-                readAhead();
+                List<Effect.Deliver> following = smallFollowing();
+                bodies.read(first(), following, verticle, window);
+                if (following.isEmpty()) {
+                    readAhead();
+                }
             } else {
                 window.await(this);
             }
@@ -139,6 +146,24 @@ final class BlockedDeliveries {
 
         private void deliverFirst(EntryContent content) {
             verticle.deliver(consumer.origin(), deliveries.remove(deliveries.firstLongKey()), content, window);
+        }
+
+        /** A replay of small entries would spend its time on passing reads between threads, so one read takes many. */
+        private List<Effect.Deliver> smallFollowing() {
+            List<Effect.Deliver> following = new ArrayList<>();
+            long index = first().index();
+            long bytes = 0;
+            for (Effect.Deliver deliver : deliveries.values()) {
+                bytes += deliver.bytes();
+                if (deliver.firstOffset() == 0 || bytes > Bodies.BATCH_BYTES || following.size() == MOST_FOLLOWING) {
+                    break;
+                }
+                if (deliver.index() != index && bodies.inMemory(deliver.index()) == null) {
+                    following.add(deliver);
+                }
+                index = deliver.index();
+            }
+            return following.size() < DeliveryWindow.MOST_READS ? List.of() : following;
         }
 
         private void readAhead() {
@@ -152,7 +177,7 @@ final class BlockedDeliveries {
                     index = deliver.index();
                     entriesLeft--;
                     if (bodies.inMemory(index) == null) {
-                        bodies.read(deliver, verticle, window);
+                        bodies.read(deliver, List.of(), verticle, window);
                     }
                 }
             }

@@ -7,7 +7,9 @@ import it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -24,21 +26,29 @@ public final class Bodies {
      */
     private static final int COPY_BELOW_SHARE = 2;
 
+    /** One read takes no further entry once it has so many bytes. */
+    static final int BATCH_BYTES = 64 << 10;
+
     private final LogReader reader;
     private final BodyReaders readers;
     private final EntryCache cache;
+    /** Entries from disk have their own, so that a replay does not evict those of live traffic. */
+    private final EntryCache diskCache;
+
     private final Long2ObjectOpenHashMap<List<QueueGroupVerticle>> waiting = new Long2ObjectOpenHashMap<>();
 
     public Bodies(LogReader reader, BodyReaders readers, long cacheBytes) {
         this.reader = reader;
         this.readers = readers;
         this.cache = new EntryCache(cacheBytes);
+        this.diskCache = new EntryCache(cacheBytes);
     }
 
     /** The entry if it is in memory, else null. */
     @Nullable
     EntryContent inMemory(long index) {
         EntryContent content = cache.get(index);
+        content = content == null ? diskCache.get(index) : content;
         if (content == null) {
             ByteBuffer entry = reader.cached(index);
             if (entry != null) {
@@ -52,8 +62,14 @@ public final class Bodies {
     /**
      * Reads the delivery's entry from disk, and tells the verticle by {@link QueueGroupVerticle#entryArrived}. If the
      * entry is being read already, the verticle joins that read. It counts against the window that asked first.
+     *
+     * @param following deliveries whose entries the same read puts into the cache, up to {@link #BATCH_BYTES}
      */
-    void read(Effect.Deliver deliver, QueueGroupVerticle verticle, DeliveryWindow window) {
+    void read(
+            Effect.Deliver deliver,
+            List<Effect.Deliver> following,
+            QueueGroupVerticle verticle,
+            DeliveryWindow window) {
         long index = deliver.index();
         List<QueueGroupVerticle> waiters = waiting.get(index);
         if (waiters != null) {
@@ -67,25 +83,53 @@ public final class Bodies {
         waiting.put(index, waiters);
         verticle.figures().bodyRead();
         window.readBegan();
+        long bytes = deliver.bytes()
+                + following.stream()
+                        .mapToLong(next -> BodyReaders.READ_BYTES + next.bytes())
+                        .sum();
         readers.submit(
-                new BodyReaders.Job(verticle.tenantId(), deliver.bytes(), () -> readNow(index, verticle, window)));
+                new BodyReaders.Job(verticle.tenantId(), bytes, () -> readNow(index, following, verticle, window)));
     }
 
-    private void readNow(long index, QueueGroupVerticle verticle, DeliveryWindow window) {
+    private void readNow(
+            long index, List<Effect.Deliver> following, QueueGroupVerticle verticle, DeliveryWindow window) {
         boolean counted = readers.awaitRoom();
         Runnable taken = counted ? readers::taken : () -> {};
         try {
             EntryContent content = EntryContent.of(reader.read(index));
-            verticle.onContext(() -> arrived(index, content, null, window), taken);
+            Map<Long, EntryContent> ahead = readAhead(following, BATCH_BYTES - content.sizeBytes());
+            verticle.onContext(
+                    () -> {
+                        ahead.forEach(diskCache::put);
+                        arrived(index, content, null, window);
+                    },
+                    taken);
         } catch (IOException | RuntimeException e) {
             verticle.onContext(() -> arrived(index, null, e, window), taken);
         }
     }
 
+    private Map<Long, EntryContent> readAhead(List<Effect.Deliver> following, int mostBytes) {
+        Map<Long, EntryContent> read = new LinkedHashMap<>();
+        int leftBytes = mostBytes;
+        for (int i = 0; i < following.size() && leftBytes > 0; i++) {
+            long index = following.get(i).index();
+            try {
+                EntryContent content = EntryContent.of(reader.read(index));
+                read.put(index, content);
+                leftBytes -= content.sizeBytes();
+            } catch (IOException | IllegalArgumentException e) {
+                // The entry is read again when its delivery is next, and a failure is reported then.
+                break;
+            }
+        }
+        return read;
+    }
+
     private void arrived(
             long index, @Nullable EntryContent content, @Nullable Exception failure, DeliveryWindow window) {
         if (content != null) {
-            cache.put(index, content);
+            diskCache.put(index, content);
         }
         try {
             Objects.requireNonNull(waiting.remove(index))

@@ -30,7 +30,7 @@ public final class BodyReaders implements AutoCloseable {
     private static final long LONGEST_WAIT_MS = 1_000;
 
     /** What a read counts beside the bytes that are wanted of it. */
-    private static final int READ_BYTES = 4_096;
+    static final int READ_BYTES = 4_096;
 
     /** To read, check and pass on a byte. Not measured, since a slow disk must not lengthen pauses. */
     private static final int WORK_NS_PER_BYTE = 1;

@@ -165,7 +165,8 @@ public final class QueueGroupVerticle extends VerticleBase {
                         deliver.timestampMs(),
                         deliver.settledFrames(),
                         deliver.deadLetter(),
-                        messages));
+                        messages,
+                        deliver.firstOffset()));
     }
 
     /** Bodies cannot be had: the consumer is closed here and in the log. */
