@@ -77,6 +77,8 @@ export interface ConsumeOptions {
   where?: string;
   /** Where a new subscription begins. A number is an offset. */
   start?: "earliest" | "latest" | number | Date;
+  /** Of a stream: move the subscription to `start` also if it exists. */
+  seek?: boolean;
   /** The server deletes the durable subscription once nobody has used it for so long. */
   expireAfterMs?: number;
   /** Be the only consumer of the subscription, or fail with `ALREADY_EXISTS`. */
@@ -105,6 +107,8 @@ export interface Message {
   readonly timestampMs: number;
   /** 1 the first time. More says that the message may have been handled before. */
   readonly deliveryCount: number;
+  /** In a stream: its place there, from 1 on. */
+  readonly offset?: number;
   /** In a dead-letter queue: where it came from, and why. */
   readonly deadLetter?: DeadLetter;
   readonly text: string;

@@ -741,6 +741,8 @@ class Consumer {
 
   accepted({ consumer, consumerId, orderByKey }) {
     Object.assign(this, { handle: consumer, consumerId, orderByKey, wasAccepted: true, failures: 0, toldCount: 0 });
+    // Subscribing again after a failure must not move the subscription a second time.
+    delete this.of.seek;
     this.client.consumersByHandle.set(consumer, this);
     this.returnedKeys.clear();
     this.kept.forEach((decision) => this.tell(decision));
@@ -957,8 +959,8 @@ class Message {
   #settle;
 
   constructor(fields, settle) {
-    const { queue, key, headers = {}, priority, timestampMs, deliveryCount, deadLetter } = fields;
-    Object.assign(this, { queue, key, headers, priority, timestampMs, deliveryCount, deadLetter });
+    const { queue, key, headers = {}, priority, timestampMs, deliveryCount, deadLetter, offset } = fields;
+    Object.assign(this, { queue, key, headers, priority, timestampMs, deliveryCount, deadLetter, offset });
     this.#fields = fields;
     this.#settle = settle;
   }
@@ -1075,6 +1077,6 @@ function decompress(from, size) {
 }
 
 /** A `start` that is a Date becomes its ISO text in JSON. */
-function subscriptionOptions({ where, start, expireAfterMs, exclusive }) {
-  return { where, start, expireAfterMs, exclusive };
+function subscriptionOptions({ where, start, seek, expireAfterMs, exclusive }) {
+  return { where, start, seek, expireAfterMs, exclusive };
 }

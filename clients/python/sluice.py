@@ -253,6 +253,7 @@ class Client:
         durable: bool = False,
         where: str = "",
         start: str | int | datetime = "",
+        seek: bool = False,
         expire_after_ms: int = 0,
         exclusive: bool = False,
     ) -> Consumer:
@@ -268,6 +269,7 @@ class Client:
         :param durable: of a topic: the subscription keeps messages also while it has no consumer
         :param where: only messages that match this selector, as ``region = 'eu' AND total > 100``
         :param start: where a new subscription begins: "earliest", "latest", an offset or a time
+        :param seek: of a stream: move the subscription to `start` also if it exists
         :param expire_after_ms: the server deletes the durable subscription once nobody has used it for so long
         :param exclusive: be the only consumer of the subscription, or fail with ALREADY_EXISTS
         """
@@ -277,6 +279,7 @@ class Client:
         of = {"subscription": subscription, "filter": filter, "durable": durable}
         place = start.astimezone().isoformat() if isinstance(start, datetime) else str(start)
         of.update(self._supported(where=where, start=place, expireAfterMs=expire_after_ms, exclusive=exclusive))
+        of.update(self._supported(seek=seek))
         consumer = Consumer(self, self._last_consumer, queue, handler, prefetch, concurrency, of)
         self._consumers[self._last_consumer] = consumer
         consumer._connected()
@@ -887,6 +890,8 @@ class Consumer:
         self._handle = answer["consumer"]
         self._consumer_id = answer["consumerId"]
         self._order_by_key = answer["orderByKey"]
+        # Subscribing again after a failure must not move the subscription a second time.
+        self._of.pop("seek", None)
         self._was_accepted = True
         self._failures = 0
         self._told_count = 0
@@ -1077,6 +1082,8 @@ class Message:
         self.delivery_count: int = fields["deliveryCount"]
         # In a dead-letter queue: where it came from and why, as docs/PROTOCOL.md names it.
         self.dead_letter: dict | None = fields.get("deadLetter")
+        # In a stream: its place there, from 1 on.
+        self.offset: int | None = fields.get("offset")
         self._fields = fields
         self._consumer = consumer
         self._generation = consumer._generation

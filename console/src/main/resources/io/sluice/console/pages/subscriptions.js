@@ -8,20 +8,22 @@ import * as ui from "../ui.js";
 
 /** @param definition of the queue */
 export function subscriptions(tenant, group, definition) {
-  if (definition?.form !== "topic") return nothing;
+  if (!definition || definition.form === "work") return nothing;
   const queue = `tenants/${tenant}/groups/${group}/queues/${definition.name}`;
   const path = `${queue}/subscriptions`;
   const declared = definition.subscriptions ?? {};
+  const isStream = definition.form === "stream";
   const columns = [
     ["Subscription", ({ name }) => name],
     ["Filter", ({ filter }) => html`<code>${filter}</code>`, "wide"],
     ["Consumers", consumers, "number"],
+    ...(isStream ? [["Offset", ({ offset }) => offset, "number"]] : []),
     ["Behind", ({ lag }) => count(lag), "number"],
     ["Oldest", ({ lag, oldestAgeMs }) => (lag ? duration(oldestAgeMs) : "–"), "number"],
     ["Unacked", ({ unacked }) => count(unacked), "number wide"],
     ["Missed", missed, "number"],
     ...(mayWith("manage", `${group}/${definition.name}`)
-      ? [["", (one) => actions(queue, one, one.name in declared)]]
+      ? [["", (one) => html`${isStream ? seek(queue, one) : nothing} ${actions(queue, one, one.name in declared)}`]]
       : []),
   ];
   return html`${ui.trouble("subscription")}
@@ -33,6 +35,19 @@ const consumers = ({ consumers: number, lag }) =>
   number === 0 && lag > 0 ? html`<strong class="warn">none</strong>` : count(number);
 
 const missed = ({ missed: number }) => (number > 0 ? html`<strong class="warn">${count(number)}</strong>` : "–");
+
+function seek(queue, { name }) {
+  const ask = ui.act("subscription", async () => {
+    let to = "earliest";
+    const text = html`<p>It forgets what its consumers have, and reads on from there.</p>
+      <label>earliest, latest, an offset, or a time such as 2026-01-31T08:00:00Z
+        <input name="to" value=${to} required @input=${(event) => (to = event.target.value.trim())}></label>`;
+    if (!(await ui.confirm({ title: `Move ${name}?`, action: "Seek", text }))) return;
+    await call("POST", `${queue}/subscriptions/${name}/seek`, { to });
+    await reload(queue);
+  });
+  return html`<button class="quiet" @click=${ask}>Seek…</button>`;
+}
 
 /** One that is declared with its topic would come back. */
 function actions(queue, { name, lag }, isDeclared) {
