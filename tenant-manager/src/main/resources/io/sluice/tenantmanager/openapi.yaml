@@ -2458,6 +2458,9 @@ components:
           type: object
           additionalProperties:
             type: integer
+        unsorted:
+          description: Ready messages that are not in their lanes yet, after a change of `fairBy` or `priority`.
+          type: integer
         lanes:
           description: Where messages take turns, the lanes whose oldest message waits longest. `position` finds it
             among the messages.

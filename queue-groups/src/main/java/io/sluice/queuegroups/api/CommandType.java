@@ -47,6 +47,7 @@ public enum CommandType {
     STATE_HASH(35),
     SET_LIMITS(36),
     FAN_OUT(37),
+    SORT_LANES(45, 3),
     FORWARD(42, 3),
     FORWARDED(43, 3),
     /** A group's way to another shard: the first two at the shard it leaves, the others at the one it comes to. */

@@ -1,6 +1,8 @@
 package io.sluice.queuegroups.api;
 
 import io.sluice.protocol.DeadLetter;
+import io.sluice.queuegroups.api.command.MessageRange;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +12,13 @@ import org.jspecify.annotations.Nullable;
  * <p>{@code sender} is the number that the origin gave to the producer, consumer or request.
  */
 public sealed interface Effect
-        permits ShardEvent, Effect.Deliver, Effect.Settled, Effect.Redriven, Effect.OutboxOpened, Effect.QueueDeleted {
+        permits ShardEvent,
+                Effect.Deliver,
+                Effect.Settled,
+                Effect.Redriven,
+                Effect.OutboxOpened,
+                Effect.QueueDeleted,
+                Effect.LanesWanted {
     long sender();
 
     /**
@@ -97,6 +105,16 @@ public sealed interface Effect
 
     /** An outbox got its first messages: for the forwarder of the node that leads. */
     record OutboxOpened(OutboxId id) implements Effect {
+        @Override
+        public long sender() {
+            return 0;
+        }
+    }
+
+    /** The leader is to read these messages, given by their positions, and to log their lanes. */
+    record LanesWanted(
+            long tenantId, long queueId, long controlIndex, String fairBy, SortedMap<Long, MessageRange> messages)
+            implements Effect {
         @Override
         public long sender() {
             return 0;

@@ -39,6 +39,7 @@ import io.sluice.queuegroups.api.command.SetPrefetchCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SettleReceiptsCommand;
 import io.sluice.queuegroups.api.command.SkipSequencesCommand;
+import io.sluice.queuegroups.api.command.SortLanesCommand;
 import io.sluice.queuegroups.api.command.StateHashCommand;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
 import io.sluice.queuegroups.api.command.UnsubscribeCommand;
@@ -128,6 +129,7 @@ public final class CommandCheck {
             case RECEIVE -> ReceiveCommand.read(in);
             case SETTLE_RECEIPTS -> SettleReceiptsCommand.read(in);
             case TICK -> checkEmpty(in);
+            case SORT_LANES -> SortLanesCommand.read(in);
             case RELOCATE -> checkRelocate(RelocateCommand.read(in));
             case RAISE_VERSION -> RaiseVersionCommand.read(in);
             case STATE_HASH -> StateHashCommand.read(in);

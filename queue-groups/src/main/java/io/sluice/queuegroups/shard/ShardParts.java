@@ -39,6 +39,7 @@ import io.sluice.queuegroups.shard.leader.Recovery;
 import io.sluice.queuegroups.shard.leader.ShardLeader;
 import io.sluice.queuegroups.shard.leader.ShardMeters;
 import io.sluice.queuegroups.shard.leader.VersionRaiser;
+import io.sluice.queuegroups.shard.relocation.HeaderReader;
 import io.sluice.queuegroups.shard.relocation.Relocator;
 import io.sluice.queuegroups.shard.replica.ShardStateMachine;
 import io.vertx.core.Context;
@@ -101,7 +102,8 @@ final class ShardParts {
         InternalAnswers internalAnswers = new InternalAnswers();
         this.leader = newLeader();
         this.forwarder = newForwarder();
-        this.dispatch = new GroupDispatch(verticles, internalAnswers, dropped, forwarder::opened);
+        HeaderReader headers = new HeaderReader(context, index -> log.reader().read(index), this::propose);
+        this.dispatch = new GroupDispatch(verticles, internalAnswers, dropped, forwarder::opened, headers::ask);
         this.relocator = newRelocator();
         this.versions = newVersionRaiser();
         this.requests = new ShardRequests(context, replica, node, leader, internalAnswers);

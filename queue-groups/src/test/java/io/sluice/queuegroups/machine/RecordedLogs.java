@@ -4,12 +4,14 @@ import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.DeleteGroupCommand;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.api.command.RestoreCountersCommand;
 import io.sluice.queuegroups.api.command.RestoreMessagesCommand;
 import io.sluice.queuegroups.api.command.RestoreProducerCommand;
+import io.sluice.queuegroups.api.command.SortLanesCommand;
 import io.sluice.queuegroups.api.command.StateHashCommand;
 import io.sluice.queuegroups.machine.context.MachineLimits;
 import java.io.BufferedInputStream;
@@ -80,6 +82,10 @@ record RecordedLogs(Map<String, String> fields, List<List<Step>> logs) {
                         new RestoreCountersCommand(RESTORED, 2, 3, 4, 5))
                 .map(payload -> payload.forGroup(Harness.TENANT, Harness.GROUP))
                 .toArray(ShardCommand[]::new));
+        h.queue(RESTORED, QueueOptions.DEFAULT.with(QueueOption.FAIR_BY, "header:id"));
+        long controlIndex =
+                Harness.only(h.tick(1), Effect.LanesWanted.class).get(0).controlIndex();
+        h.apply(new SortLanesCommand(RESTORED, controlIndex, 1, List.of(7)).forGroup(Harness.TENANT, Harness.GROUP));
         h.apply(
                 new StateHashCommand(StateHashCommand.FORM, 0, 0).forShard(),
                 new DeleteGroupCommand(h.nextControlIndex()).forGroup(Harness.TENANT, Harness.GROUP));

@@ -216,7 +216,7 @@ final class Simulation {
     }
 
     private void effect(long groupId, long origin, Effect effect) {
-        if (effect instanceof Effect.QueueDeleted) {
+        if (effect instanceof Effect.QueueDeleted || effect instanceof Effect.LanesWanted) {
             return;
         }
         if (effect.sender() == MARKER || effect instanceof Effect.Deliver) {

@@ -80,6 +80,21 @@ class QueueOptionsIT {
     }
 
     @Test
+    void customersOfABacklogTakeTurns() throws Exception {
+        String key = node.onboard("backlog", new JsonObject(), QUEUE);
+        try (SluiceClient client = node.connect("backlog", key)) {
+            for (String body : List.of("a1", "a2", "a3", "b1")) {
+                publish(client, Message.of(body).withHeader("customer", body.substring(0, 1)));
+            }
+            node.define("backlog", QUEUE, JsonObject.of("fairBy", "header:customer"));
+            Eventually.holds(() -> !node.queue("backlog", QUEUE).containsKey("unsorted"), () -> "it is not sorted");
+            try (Inbox inbox = Inbox.of(client, QUEUE, 1, 0)) {
+                assertThat(inbox.take(4)).containsExactly("a1", "b1", "a2", "a3");
+            }
+        }
+    }
+
+    @Test
     void messagesOfAHigherPriorityGoFirst() throws Exception {
         String key = node.onboard("priorities", new JsonObject(), QUEUE);
         node.define("priorities", QUEUE, new JsonObject().put("priority", true).put("priorityAgeMs", 600_000));

@@ -202,6 +202,7 @@ public final class GroupMachine {
             case DELETE_GROUP -> delete(command);
             case FORWARD -> queueCommands.forward(command, area, firstOrdinal);
             case FORWARDED -> queues.outboxes().forwarded(ForwardedCommand.read(command.payload()), releases);
+            case SORT_LANES -> queueCommands.sortLanes(command);
             case RELOCATE -> queueCommands.relocate(command, firstOrdinal);
             default -> throw new MalformedCommandException(command.type() + " is not for a group");
         }

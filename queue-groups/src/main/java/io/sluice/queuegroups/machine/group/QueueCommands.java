@@ -16,6 +16,7 @@ import io.sluice.queuegroups.api.command.PurgeQueueCommand;
 import io.sluice.queuegroups.api.command.RedriveCommand;
 import io.sluice.queuegroups.api.command.RelocateCommand;
 import io.sluice.queuegroups.api.command.SeekCommand;
+import io.sluice.queuegroups.api.command.SortLanesCommand;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
@@ -217,6 +218,16 @@ final class QueueCommands {
             Relocation relocation = new Relocation(context.shard().index(), firstOrdinal, moves, context.ledger());
             queue.rewrite(relocation::concerns, relocation::concerns, relocation);
             queues.noteDue(queue);
+        }
+    }
+
+    void sortLanes(CommandReader command) {
+        SortLanesCommand answer = SortLanesCommand.read(command.payload());
+        Queue queue = queues.find(answer.queueId());
+        WorkBacklog backlog = queue == null ? null : queue.backlog();
+        if (queue != null && backlog != null) {
+            backlog.sort(answer);
+            queues.touch(queue);
         }
     }
 }

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /** Says which lane of a queue a message goes to: that of its priority, its key or the value of a header. */
-final class LaneChooser {
+public final class LaneChooser {
     private static final String HEADER = "header:";
 
     /** What a message has if there is something to read. */
@@ -17,8 +17,11 @@ final class LaneChooser {
     private final byte[] header;
 
     LaneChooser(QueueDefinition definition) {
-        String fairBy = definition.options().get(QueueOption.FAIR_BY);
-        boolean byHeader = fairBy.startsWith(HEADER);
+        this(definition.options().get(QueueOption.FAIR_BY));
+    }
+
+    public LaneChooser(String fairBy) {
+        boolean byHeader = byHeader(fairBy);
         this.header = byHeader ? fairBy.substring(HEADER.length()).getBytes(StandardCharsets.UTF_8) : new byte[0];
         this.flag = byHeader
                 ? MessageFormat.HAS_HEADERS
@@ -26,7 +29,7 @@ final class LaneChooser {
     }
 
     /** Messages without a key or the header share a lane. */
-    int lane(ByteBuffer entry, int at) {
+    public int lane(ByteBuffer entry, int at) {
         if (flag == MessageFormat.HAS_PRIORITY) {
             return LaneSource.ofPriority(MessageFormat.priority(entry, at));
         }
@@ -34,5 +37,9 @@ final class LaneChooser {
                 flag == MessageFormat.HAS_KEY
                         ? MessageFormat.keyHash(entry, at)
                         : MessageFormat.headerHash(entry, at, header));
+    }
+
+    static boolean byHeader(String fairBy) {
+        return fairBy.startsWith(HEADER);
     }
 }

@@ -1,6 +1,8 @@
 package io.sluice.queuegroups.machine.queue;
 
+import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.DropReason;
+import io.sluice.queuegroups.api.command.SortLanesCommand;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.Holdings;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
@@ -35,6 +37,8 @@ final class QueueLog {
 
     /** Whether ready runs of format version 1 may be left, whose fixed expiry no longer tells when they expire. */
     private boolean converting;
+    /** Null unless ready messages are being sorted by a header. */
+    private @Nullable HeaderSorting byHeader;
 
     QueueLog(GroupContext context, Holdings holdings) {
         this(context, holdings, new RunDeque(), new DelayedRuns());
@@ -173,9 +177,50 @@ final class QueueLog {
         QueueDefinition definition = holdings.definition();
         converting |= before.ttl().formerMs() != ttl().formerMs();
         delayed.redefine(context.nowMs(), definition.delayMs());
+        String fairBy = definition.options().get(QueueOption.FAIR_BY);
+        if (!fairBy.equals(before.options().get(QueueOption.FAIR_BY))) {
+            endHeaderSorting();
+            if (lanes != null && !lanes.isEmpty() && context.shard().version() >= 3 && LaneChooser.byHeader(fairBy)) {
+                byHeader = new HeaderSorting(context, lanes, definition.controlIndex(), nextPosition);
+            }
+        }
         if (lanes != null && context.shard().version() >= 2 && definition.sortsAnew(before)) {
             lanes.sortAnew();
         }
+    }
+
+    private void endHeaderSorting() {
+        byHeader = null;
+        if (lanes != null) {
+            lanes.awaitLanes(false);
+        }
+    }
+
+    /** Goes on to sort ready messages into the lanes that the queue has now. */
+    void sort(WorkBudget budget) {
+        if (byHeader != null
+                && byHeader.nextDueMs() <= context.nowMs()
+                && budget.take(1)
+                && !byHeader.ask(holdings.definition())) {
+            endHeaderSorting();
+        }
+        if (lanes != null && lanes.canSort()) {
+            lanes.sort(budget);
+        }
+    }
+
+    void sort(SortLanesCommand answer) {
+        if (byHeader != null) {
+            byHeader.answered(answer);
+        }
+    }
+
+    /** Ready messages that are not in their lanes yet. */
+    long unsortedMessages() {
+        if (byHeader != null) {
+            return byHeader.unsortedMessages();
+        }
+        return lanes == null ? 0 : lanes.unsortedMessages();
     }
 
     /** Releases what is expired among the ready messages, as far as the budget goes. */
@@ -202,7 +247,8 @@ final class QueueLog {
     }
 
     long nextDueMs() {
-        return lanes != null && !lanes.isSorted() ? context.nowMs() : Math.min(nextSweepMs(), delayed.nextDueMs());
+        long dueMs = Math.min(delayed.nextDueMs(), byHeader == null ? Run.NEVER : byHeader.nextDueMs());
+        return lanes != null && lanes.canSort() ? context.nowMs() : Math.min(nextSweepMs(), dueMs);
     }
 
     long nextPosition() {
@@ -237,6 +283,12 @@ final class QueueLog {
         if (out.version() >= 2) {
             out.bool(converting);
         }
+        if (out.version() >= 3 && lanes != null) {
+            out.bool(byHeader != null);
+            if (byHeader != null) {
+                byHeader.write(out);
+            }
+        }
     }
 
     static QueueLog read(StateReader in, GroupContext context, Holdings holdings) {
@@ -250,6 +302,9 @@ final class QueueLog {
             lanes.sortBy(log::inLane);
         }
         log.converting = in.version() >= 2 && in.bool();
+        if (in.version() >= 3 && lanes != null && in.bool()) {
+            log.byHeader = HeaderSorting.read(in, context, lanes);
+        }
         log.ready().lines().forEach(each -> each.forEach(holdings::restore));
         log.delayed.buckets().forEach(bucket -> bucket.forEach(holdings::restore));
         return log;

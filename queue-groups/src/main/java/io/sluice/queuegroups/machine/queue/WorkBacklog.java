@@ -2,6 +2,7 @@ package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.command.RedriveCommand;
+import io.sluice.queuegroups.api.command.SortLanesCommand;
 import io.sluice.queuegroups.machine.store.Run;
 import it.unimi.dsi.fastutil.longs.LongSortedSet;
 import java.util.List;
@@ -28,6 +29,9 @@ public interface WorkBacklog {
     int sendBack(LongSortedSet positions, long toQueueId);
 
     Restoration restoration();
+
+    /** Puts ready messages into the lanes that the leader read for them. */
+    void sort(SortLanesCommand answer);
 
     /** Lanes in which its messages wait, 0 where they are in one line. */
     int laneCount();

@@ -7,6 +7,7 @@ import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.command.RedriveCommand;
+import io.sluice.queuegroups.api.command.SortLanesCommand;
 import io.sluice.queuegroups.machine.context.Changes;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.Holdings;
@@ -306,6 +307,11 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
     }
 
     @Override
+    public void sort(SortLanesCommand answer) {
+        log.sort(answer);
+    }
+
+    @Override
     public void tick(WorkBudget budget) {
         long nowMs = context.nowMs();
         if (log.nextSweepMs() <= nowMs) {
@@ -315,10 +321,7 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
         while (log.delayed().nextDueMs() <= nowMs && budget.take(1)) {
             log.ripen();
         }
-        LaneSource lanes = log.lanes();
-        if (lanes != null) {
-            lanes.sort(budget);
-        }
+        log.sort(budget);
         redrive.tick(budget);
     }
 
@@ -398,7 +401,9 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
                         .map(lane -> new QueueDetails.Lane(
                                 lane.position(), context.nowMs() - lane.oldestMs(), lane.ready(), lane.unacked()))
                         .toList();
-        return new QueueDetails(stats(), lanes, redrive.status());
+        QueueDetails details = new QueueDetails(stats(), lanes, redrive.status());
+        long unsorted = context.shard().version() < 3 ? 0 : log.unsortedMessages();
+        return unsorted == 0 ? details : details.with("unsorted", unsorted);
     }
 
     /** When the oldest message was published: each part of the queue is asked for its first. */

@@ -43,6 +43,8 @@ public final class LaneSource implements ReadyRuns {
 
     /** Runs that a command sorts; ticks do the rest. */
     private static final int SORT_RUNS = 1_000;
+    /** Messages that go ahead at a time while the lanes of the others are being read. */
+    private static final int AHEAD_MESSAGES = 16;
 
     private static final int SHARED_LANES = 64;
 
@@ -64,6 +66,8 @@ public final class LaneSource implements ReadyRuns {
 
     /** Puts a run into its lane. */
     private UnaryOperator<Run> sorter = UnaryOperator.identity();
+
+    private boolean awaitsLanes;
 
     private long messages;
     private long bytes;
@@ -147,21 +151,63 @@ public final class LaneSource implements ReadyRuns {
 
     /** All messages go into their lanes anew, the oldest first. Until then those that are sorted take turns. */
     public void sortAnew() {
+        unsort();
+        sortSome();
+    }
+
+    /** Takes all messages out of their lanes. */
+    public void unsort() {
         for (Lane lane : List.copyOf(lanes.values())) {
             unsorted.lines().add(line(lane.ready.takeAll()));
             settle(lane);
         }
         unsorted.removeEmpty();
-        sort(new WorkBudget(SORT_RUNS));
     }
 
-    public boolean isSorted() {
-        return unsorted.isEmpty();
+    /** Whether unsorted messages wait to be told their lanes. Those that are needed before keep the one they have. */
+    public void awaitLanes(boolean awaits) {
+        awaitsLanes = awaits;
+    }
+
+    public boolean canSort() {
+        return !unsorted.isEmpty() && !awaitsLanes;
+    }
+
+    public List<RunDeque> unsortedLines() {
+        return unsorted.lines();
+    }
+
+    public long unsortedMessages() {
+        return unsorted.lines().stream().mapToLong(RunDeque::messages).sum();
+    }
+
+    private void sortSome() {
+        if (awaitsLanes) {
+            unsorted.take(new WorkBudget(AHEAD_MESSAGES), run -> 1, this::place);
+        } else {
+            sort(new WorkBudget(SORT_RUNS));
+        }
+    }
+
+    /** Sorts the oldest messages. @param told the lane for each position from the given one on */
+    public void sort(long position, List<Integer> told) {
+        unsorted.take(
+                new WorkBudget(told.size()),
+                run -> inOneLane(told, run.position() - position, run.count()),
+                run -> place(run.inLane(told.get((int) (run.position() - position)))));
+    }
+
+    private static int inOneLane(List<Integer> told, long from, int most) {
+        if (from < 0 || from >= told.size()) {
+            return 0;
+        }
+        List<Integer> rest = told.subList((int) from, told.size());
+        return (int) rest.stream().limit(most).takeWhile(rest.get(0)::equals).count();
     }
 
     public void sort(WorkBudget budget) {
         if (!unsorted.isEmpty()) {
-            unsorted.take(budget, this::place);
+            unsorted.take(budget, Run::count, this::place);
         }
     }
 
@@ -208,8 +254,8 @@ public final class LaneSource implements ReadyRuns {
     /** As many messages as are given in one turn. */
     @Override
     public @Nullable Run peek() {
-        if (turns.isEmpty() && !isSorted()) {
-            sort(new WorkBudget(SORT_RUNS));
+        if (turns.isEmpty() && !unsorted.isEmpty()) {
+            sortSome();
         }
         Run run = turns.isEmpty() ? null : turns.first().ready.peek();
         return run == null ? null : run.first((int) Math.min(run.count(), turn()));
@@ -243,7 +289,7 @@ public final class LaneSource implements ReadyRuns {
             return null;
         }
         if (byLength().isEmpty()) {
-            sort(new WorkBudget(SORT_RUNS));
+            sortSome();
         }
         Lane longest = byLength().last();
         Lane second = byLength().lower(longest);

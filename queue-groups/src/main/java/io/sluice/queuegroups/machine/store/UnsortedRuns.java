@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 
 /**
@@ -36,14 +37,18 @@ final class UnsortedRuns {
         lines.removeIf(RunDeque::isEmpty);
     }
 
-    /** Hands over the oldest runs, as far as the budget goes. */
-    void take(WorkBudget budget, Consumer<Run> taker) {
+    /** Hands over the oldest runs, as far as the budget goes. @param part how many messages of a run; 0 to stop */
+    void take(WorkBudget budget, ToIntFunction<Run> part, Consumer<Run> taker) {
         PriorityQueue<RunDeque> oldest =
                 new PriorityQueue<>(Comparator.comparingLong(line -> first(line).position()));
         oldest.addAll(lines);
         while (!oldest.isEmpty() && budget.take(1)) {
             RunDeque line = oldest.remove();
-            taker.accept(line.take(first(line).count()));
+            int count = part.applyAsInt(first(line));
+            if (count == 0) {
+                break;
+            }
+            taker.accept(line.take(count));
             if (!line.isEmpty()) {
                 oldest.add(line);
             }

@@ -6,6 +6,7 @@ import io.sluice.queuegroups.shard.figures.DroppedMessages;
 import io.sluice.queuegroups.shard.replica.ShardStateMachine;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -17,15 +18,21 @@ public final class GroupDispatch implements ShardStateMachine.EffectSink {
     private final GroupVerticles verticles;
     private final InternalAnswers internal;
     private final DroppedMessages dropped;
+    private final BiConsumer<Long, Effect.LanesWanted> headers;
     private final Consumer<OutboxId> forwarder;
     private final List<QueueGroupVerticle> touched = new ArrayList<>();
 
     public GroupDispatch(
-            GroupVerticles verticles, InternalAnswers internal, DroppedMessages dropped, Consumer<OutboxId> forwarder) {
+            GroupVerticles verticles,
+            InternalAnswers internal,
+            DroppedMessages dropped,
+            Consumer<OutboxId> forwarder,
+            BiConsumer<Long, Effect.LanesWanted> headers) {
         this.forwarder = forwarder;
         this.verticles = verticles;
         this.internal = internal;
         this.dropped = dropped;
+        this.headers = headers;
     }
 
     @Override
@@ -36,6 +43,10 @@ public final class GroupDispatch implements ShardStateMachine.EffectSink {
         }
         if (effect instanceof Effect.OutboxOpened opened) {
             forwarder.accept(opened.id());
+            return;
+        }
+        if (effect instanceof Effect.LanesWanted wanted) {
+            headers.accept(groupId, wanted);
             return;
         }
         if (internal.takes(origin, effect)) {

@@ -95,6 +95,7 @@ class CommandLayoutsTest {
 
     static Stream<Payload> ofVersionThree() {
         Stream.Builder<Payload> samples = Stream.builder();
+        samples.add(new SortLanesCommand(1, 2, 3, List.of(4, -5)));
         return samples.build();
     }
 
