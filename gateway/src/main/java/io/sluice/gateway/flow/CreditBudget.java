@@ -1,39 +1,41 @@
 package io.sluice.gateway.flow;
 
+import io.sluice.queuegroups.api.HeavyTenants;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 
 /**
- * The bytes of credit that the producers of one tenant share: its part of a {@link CreditPool}.
+ * The bytes of credit that the producers of one tenant share: its part of the event loop's credit, which
+ * {@link HeavyTenants} divide by weight. With hundreds of floods, messages wait in sockets rather than in the shard's
+ * fair queue. A tenant's rate then follows its credit, so equal rates need equal credit.
  *
  * <p><em>Invariants:</em> {@code 0 <= used}; {@code used} exceeds that part only by what was forced, or when the
  * part has shrunk.
  * <em>Confined to:</em> one event loop.
  */
 public final class CreditBudget {
+    /** About what a shard lets one tenant have waiting before it refuses publishes. A tenant gets half at most. */
+    public static final int LOOP_BYTES = 16 << 20;
+
     /** By weight: two of the shard's large grants. With less, frames are small and a message costs much more CPU. */
     static final int ASSURED_BYTES = 256 << 10;
 
     private static final int MOST_ASSURED_BYTES = 2 << 20;
 
-    private final CreditPool pool;
+    private final long loopBytes;
+    private final LongSupplier heavyWeights;
     private final IntSupplier weight;
-    private final long tenantId;
     private long usedBytes;
     private boolean wanted;
 
-    public CreditBudget(CreditPool pool, long tenantId, IntSupplier weight) {
-        this.tenantId = tenantId;
-        this.pool = pool;
+    public CreditBudget(long loopBytes, LongSupplier heavyWeights, IntSupplier weight) {
+        this.loopBytes = loopBytes;
+        this.heavyWeights = heavyWeights;
         this.weight = weight;
     }
 
-    /** A producer uses most of its credit. */
-    void markBusy() {
-        pool.countBusy(tenantId, weight.getAsInt());
-    }
-
     long shareBytes() {
-        return pool.shareBytes(weight.getAsInt());
+        return Math.min(loopBytes / 2, loopBytes * weight.getAsInt() / Math.max(1, heavyWeights.getAsLong()));
     }
 
     /** Less than 0 if the tenant has more than its part. */

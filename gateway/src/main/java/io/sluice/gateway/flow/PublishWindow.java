@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
  * total that the client was told it may send; <em>window</em> – how far the limit may lead the resolved cost. A window
  * starts at {@link #START}, doubles while it is used up, and halves while outcomes take longer than the least of late
  * by more than a target ({@link OutcomeTime}), or while memory is short. The target and the least window are smaller
- * while a tenant that uses less than its share of the shard would notice what waits in line. That tenant's own windows
+ * while a light tenant of the shard would notice what waits in line. That tenant's own windows
  * do not shrink for it: its messages wait for those of others, and with less credit they would only wait at the client.
  * While there is no such tenant, slow outcomes do not shrink a tenant's windows below its assured credit
  * ({@link CreditBudget}).
@@ -23,9 +23,9 @@ import java.util.function.LongSupplier;
 public final class PublishWindow {
     static final int MIN = 4 * 1024;
     static final int START = 64 * 1024;
-    static final int LEAST_BELOW_SHARE = 16 * 1024;
+    static final int LEAST_BESIDE_LIGHT = 16 * 1024;
     private static final long TARGET_NS = 10_000_000;
-    private static final long TARGET_BELOW_SHARE_NS = 5_000_000;
+    private static final long TARGET_BESIDE_LIGHT_NS = 5_000_000;
 
     /** What a client may send beyond its credit before its connection ends. */
     public static final int MAX_OVERDRAFT = 4 << 20;
@@ -35,8 +35,8 @@ public final class PublishWindow {
     private final CreditBudget tenant;
     private final LongPredicate memoryShort;
     private final OutcomeTime outcomeTime;
-    private final BooleanSupplier belowShare;
-    private final BooleanSupplier small;
+    private final BooleanSupplier servesLight;
+    private final BooleanSupplier light;
     private long window;
     private long sent;
     private long resolved;
@@ -48,27 +48,27 @@ public final class PublishWindow {
      * @param tenant what all windows of the tenant on this loop share
      * @param memoryShort whether there is no memory for so many bytes more, should the client send them at once
      * @param nowNs the loop's clock
-     * @param belowShare whether the shard serves a tenant that uses less than its share
-     * @param small whether this is such a tenant
+     * @param servesLight whether the shard serves a light tenant beside heavy ones
+     * @param light whether this tenant is light
      */
     public PublishWindow(
             CreditBudget tenant,
             LongPredicate memoryShort,
             LongSupplier nowNs,
-            BooleanSupplier belowShare,
-            BooleanSupplier small) {
+            BooleanSupplier servesLight,
+            BooleanSupplier light) {
         this.tenant = tenant;
         this.memoryShort = memoryShort;
         this.outcomeTime = new OutcomeTime(nowNs);
-        this.belowShare = belowShare;
-        this.small = small;
+        this.servesLight = servesLight;
+        this.light = light;
         tenant.force(MIN);
         window = MIN + (memoryShort.test(START) ? 0 : tenant.take(START - MIN));
     }
 
     /** For a producer that is not open yet: it takes nothing from its tenant. */
     public static PublishWindow none() {
-        CreditBudget nobody = new CreditBudget(new CreditPool(0, () -> 0), 0, () -> 1);
+        CreditBudget nobody = new CreditBudget(0, () -> 0, () -> 1);
         return new PublishWindow(nobody, bytes -> true, () -> 0, () -> false, () -> false);
     }
 
@@ -114,9 +114,6 @@ public final class PublishWindow {
         // A producer with little under way does not cause the delay. A smaller window would punish it for what others
         // do.
         boolean used = unresolved() > window / 2;
-        if (used) {
-            tenant.markBusy();
-        }
         resolved += cost;
         if (outcomeTime.resolved(resolved) && used && isSlow() && window > least()) {
             narrowTo(Math.max(least(), window / 2));
@@ -125,12 +122,12 @@ public final class PublishWindow {
 
     /** However long outcomes take. */
     private long least() {
-        return belowShare.getAsBoolean() ? LEAST_BELOW_SHARE : Math.max(START, window + tenant.assuredFreeBytes());
+        return servesLight.getAsBoolean() ? LEAST_BESIDE_LIGHT : Math.max(START, window + tenant.assuredFreeBytes());
     }
 
     private boolean isSlow() {
-        return outcomeTime.exceedsLeastBy(belowShare.getAsBoolean() ? TARGET_BELOW_SHARE_NS : TARGET_NS)
-                && !small.getAsBoolean();
+        return outcomeTime.exceedsLeastBy(servesLight.getAsBoolean() ? TARGET_BESIDE_LIGHT_NS : TARGET_NS)
+                && !light.getAsBoolean();
     }
 
     /** Whether the client will soon have used up what it was given last. */

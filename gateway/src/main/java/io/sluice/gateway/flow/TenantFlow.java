@@ -16,7 +16,6 @@ public final class TenantFlow {
     public final Pace deliverPace;
     public final OperationPace operations;
     public final CreditBudget windows;
-    public final OwnShare share;
 
     public TenantFlow(TenantGate gate, TenantFigures figures, CreditBudget windows, Timers timers) {
         this.gate = gate;
@@ -25,7 +24,6 @@ public final class TenantFlow {
         this.publishPace = new Pace(timers);
         this.deliverPace = new Pace(timers);
         this.operations = new OperationPace(gate, timers);
-        this.share = new OwnShare(timers::nowNs);
     }
 
     /** The limits were changed: checks again whatever they held back. */

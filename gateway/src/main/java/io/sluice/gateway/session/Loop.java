@@ -53,6 +53,7 @@ public final class Loop implements LoopServices {
     private final ShardLink shards;
     private final PullReceives pulls;
     private final ReceiptSettles receipts;
+    private final HeavyTenants heavy;
     private final TenantSessions tenants;
     private final MessageValidator validator;
     private final MemoryWaiters memoryWaiters;
@@ -74,12 +75,12 @@ public final class Loop implements LoopServices {
         this.timers = timers;
         this.executor = executor;
         this.turn = new TurnTasks(executor);
-        this.backlog =
-                new TurnBacklog(turn, timers, new HeavyTenants(node.router().contention()));
+        this.heavy = new HeavyTenants(node.router().contention());
+        this.backlog = new TurnBacklog(turn, timers, heavy);
         this.shards = new ShardLink(node.router(), index, node.directory(), timers, node.tokens()::randomNumber);
         this.pulls = new PullReceives(shards, turn);
         this.receipts = new ReceiptSettles(shards, turn);
-        this.tenants = new TenantSessions(node.admission(), node.meters(), timers, this::weight);
+        this.tenants = new TenantSessions(node.admission(), node.meters(), timers, this::weight, heavy);
         this.validator = new MessageValidator(settings.maxFrameBytes());
         this.memoryWaiters = new MemoryWaiters(timers::after);
         int shortestMs = Math.min(
@@ -259,6 +260,10 @@ public final class Loop implements LoopServices {
     int weight(long tenantId) {
         TenantView tenant = node.directory().tenant(tenantId);
         return tenant == null ? 1 : tenant.weight();
+    }
+
+    boolean isHeavy(long tenantId) {
+        return heavy.isHeavy(tenantId);
     }
 
     Admission admission() {

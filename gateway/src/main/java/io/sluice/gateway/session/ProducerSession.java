@@ -231,8 +231,8 @@ final class ProducerSession implements RetransmissionTimer.Requester {
                 scope.flow.windows,
                 scope.peer.memory().received()::isShortOf,
                 scope.loop.timers()::nowNs,
-                () -> scope.shards.sharing(route.shard()).belowShare(),
-                () -> scope.isBelowShare(route.shard()));
+                () -> scope.shards.sharing(route.shard()).servesLight(),
+                scope::isLight);
         log = log(handle, opened.epoch(), opened.lastSequence());
         raiseCredit();
         state = State.OPEN;

@@ -14,7 +14,6 @@ import io.sluice.protocol.frame.Nack;
 import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.OpenReplies;
 import io.sluice.protocol.frame.Publish;
-import io.sluice.protocol.frame.PublishCredit;
 import io.sluice.protocol.frame.Receive;
 import io.sluice.protocol.frame.ResumeConsumer;
 import io.sluice.protocol.frame.SendReply;
@@ -116,7 +115,6 @@ final class Session {
         ProducerSession producer = find(producers::get, publish.handle(), "PUBLISH");
         if (producer != null) {
             scope.published.add(publish.count());
-            scope.flow.share.published(PublishCredit.cost(publish.messages().remaining(), publish.count()));
             producer.publish(publish);
         }
     }

@@ -93,9 +93,8 @@ final class SessionScope {
         fatal.accept(Refusal.of(ErrorCode.BAD_FRAME, message));
     }
 
-    /** Whether the tenant publishes less than its share of that shard. */
-    boolean isBelowShare(int shard) {
-        return flow.share.isBelow(shards.sharing(shard).fairBytes() * loop.weight(principal.tenantId()));
+    boolean isLight() {
+        return !loop.isHeavy(principal.tenantId());
     }
 
     /** Says once an episode that publishing is held back. */

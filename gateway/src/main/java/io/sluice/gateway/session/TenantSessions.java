@@ -1,11 +1,11 @@
 package io.sluice.gateway.session;
 
 import io.sluice.gateway.flow.CreditBudget;
-import io.sluice.gateway.flow.CreditPool;
 import io.sluice.gateway.flow.TenantFlow;
 import io.sluice.gateway.spi.Timers;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.GoAway;
+import io.sluice.queuegroups.api.HeavyTenants;
 import io.sluice.tenantmanager.api.Admission;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.TenantChange;
@@ -21,15 +21,16 @@ final class TenantSessions {
     private final GatewayMeters meters;
     private final Timers timers;
     private final LongToIntFunction weights;
-    private final CreditPool credit;
+    private final HeavyTenants heavy;
     private final Long2ObjectOpenHashMap<Tenant> tenants = new Long2ObjectOpenHashMap<>();
 
-    TenantSessions(Admission admission, GatewayMeters meters, Timers timers, LongToIntFunction weights) {
+    TenantSessions(
+            Admission admission, GatewayMeters meters, Timers timers, LongToIntFunction weights, HeavyTenants heavy) {
         this.admission = admission;
         this.meters = meters;
         this.timers = timers;
         this.weights = weights;
-        this.credit = new CreditPool(CreditPool.BYTES, timers::nowNs);
+        this.heavy = heavy;
     }
 
     /** A tenant with at least one session here. */
@@ -43,7 +44,8 @@ final class TenantSessions {
     }
 
     private Tenant open(long tenantId, String name) {
-        CreditBudget windows = new CreditBudget(credit, tenantId, () -> weights.applyAsInt(tenantId));
+        CreditBudget windows =
+                new CreditBudget(CreditBudget.LOOP_BYTES, heavy::heavyWeights, () -> weights.applyAsInt(tenantId));
         TenantFlow flow = new TenantFlow(admission.gate(tenantId), meters.tenant(tenantId, name), windows, timers);
         return new Tenant(flow, new LinkedHashSet<>());
     }

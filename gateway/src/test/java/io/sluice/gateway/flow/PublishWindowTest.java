@@ -12,15 +12,14 @@ final class PublishWindowTest {
     private static final long ONE_MS_NS = 1_000_000;
 
     private long nowNs;
-    private long lastTenantId;
-    private boolean belowShare;
+    private long heavyWeights;
+    private boolean servesLight;
     private boolean small;
     private long freeBytes = UNLIMITED;
-    private final CreditPool pool = new CreditPool(CreditPool.BYTES, () -> nowNs);
 
     private PublishWindow window(CreditBudget budget) {
         PublishWindow window =
-                new PublishWindow(budget, bytes -> bytes > freeBytes, () -> nowNs, () -> belowShare, () -> small);
+                new PublishWindow(budget, bytes -> bytes > freeBytes, () -> nowNs, () -> servesLight, () -> small);
         window.raise(UNLIMITED);
         return window;
     }
@@ -30,11 +29,11 @@ final class PublishWindowTest {
     }
 
     private CreditBudget budget(int weight) {
-        return new CreditBudget(pool, ++lastTenantId, () -> weight);
+        return new CreditBudget(CreditBudget.LOOP_BYTES, () -> heavyWeights, () -> weight);
     }
 
     private CreditBudget budgetOf(long bytes) {
-        return new CreditBudget(new CreditPool(2 * bytes, () -> nowNs), 1, () -> 1);
+        return new CreditBudget(2 * bytes, () -> 1, () -> 1);
     }
 
     /** Sends all that the credit allows, and has the outcomes after that time. */
@@ -65,7 +64,7 @@ final class PublishWindowTest {
     }
 
     @Test
-    void busyTenantsGetCreditByWeightWhoeverCameFirst() {
+    void heavyTenantsGetCreditByWeightWhoeverCameFirst() {
         PublishWindow first = window();
         exhaust(first, 0, 10);
         assertThat(first.window()).isEqualTo(4 << 20);
@@ -74,24 +73,17 @@ final class PublishWindowTest {
         while (light.size() < 508) {
             light.add(window());
         }
+        heavyWeights = 4L + light.size();
         for (int round = 0; round < 10; round++) {
             exhaust(heavy, 0);
             light.forEach(each -> exhaust(each, 0));
         }
-        assertThat(light).extracting(PublishWindow::window).containsOnly(CreditPool.BYTES / 512L);
+        assertThat(light).extracting(PublishWindow::window).containsOnly(CreditBudget.LOOP_BYTES / 512L);
         assertThat(heavy.window()).isEqualTo(4 * first.window());
 
-        nowNs += 2 * CreditPool.PERIOD_NS;
+        heavyWeights = 1;
         exhaust(first, 0, 10);
         assertThat(first.window()).as("the others rest").isEqualTo(4 << 20);
-    }
-
-    @Test
-    void tenantThatReconnectsIsBusyOnce() {
-        for (int i = 0; i < 100; i++) {
-            exhaust(window(new CreditBudget(pool, 1_000, () -> 1)), 0);
-        }
-        assertThat(pool.shareBytes(1)).isEqualTo(CreditPool.BYTES / 2);
     }
 
     @Test
@@ -99,21 +91,9 @@ final class PublishWindowTest {
         CreditBudget tenant = budget(1);
         exhaust(window(tenant), 0, 10);
         PublishWindow busy = window(tenant);
-        exhaust(window(budget(100)), 0);
+        heavyWeights = 101;
         exhaust(busy, 0, 10);
         assertThat(busy.window()).isEqualTo(PublishWindow.START);
-    }
-
-    @Test
-    void tenantsThatSendLittleTakeNoCreditFromOthers() {
-        for (int i = 0; i < 1_000; i++) {
-            PublishWindow quiet = window();
-            quiet.sent(1024);
-            quiet.resolved(1024);
-        }
-        PublishWindow busy = window();
-        exhaust(busy, 0, 10);
-        assertThat(busy.window()).isEqualTo(4 << 20);
     }
 
     @Test
@@ -217,10 +197,10 @@ final class PublishWindowTest {
         long grown = window.window();
         exhaust(window, 7 * ONE_MS_NS);
         assertThat(window.window()).isGreaterThanOrEqualTo(grown);
-        belowShare = true;
+        servesLight = true;
         exhaust(window, 7 * ONE_MS_NS, 40);
-        assertThat(window.window()).isEqualTo(PublishWindow.LEAST_BELOW_SHARE);
-        belowShare = false;
+        assertThat(window.window()).isEqualTo(PublishWindow.LEAST_BESIDE_LIGHT);
+        servesLight = false;
         exhaust(window, 7 * ONE_MS_NS, 40);
         assertThat(window.window()).isGreaterThanOrEqualTo(grown);
     }
@@ -228,27 +208,13 @@ final class PublishWindowTest {
     /** 500 messages a second of 256 B beside floods that make each wait for 300 ms, and then a second. */
     @Test
     void steadyPublisherBelowItsShareIsNeverShortOfCreditForLong() {
-        belowShare = true;
+        servesLight = true;
         small = true;
         PublishWindow window = window();
         exhaust(window, ONE_MS_NS);
         exhaust(window, 300 * ONE_MS_NS, 2);
         exhaust(window, 1_000 * ONE_MS_NS, 2);
         assertThat(window.window()).isGreaterThan(500 * (256 + 64));
-    }
-
-    @Test
-    void tenantIsBelowItsShareWhileItPublishedLessThanHalfOfItLately() {
-        OwnShare share = new OwnShare(() -> nowNs);
-        share.published(1_000);
-        assertThat(share.isBelow(0)).isFalse();
-        assertThat(share.isBelow(2_000)).isFalse();
-        assertThat(share.isBelow(2_001)).isTrue();
-        nowNs += 250 * ONE_MS_NS;
-        share.published(500);
-        assertThat(share.isBelow(2_000)).isFalse();
-        nowNs += 250 * ONE_MS_NS;
-        assertThat(share.isBelow(2_000)).isTrue();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.sluice.queuegroups.api;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.function.LongToIntFunction;
 
 /**
  * How much the light tenants of this node wait for its cores. {@link HeavyTenants} are paced accordingly.
@@ -29,6 +30,7 @@ public final class Contention {
     private static final long PRECISION_NS = 10_000_000;
 
     private final LongSupplier nowNs;
+    private final LongToIntFunction weights;
     private volatile Reading last;
     private volatile Seen light;
 
@@ -46,8 +48,14 @@ public final class Contention {
         }
     }
 
-    /** @param nowNs a clock that never jumps */
+    /** For tenants of equal weight. */
     public Contention(LongSupplier nowNs) {
+        this(nowNs, tenantId -> 1);
+    }
+
+    /** @param nowNs a clock that never jumps */
+    public Contention(LongSupplier nowNs, LongToIntFunction weights) {
+        this.weights = weights;
         this.nowNs = nowNs;
         this.last = new Reading(0, nowNs.getAsLong());
         this.light = new Seen(0, nowNs.getAsLong() - RECENT_NS);
@@ -56,6 +64,10 @@ public final class Contention {
 
     public long nowNs() {
         return nowNs.getAsLong();
+    }
+
+    int weight(long tenantId) {
+        return Math.max(1, weights.applyAsInt(tenantId));
     }
 
     /** From 0 to {@link #HIGHEST_LEVEL}. A slow step adds 1 for each {@link #SLOW_STEP_NS} that it took. */

@@ -1,12 +1,14 @@
 package io.sluice.queuegroups.api;
 
-import it.unimi.dsi.fastutil.longs.Long2LongOpenHashMap;
+import it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap;
 
 /**
  * Tells heavy from light tenants at one stage of the message path, and paces the heavy ones under {@link Contention}.
  *
- * <p>Each tenant has an allowance of about a megabyte a second, in which a request counts 256 bytes more than its size.
- * A tenant that exceeds it by half a second's worth is heavy, until it is back within. Only heavy tenants are paced.
+ * <p>A tenant has an <em>allowance</em> of a megabyte a second for each unit of its weight, in which a request counts
+ * 256 bytes more than its size. A tenant that exceeds it by half a second's worth is heavy, until it is back within.
+ * All allowances together cover at most 16 MB a second. Beyond that they shrink alike, so a thousand floods are heavy
+ * although each gets little.
  *
  * <p>Under contention, work for heavy tenants is followed by a pause for all of them, of its duration times the
  * {@linkplain Contention#level level}. So cheap work is hardly slowed down.
@@ -17,7 +19,10 @@ public final class HeavyTenants {
     public static final long LONGEST_PAUSE_NS = 20_000_000;
 
     private static final int REQUEST_BYTES = 256;
-    private static final long NS_PER_BYTE = 1_000;
+    private static final double SECOND_NS = 1e9;
+    private static final double ALLOWANCE_BYTES_PER_SECOND = 1e6;
+    private static final double ALL_ALLOWANCES_BYTES_PER_SECOND = 16e6;
+    private static final long PERIOD_NS = Sharing.PERIOD_MS * 1_000_000L;
     private static final long BURST_NS = 500_000_000;
     private static final long MOST_DEBT_NS = 2 * BURST_NS;
 
@@ -26,16 +31,35 @@ public final class HeavyTenants {
 
     private final Contention contention;
 
-    /** By tenant: when its allowance has covered all that it used. */
-    private final Long2LongOpenHashMap coveredAtNs = new Long2LongOpenHashMap();
-
-    private long sweptNs;
+    private final Long2ObjectOpenHashMap<Use> uses = new Long2ObjectOpenHashMap<>();
+    private volatile double allowance = ALLOWANCE_BYTES_PER_SECOND;
+    private long heavyWeights;
+    private long periodBeganNs;
     private long pauseEndNs;
+
+    /** What one tenant used lately. */
+    private static final class Use {
+        /** When its allowance has covered all that it used. */
+        long coveredAtNs;
+
+        /** In this period. */
+        long bytes;
+
+        int weight;
+
+        Use(long nowNs) {
+            coveredAtNs = nowNs;
+        }
+
+        long debtNs(long nowNs) {
+            return Math.max(0, coveredAtNs - nowNs);
+        }
+    }
 
     public HeavyTenants(Contention contention) {
         this.contention = contention;
-        this.sweptNs = contention.nowNs();
-        this.pauseEndNs = sweptNs;
+        this.periodBeganNs = contention.nowNs();
+        this.pauseEndNs = periodBeganNs;
     }
 
     public Contention contention() {
@@ -48,23 +72,56 @@ public final class HeavyTenants {
             return;
         }
         long nowNs = contention.nowNs();
-        long debtNs = debtNs(tenantId, nowNs) + (bytes + (long) requestCount * REQUEST_BYTES) * NS_PER_BYTE;
-        coveredAtNs.put(tenantId, nowNs + Math.min(debtNs, MOST_DEBT_NS));
+        endPeriodIfDue(nowNs);
+        Use use = uses.get(tenantId);
+        if (use == null) {
+            use = new Use(nowNs);
+            uses.put(tenantId, use);
+        }
+        if (use.bytes == 0) {
+            use.weight = contention.weight(tenantId);
+        }
+        long cost = bytes + (long) requestCount * REQUEST_BYTES;
+        long debtNs = use.debtNs(nowNs) + (long) (cost * SECOND_NS / (allowance * use.weight));
+        use.bytes += cost;
+        use.coveredAtNs = nowNs + Math.min(debtNs, MOST_DEBT_NS);
         if (debtNs > BURST_NS) {
             contention.foundHeavy(tenantId, nowNs);
-        }
-        if (nowNs - sweptNs >= MOST_DEBT_NS) {
-            sweptNs = nowNs;
-            coveredAtNs.values().removeIf((long atNs) -> atNs - nowNs <= 0);
         }
     }
 
     public boolean isHeavy(long tenantId) {
-        return debtNs(tenantId, contention.nowNs()) > BURST_NS;
+        Use use = uses.get(tenantId);
+        return use != null && use.debtNs(contention.nowNs()) > BURST_NS;
     }
 
-    private long debtNs(long tenantId, long nowNs) {
-        return Math.max(0, coveredAtNs.getOrDefault(tenantId, nowNs) - nowNs);
+    /** The sum of the weights of the tenants that were heavy at the end of the last period. */
+    public long heavyWeights() {
+        return heavyWeights;
+    }
+
+    /** In bytes a second, for a weight of 1. Any thread. */
+    public long allowance() {
+        return (long) allowance;
+    }
+
+    private void endPeriodIfDue(long nowNs) {
+        if (nowNs - periodBeganNs < PERIOD_NS) {
+            return;
+        }
+        double seconds = (nowNs - periodBeganNs) / SECOND_NS;
+        periodBeganNs = nowNs;
+        double coveredBytesPerSecond = 0;
+        heavyWeights = 0;
+        for (Use use : uses.values()) {
+            coveredBytesPerSecond += Math.min(use.bytes / seconds, allowance * use.weight);
+            heavyWeights += use.debtNs(nowNs) > BURST_NS ? use.weight : 0;
+            use.bytes = 0;
+        }
+        uses.values().removeIf(use -> use.debtNs(nowNs) == 0);
+        // Within a few periods this reaches the max-min fair share of what allowances may cover.
+        double scale = ALL_ALLOWANCES_BYTES_PER_SECOND / Math.max(1, coveredBytesPerSecond);
+        allowance = Math.min(ALLOWANCE_BYTES_PER_SECOND, allowance * scale);
     }
 
     /** Work for heavy tenants took so long, and has just ended. */

@@ -29,7 +29,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Events between nodes: {@code u8 form, u64 origin, u16 shard, u64 term, u32 version, u8 belowShare, u64 fairBytes, u32
+ * Events between nodes: {@code u8 form, u64 origin, u16 shard, u64 term, u32 version, u8 light, u64 fairBytes, u32
  * count}, then for each event {@code u32 length of all that follows, u8 kind, u64 sender} and its fields.
  *
  * <p>An event may have more fields than this release knows; they are skipped. An event of an unknown kind is left out:
@@ -42,7 +42,7 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
     public void write(Buffer target, EventBatch batch) {
         target.appendByte(VERSION).appendLong(batch.origin()).appendShort((short) batch.shard());
         target.appendLong(batch.term()).appendInt(batch.version());
-        target.appendByte((byte) (batch.sharing().belowShare() ? 1 : 0))
+        target.appendByte((byte) (batch.sharing().servesLight() ? 1 : 0))
                 .appendLong(batch.sharing().fairBytes());
         target.appendInt(batch.events().size());
         for (ShardEvent event : batch.events()) {

@@ -46,7 +46,7 @@ public final class ShardNode implements QueueGroups {
 
     private ShardNode(QueueGroupsEnvironment env) {
         this.env = env;
-        Contention contention = new Contention(env.clocks().steadyNs());
+        Contention contention = new Contention(env.clocks().steadyNs(), env.tenants()::weight);
         env.meters()
                 .gauge(
                         "sluice_contention_level",

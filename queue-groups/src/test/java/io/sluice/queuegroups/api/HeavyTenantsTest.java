@@ -2,6 +2,7 @@ package io.sluice.queuegroups.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class HeavyTenantsTest {
@@ -33,6 +34,53 @@ final class HeavyTenantsTest {
             nowNs += MILLI_NS;
             heavy.served(LIGHT, 2, 350);
             assertThat(heavy.isHeavy(LIGHT)).isFalse();
+        }
+    }
+
+    @Test
+    void theAllowanceFollowsTheWeightAlsoWhenThatChanges() {
+        int[] weights = {0, 4, 20};
+        HeavyTenants weighted = new HeavyTenants(new Contention(() -> nowNs, tenant -> weights[(int) tenant]));
+        Runnable tenMegabytesEach = () -> LongStream.of(1, 2).forEach(tenant -> weighted.served(tenant, 1, 1_000_000));
+        tenTimesASecond(tenMegabytesEach);
+        assertThat(weighted.isHeavy(1)).isTrue();
+        assertThat(weighted.isHeavy(2)).isFalse();
+        assertThat(weighted.heavyWeights()).isEqualTo(4);
+
+        weights[2] = 2;
+        tenTimesASecond(tenMegabytesEach);
+        assertThat(weighted.heavyWeights()).isEqualTo(6);
+    }
+
+    @Test
+    void aThousandFloodsAreHeavyThoughEachGetsLittle() {
+        tenTimesASecond(() -> {
+            LongStream.range(1_000, 2_000).forEach(tenant -> heavy.served(tenant, 1, 5_000));
+            heavy.served(LIGHT, 1, 256);
+        });
+        assertThat(heavy.heavyWeights()).isEqualTo(1_000);
+        assertThat(heavy.isHeavy(LIGHT)).isFalse();
+
+        tenTimesASecond(() -> heavy.served(LIGHT, 1, 90_000));
+        assertThat(heavy.heavyWeights()).as("after the floods").isZero();
+    }
+
+    @Test
+    void tenantsThatSendLittleTakeNoAllowanceFromOthers() {
+        tenTimesASecond(() -> {
+            LongStream.range(1_000, 2_000).forEach(tenant -> heavy.served(tenant, 1, 256));
+            heavy.served(LIGHT, 1, 90_000);
+            heavy.served(FLOOD, 1, 10_000_000);
+        });
+        assertThat(heavy.heavyWeights()).isEqualTo(1);
+        assertThat(heavy.isHeavy(LIGHT)).isFalse();
+    }
+
+    /** For ten seconds. */
+    private void tenTimesASecond(Runnable use) {
+        for (int i = 0; i < 100; i++) {
+            nowNs += 100 * MILLI_NS;
+            use.run();
         }
     }
 

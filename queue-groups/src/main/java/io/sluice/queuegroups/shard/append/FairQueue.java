@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * comes: a tenant that comes back before that is not new, and gains nothing by emptying its lane. These are the new and
  * old flows of FQ-CoDel (RFC 8290).
  *
- * <p>A grant is {@code quantum × weight}. In the ring it is a multiple of that while no tenant
- * {@linkplain #servesBelowShare below its share} is served: each visit leads to a confirm, a delivery and an ack on the
+ * <p>A grant is {@code quantum × weight}. In the ring it is a multiple of that while no
+ * {@linkplain #servesLight light tenant} is served: each visit leads to a confirm, a delivery and an ack on the
  * network, whatever its size.
  *
  * <p>Cost is bytes, and for commands of consumers {@link ExpectedWork}, which fills an entry too.
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Confined to:</em> the shard's context.
  */
 public final class FairQueue {
-    /** For so long the shard is considerate after it served a tenant that uses less than its share. */
+    /** For so long the shard is considerate after it served a light tenant. */
     private static final long RECENT_MS = 1_000;
 
     private static final int MOST_QUANTA_OF_A_GRANT = 8;
@@ -50,12 +50,11 @@ public final class FairQueue {
     private final int quantumBytes;
     private final Weights weights;
     private final LongSupplier steadyMs;
-    private final Shares shares;
     private final ExpectedWork work = new ExpectedWork();
     private int count;
     private long pendingBytes;
     private int patientCount;
-    private volatile long belowShareMs = Long.MIN_VALUE / 2;
+    private volatile long servedLightMs = Long.MIN_VALUE / 2;
 
     /** A tenant's share in the fair append, 1–100. */
     public interface Weights {
@@ -66,13 +65,9 @@ public final class FairQueue {
     private static final class Lane {
         final long tenantId;
         final TenantCommands commands = new TenantCommands();
-        int weight;
         long grant;
         long deficit;
         long bytes;
-        /** Since its turn began. */
-        long taken;
-
         boolean granted;
 
         Lane(long tenantId) {
@@ -91,7 +86,6 @@ public final class FairQueue {
         this.weights = weights;
         this.heavy = heavy;
         this.steadyMs = () -> Math.floorDiv(heavy.contention().nowNs(), 1_000_000);
-        this.shares = new Shares(steadyMs);
     }
 
     public void add(Pending pending) {
@@ -139,7 +133,6 @@ public final class FairQueue {
                 return entryBytes(first.command()) <= maxBytes ? take(lane, line) : null;
             }
             lane.granted = false;
-            account(lane);
             ring.addLast(line.removeFirst());
             if (line == ring && ++barren >= ring.size()) {
                 skipBarrenRounds();
@@ -202,32 +195,32 @@ public final class FairQueue {
     }
 
     /**
-     * Whether a tenant that uses less than its share was served within the last second: its lane ran empty while others
-     * had much waiting ({@link Shares}). Whatever is in front of it delays it, and the others don't need it there. Any
-     * thread.
+     * Whether a light tenant was served within the last second: its lane ran empty while heavy ones had much waiting.
+     * Whatever is in front of it delays it, and the others don't need it there. Any thread.
      */
-    boolean servesBelowShare() {
-        return steadyMs.getAsLong() - belowShareMs < RECENT_MS;
+    boolean servesLight() {
+        return steadyMs.getAsLong() - servedLightMs < RECENT_MS;
     }
 
     /** Any thread. */
     public Sharing sharing() {
-        return new Sharing(servesBelowShare(), shares.fairBytes());
+        return new Sharing(servesLight(), 2 * heavy.allowance() * Sharing.PERIOD_MS / 1_000);
     }
 
     private void grant(Lane lane, boolean isNew) {
         if (!lane.granted) {
             // Read again at each visit, since the lane of a tenant that floods is never made again.
-            lane.weight = Math.max(1, weights.weight(lane.tenantId));
-            long quanta = isNew || servesBelowShare() ? 1 : quantaOfALargeGrant();
-            lane.grant = quanta * quantumBytes * lane.weight;
+            int weight = Math.max(1, weights.weight(lane.tenantId));
+            long quanta = isNew || servesLight() ? 1 : quantaOfALargeGrant();
+            lane.grant = quanta * quantumBytes * weight;
             lane.deficit += lane.grant;
             lane.granted = true;
         }
     }
 
     private long quantaOfALargeGrant() {
-        return Math.max(1, Math.min(MOST_QUANTA_OF_A_GRANT, QUANTA_OF_A_ROUND / Math.max(1, shares.weights())));
+        long weightsOfARound = Math.max(lanes.size(), heavy.heavyWeights());
+        return Math.max(1, Math.min(MOST_QUANTA_OF_A_GRANT, QUANTA_OF_A_ROUND / weightsOfARound));
     }
 
     private Pending take(Lane lane, ArrayDeque<Lane> line) {
@@ -235,13 +228,11 @@ public final class FairQueue {
         int cost = cost(first.command());
         lane.deficit -= cost;
         lane.bytes -= first.command().costBytes();
-        lane.taken += cost;
         heavy.served(lane.tenantId, 1, entryBytes(first.command()));
         counted(first.command(), -1);
         if (lane.commands.isEmpty()) {
-            account(lane);
-            if (pendingBytes >= quantumBytes && isBelowShare(lane)) {
-                belowShareMs = steadyMs.getAsLong();
+            if (pendingBytes >= quantumBytes && isLightBesideHeavy(lane)) {
+                servedLightMs = steadyMs.getAsLong();
             }
             lane.rest();
             ring.addLast(line.removeFirst());
@@ -250,9 +241,8 @@ public final class FairQueue {
         return first;
     }
 
-    /** One of many floods may get little for a moment; that is no reason to slow all of them down. */
-    private boolean isBelowShare(Lane lane) {
-        return lane.tenantId != 0 && !heavy.isHeavy(lane.tenantId) && shares.isBelow(lane.tenantId, lane.weight);
+    private boolean isLightBesideHeavy(Lane lane) {
+        return lane.tenantId != 0 && heavy.heavyWeights() > 0 && !heavy.isHeavy(lane.tenantId);
     }
 
     private void counted(ShardCommand command, int more) {
@@ -261,13 +251,6 @@ public final class FairQueue {
         if (command.mayWait()) {
             patientCount += more;
         }
-    }
-
-    private void account(Lane lane) {
-        if (lane.tenantId != 0 && lane.taken > 0) {
-            shares.took(lane.tenantId, lane.weight, lane.taken);
-        }
-        lane.taken = 0;
     }
 
     /** Everybody had a turn. */

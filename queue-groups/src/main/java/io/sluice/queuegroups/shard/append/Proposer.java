@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Acks that no client waits for start no entry of their own for {@link #PATIENCE_MS}. Mostly a publish arrives by
  * then, and they share its entry.
  *
- * <p>While a tenant is served that uses less than its share, entries are small and one at a time, since the tenant
+ * <p>While a light tenant is served beside heavy ones, entries are small and one at a time, since the tenant
  * waits for all entries in flight. Under {@link Contention}, the same holds for the commands of {@link HeavyTenants}.
  * The work for an entry counts towards their next pause, by their part of it.
  *
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Confined to:</em> the shard's context.
  */
 public final class Proposer {
-    /** Of an entry while a tenant below its share is served. */
+    /** Of an entry while a light tenant is served. */
     private static final int SMALL_BATCH_BYTES = 64 << 10;
 
     /** Each command takes at least this much of an entry's room, since even a tiny one takes time to apply. */
@@ -135,11 +135,11 @@ public final class Proposer {
     }
 
     private int inFlightEntries() {
-        return queue.servesBelowShare() || (lastWasHeavy && contention.isHigh()) ? 1 : limits.inFlightEntries();
+        return queue.servesLight() || (lastWasHeavy && contention.isHigh()) ? 1 : limits.inFlightEntries();
     }
 
     private int batchBytes() {
-        return queue.servesBelowShare() ? Math.min(SMALL_BATCH_BYTES, limits.batchBytes()) : limits.batchBytes();
+        return queue.servesLight() ? Math.min(SMALL_BATCH_BYTES, limits.batchBytes()) : limits.batchBytes();
     }
 
     /** Nothing waits and nothing is in flight. */

@@ -140,7 +140,8 @@ class FairQueueTest extends FairQueueFixture {
     }
 
     @Test
-    void floodsHaveLongTurnsUntilATenantBelowItsShareComes() {
+    void floodsHaveLongTurnsUntilALightTenantComes() {
+        heavy.served(1, 1, 1_000_000);
         flood(1, 2, 3, 4);
         entry();
         assertThat(longestTurn()).isBetween(120, 128);
@@ -216,36 +217,37 @@ class FairQueueTest extends FairQueueFixture {
     }
 
     @Test
-    void servesBelowShareForASecondAfterATenantThatSendsLittleBesideAFlood() {
+    void servesLightForASecondAfterATenantThatSendsLittleBesideAFlood() {
         flood(1);
+        bytesByTenant(4);
         add(2, 1, 300);
         entry();
-        assertThat(queue.servesBelowShare()).isFalse();
+        assertThat(queue.servesLight()).isFalse();
 
         nowMs += 250;
         add(2, 1, 300);
         entry();
-        assertThat(queue.servesBelowShare()).isTrue();
+        assertThat(queue.servesLight()).isTrue();
         assertThat(queue.sharing().fairBytes()).isGreaterThan(2 * 300);
 
         nowMs += 1_000;
-        assertThat(queue.servesBelowShare()).isFalse();
+        assertThat(queue.servesLight()).isFalse();
     }
 
     @Test
-    void equalFloodsAndTheNodesOwnCommandsAreNotBelowTheirShare() {
+    void equalFloodsAndTheNodesOwnCommandsAreNotLight() {
         flood(1, 2, 3, 4, 5, 6, 7, 8);
         for (int i = 0; i < 100; i++) {
             nowMs += 10;
             add(0, i, 100);
             entry();
         }
-        assertThat(queue.servesBelowShare()).isFalse();
+        assertThat(queue.servesLight()).isFalse();
     }
 
-    /** After a tenant below its share was served, producers keep little waiting, so their lanes often run empty. */
+    /** After a light tenant was served, producers keep little waiting, so their lanes often run empty. */
     @Test
-    void equalFloodsThatKeepLittleWaitingAreNotBelowTheirShare() {
+    void equalFloodsThatKeepLittleWaitingAreNotLight() {
         Random random = new Random(1);
         for (int i = 0; i < 2_000; i++) {
             nowMs += 1;
@@ -255,19 +257,19 @@ class FairQueueTest extends FairQueueFixture {
                 }
             }
             take(64 << 10);
-            assertThat(queue.servesBelowShare()).isFalse();
+            assertThat(queue.servesLight()).isFalse();
         }
     }
 
     @Test
-    void aFloodThatGetsLessThanOtherFloodsIsNotBelowItsShare() {
+    void aFloodThatGetsLessThanOtherFloodsIsNotLight() {
         heavy.served(2, 1, 1_000_000);
         flood(1);
-        entry();
+        bytesByTenant(4);
         nowMs += 250;
         add(2, 1, 300);
         entry();
-        assertThat(queue.servesBelowShare()).isFalse();
+        assertThat(queue.servesLight()).isFalse();
     }
 
     @Test
@@ -295,12 +297,12 @@ class FairQueueTest extends FairQueueFixture {
     }
 
     @Test
-    void tenantAloneIsNotBelowItsShare() {
+    void tenantAloneNeedsNoConsideration() {
         add(1, 1, 300);
         add(0, 1, 300);
         entry();
 
-        assertThat(queue.servesBelowShare()).isFalse();
+        assertThat(queue.servesLight()).isFalse();
     }
 
     @Test

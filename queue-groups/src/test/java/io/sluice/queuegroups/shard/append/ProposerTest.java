@@ -63,6 +63,7 @@ class ProposerTest {
 
     @Test
     void entriesAreSmallAndOneAtATimeForASecondAfterATenantThatSendsLittle() {
+        heavy.served(FLOOD, 1, 1_000_000);
         flood();
         proposer.pump();
         nowMs += 250;
