@@ -17,6 +17,7 @@ import io.sluice.tenantmanager.api.TenantView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** What the shards ask and tell of tenants. A deleted tenant's series go with it. Safe for any thread. */
 final class TenantLink implements TenantLookup, UsageListener {
@@ -114,5 +115,10 @@ final class TenantLink implements TenantLookup, UsageListener {
                 : tenant.groups().values().stream()
                         .filter(group -> group.groupId() == groupId)
                         .findAny();
+    }
+
+    @Override
+    public Set<Long> groupsLeaving(int shard) {
+        return directory.groupsLeaving(shard);
     }
 }

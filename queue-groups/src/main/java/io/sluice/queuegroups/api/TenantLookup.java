@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.api;
 
 import java.util.List;
+import java.util.Set;
 
 /**
  * What the shards need to know of a tenant; `app` implements it on the tenant directory. Never blocks; safe for any
@@ -41,5 +42,10 @@ public interface TenantLookup {
     /** A queue as {@code group/queue}, or an empty string if it is not known. */
     default String address(long tenantId, long groupId, long queueId) {
         return "";
+    }
+
+    /** Ids of the groups that are being moved out of a twin. */
+    default Set<Long> groupsLeaving(int shard) {
+        return Set.of();
     }
 }

@@ -10,6 +10,7 @@ import io.sluice.queuegroups.api.QueueGroupsEnvironment;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.ForgetImportCommand;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
+import io.sluice.queuegroups.bus.CommandBatch;
 import io.sluice.queuegroups.bus.ShardAsk;
 import io.sluice.queuegroups.shard.append.Pending;
 import io.sluice.queuegroups.shard.memory.MemoryRoom;
@@ -21,6 +22,9 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.eventbus.Message;
 import it.unimi.dsi.fastutil.longs.Long2LongOpenHashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 
 /**
  * The groups in memory of one shard, for one term of its leader: the parts of a shard over a {@link TwinLog}.
@@ -41,13 +45,18 @@ final class Twin {
     private final ShardParts parts;
     private final TwinDefinitions definitions;
     private final Future<?> defined;
+    private final int shard;
+
+    /** Groups that an earlier twin may have moved away. They take no commands of clients until that is known. */
+    private final Set<Long> doubtful;
 
     /** The last move of each group that is known not to be mixed with an earlier twin's. */
     private final Long2LongOpenHashMap checkedMoves = new Long2LongOpenHashMap();
 
     Twin(ShardReplica home, long term, NodeParts node, Context context, Context deployer) {
         QueueGroupsEnvironment env = node.env();
-        int shard = ShardNumbers.twin(home.shard());
+        this.shard = ShardNumbers.twin(home.shard());
+        this.doubtful = new HashSet<>(env.tenants().groupsLeaving(shard));
         long capacityBytes = Runtime.getRuntime().maxMemory()
                 / 100
                 * env.groups().memoryPercent()
@@ -107,6 +116,12 @@ final class Twin {
         } else if (body instanceof ShardAsk.Define define && define.command().type() == CommandType.LEAVE_GROUP) {
             // The machine refuses this if the group left an earlier twin. Then there is nothing to release.
             propose(define.command()).onComplete(left -> message.reply(0L), failure -> unavailable(message, failure));
+        } else if (body instanceof CommandBatch batch && !doubtful.isEmpty()) {
+            // As for a held group, gateways send the dropped commands again.
+            List<ShardCommand> others = batch.commands().stream()
+                    .filter(command -> !doubtful.contains(command.groupId()))
+                    .toList();
+            parts.leader().accept(new CommandBatch(batch.origin(), others));
         } else if (body instanceof ShardAsk.Move move) {
             endEarlierAttempt(move.order())
                     .onComplete(ended -> parts.requests().received(message), failure -> unavailable(message, failure));
@@ -139,6 +154,9 @@ final class Twin {
         parts.housekeeping();
         // A group must not be defined while it arrives.
         if (defined.isComplete() && machine.fixedFrom() == Long.MAX_VALUE) {
+            if (!doubtful.isEmpty()) {
+                doubtful.retainAll(node.env().tenants().groupsLeaving(shard));
+            }
             definitions.copy();
         }
     }

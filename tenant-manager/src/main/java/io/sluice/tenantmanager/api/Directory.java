@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.api;
 
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -68,5 +69,10 @@ public interface Directory {
     /** Whether several nodes hold the shard. */
     default boolean isReplicated(int shard) {
         return false;
+    }
+
+    /** Ids of the groups that are being moved out of a shard or twin. */
+    default Set<Long> groupsLeaving(int shard) {
+        return Set.of();
     }
 }

@@ -10,15 +10,18 @@ import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.control.Key;
+import io.sluice.tenantmanager.control.ShardTask;
 import io.sluice.tenantmanager.control.TenantRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,6 +80,14 @@ public final class TenantDirectory implements Directory {
     public boolean isReplicated(int shard) {
         var replicas = state.cluster().replicas();
         return shard < replicas.size() && replicas.get(shard).size() > 1;
+    }
+
+    @Override
+    public Set<Long> groupsLeaving(int shard) {
+        return state.tasks().values().stream()
+                .filter(task -> task.kind() == ShardTask.Kind.MOVE_GROUP && task.shard() == shard)
+                .map(ShardTask::groupId)
+                .collect(Collectors.toSet());
     }
 
     public boolean isCaughtUp() {

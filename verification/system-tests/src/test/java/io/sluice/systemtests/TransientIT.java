@@ -110,7 +110,7 @@ class TransientIT {
     }
 
     @Test
-    void anAddressServesItsOwnTenantOnly() throws Exception {
+    void repliesStayWithinTheirTenantAndItsRate() throws Exception {
         BlockingQueue<Throwable> errors = new LinkedBlockingQueue<>();
         ClientListener listener = new ClientListener() {
             @Override
@@ -118,7 +118,7 @@ class TransientIT {
                 errors.add(error);
             }
         };
-        try (SluiceClient own = client("own");
+        try (SluiceClient own = node.connect("own", onboard("own"), listener);
                 SluiceClient stranger = node.connect("stranger", onboard("stranger"), listener)) {
             var reply = own.publisher("kept").request("q", Message.of("?"), WAIT_MS);
             String address = Inbox.of(own, "kept/q").next().headers().get("reply-to");
@@ -128,6 +128,10 @@ class TransientIT {
             }
             own.reply(address, Message.of("right"));
             assertThat(reply.join().text()).isEqualTo("right");
+
+            node.local().admin("PATCH", "/v1/tenants/own", "{\"limits\":{\"publish.messagesPerSecond\":1}}");
+            IntStream.range(0, 500).forEach(i -> own.reply(address, Message.of("too many")));
+            assertThat(errors.take()).hasMessageContaining("THROTTLED");
         }
     }
 
@@ -229,6 +233,22 @@ class TransientIT {
             assertThat(stale.ack().join()).isFalse();
             assertThat(fresh.receipt().ack().join()).isTrue();
             assertThat(Inbox.of(client, "saved/q").take(1)).containsExactly("saved");
+        }
+    }
+
+    @Test
+    void aGroupOfStatesIsDeletedAndMadeAgain() throws Exception {
+        try (SluiceClient client = client("again")) {
+            for (String round : List.of("first", "second")) {
+                put("again", "prices", "{'form':'state','storage':'memory','queues':[{'name':'q'}]}");
+                Publisher publisher = client.publisher("prices");
+                publisher.publish("q", Message.of("outdated").withKey(round)).join();
+                publisher.publish("q", Message.of(round).withKey(round)).join();
+                Inbox inbox = Inbox.of(client, "prices/q");
+                assertThat(inbox.take(1)).containsExactly(round);
+                node.local().admin("DELETE", "/v1/tenants/again/groups/prices", "");
+                assertThatThrownBy(inbox.consumer().ended()::join).hasMessageContaining("NOT_FOUND");
+            }
         }
     }
 
