@@ -1,5 +1,6 @@
 package io.sluice.protocol;
 
+import io.sluice.protocol.selector.Selector;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,7 @@ public record SubscriptionSpec(
     /** The {@link FormatVersion} that brought {@link #options}. */
     public static final int OPTIONS_SINCE = 3;
 
-    public static final int MAX_WHERE_CHARS = 4096;
+    public static final int MAX_WHERE_CHARS = Selector.MAX_CHARS;
 
     /** One without {@link #options}. */
     public SubscriptionSpec(String name, String filter, boolean durable) {
@@ -136,6 +137,7 @@ public record SubscriptionSpec(
             return "expireAfterMs needs a durable subscription with a name: others end with their last consumer";
         }
         String problem = filter.isEmpty() ? null : KeyFilter.problem(filter);
+        problem = problem == null ? Selector.problem(where) : problem;
         if (problem != null || name.isEmpty()) {
             return problem == null && durable ? "a durable subscription needs a name" : problem;
         }

@@ -47,6 +47,7 @@ public enum CommandType {
     STATE_HASH(35),
     SET_LIMITS(36),
     FAN_OUT(37),
+    SCREEN(38, 3),
     SORT_LANES(45, 3),
     FORWARD(42, 3),
     FORWARDED(43, 3),
@@ -90,6 +91,7 @@ public enum CommandType {
                     ATTACH_CONSUMER,
                     RECEIVE,
                     SETTLE_RECEIPTS,
+                    SCREEN,
                     FAN_OUT -> true;
             default -> false;
         };

@@ -34,6 +34,7 @@ import io.sluice.queuegroups.api.command.RelocateCommand;
 import io.sluice.queuegroups.api.command.RestoreCountersCommand;
 import io.sluice.queuegroups.api.command.RestoreMessagesCommand;
 import io.sluice.queuegroups.api.command.RestoreProducerCommand;
+import io.sluice.queuegroups.api.command.ScreenCommand;
 import io.sluice.queuegroups.api.command.SeekCommand;
 import io.sluice.queuegroups.api.command.SetPrefetchCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
@@ -137,6 +138,7 @@ public final class CommandCheck {
             case FORWARD -> checkForward(ForwardCommand.read(in));
             case FORWARDED -> ForwardedCommand.read(in);
             case FAN_OUT -> checkEmpty(in);
+            case SCREEN -> ScreenCommand.read(in);
             case HOLD_GROUP -> HoldGroupCommand.read(in);
             case LEAVE_GROUP -> LeaveGroupCommand.read(in);
             case IMPORT_STATE -> ImportStateCommand.read(in);

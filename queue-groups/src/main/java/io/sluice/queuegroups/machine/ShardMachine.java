@@ -18,6 +18,7 @@ import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.machine.context.Changes;
 import io.sluice.queuegroups.machine.context.Effects;
 import io.sluice.queuegroups.machine.context.MachineLimits;
+import io.sluice.queuegroups.machine.context.SelectorWork;
 import io.sluice.queuegroups.machine.context.ShardScope;
 import io.sluice.queuegroups.machine.entry.CommandReader;
 import io.sluice.queuegroups.machine.entry.MessageArea;
@@ -27,6 +28,7 @@ import io.sluice.queuegroups.machine.group.Groups;
 import io.sluice.queuegroups.machine.group.LiveRuns;
 import io.sluice.queuegroups.machine.group.OriginSearch;
 import io.sluice.queuegroups.machine.group.QueueSearch;
+import io.sluice.queuegroups.machine.group.Screens;
 import io.sluice.queuegroups.machine.move.CopyPlan;
 import io.sluice.queuegroups.machine.move.GroupImage;
 import io.sluice.queuegroups.machine.move.Moves;
@@ -184,6 +186,15 @@ public final class ShardMachine {
     /** The {@link FormatVersion} in force, raised by RAISE_VERSION. */
     public int machineVersion() {
         return scope.version();
+    }
+
+    public Screens screens() {
+        return new Screens(groups, scope.screenRequests());
+    }
+
+    /** What the selectors of topics took in the last entry. Not state. */
+    public SelectorWork selectorWork() {
+        return scope.selectorWork();
     }
 
     /** Limits in force. */

@@ -27,6 +27,7 @@ import io.sluice.queuegroups.shard.dispatch.InternalAnswers;
 import io.sluice.queuegroups.shard.dispatch.Lanes;
 import io.sluice.queuegroups.shard.dispatch.OutboxReader;
 import io.sluice.queuegroups.shard.dispatch.QueueGroupVerticle;
+import io.sluice.queuegroups.shard.dispatch.Screener;
 import io.sluice.queuegroups.shard.figures.DroppedMessages;
 import io.sluice.queuegroups.shard.figures.GroupFigures;
 import io.sluice.queuegroups.shard.figures.NodeFigures;
@@ -69,6 +70,7 @@ final class ShardParts {
     private final GroupDispatch dispatch;
     private final ShardLeader leader;
     private final Relocator relocator;
+    private final Screener screener;
     private final Forwarder forwarder;
     private final VersionRaiser versions;
     private final ShardRequests requests;
@@ -105,6 +107,7 @@ final class ShardParts {
         HeaderReader headers = new HeaderReader(context, index -> log.reader().read(index), this::propose);
         this.dispatch = new GroupDispatch(verticles, internalAnswers, dropped, forwarder::opened, headers::ask);
         this.relocator = newRelocator();
+        this.screener = newScreener(name);
         this.versions = newVersionRaiser();
         this.requests = new ShardRequests(context, replica, node, leader, internalAnswers);
         if (!ShardNumbers.isTwin(shard)) {
@@ -127,6 +130,7 @@ final class ShardParts {
 
     /** Called about once a second. */
     void housekeeping() {
+        screener.screenIfDue();
         forwarder.scan();
         if (leader.leads()) {
             relocate();
@@ -183,6 +187,14 @@ final class ShardParts {
         OutboxReader reader = new OutboxReader(log.reader(), node.threads().bodies(), maxBytes);
         return new Forwarder(
                 context, leader, new ForwardRounds(context, leader, reader, node.router(), env, figures), figures);
+    }
+
+    private Screener newScreener(String name) {
+        Screener.Reads reads = new Screener.Reads(
+                log.reader(), node.threads().bodies(), damage -> env.fatal().onFatal(name, damage));
+        Screener made = new Screener(context, machine, reads, node.figures(), leader::propose);
+        leader.afterEachEntry(made::screenIfDue);
+        return made;
     }
 
     private Relocator newRelocator() {

@@ -26,6 +26,8 @@ public final class ShardScope {
 
     private final List<Emission> pending = new ArrayList<>();
     private final Changes changes = new Changes();
+    private final ScreenRequests screenRequests = new ScreenRequests();
+    private final SelectorWork selectorWork = new SelectorWork();
     private MachineLimits limits;
     private int version = 1;
     private long nowMs;
@@ -43,6 +45,14 @@ public final class ShardScope {
 
     public Changes changes() {
         return changes;
+    }
+
+    public ScreenRequests screenRequests() {
+        return screenRequests;
+    }
+
+    public SelectorWork selectorWork() {
+        return selectorWork;
     }
 
     public MachineLimits limits() {
@@ -78,6 +88,7 @@ public final class ShardScope {
     /** The next entry begins. */
     public void begin(long newIndex, long timeMs) {
         enter(newIndex, timeMs);
+        selectorWork.clear();
         stepsLeft = MAX_STEPS;
     }
 

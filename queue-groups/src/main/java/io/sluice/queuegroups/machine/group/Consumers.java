@@ -1,12 +1,14 @@
 package io.sluice.queuegroups.machine.group;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.GroupForm;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.state.Check;
@@ -78,6 +80,28 @@ public final class Consumers {
         consumers.remove(subscriber.client());
         subscription(subscriber).remove(subscriber);
         touch(subscriber);
+    }
+
+    /** Before a queue gets this definition: closes the consumers whose selectors it rules out. */
+    void closeSelective(QueueDefinition next) {
+        Queue queue = queues.find(next.queueId());
+        boolean allows = next.form() == GroupForm.WORK && !next.orderByKey() && !next.inLanes();
+        if (allows
+                || queue == null
+                || queue.backlog() == null
+                || queue.definition().controlIndex() > next.controlIndex()) {
+            return;
+        }
+        String why = "queue " + next.name()
+                + " got orderByKey, fairBy, priority or another form: subscribe again without this selector";
+        for (Subscription subscription : queue.subscriptions()) {
+            for (Subscriber subscriber : subscription.subscribers().stream()
+                    .filter(Subscriber::hasSelector)
+                    .toList()) {
+                remove(subscriber);
+                subscription.announceClosed(subscriber, ErrorCode.FORBIDDEN, why);
+            }
+        }
     }
 
     /** The consumer was not taken over in time. */

@@ -194,6 +194,7 @@ public final class GroupMachine {
             case REDRIVE -> queueCommands.redrive(command);
             case CHANGE_SUBSCRIPTION -> queueCommands.changeSubscription(command);
             case SEEK -> queueCommands.seek(command);
+            case SCREEN -> subscribers.screen(command);
             case FAN_OUT -> queues.touchWaiting();
             case PICK_MESSAGES -> queueCommands.pick(command);
             case RESTORE_MESSAGES -> restore().messages(command, area, firstOrdinal);

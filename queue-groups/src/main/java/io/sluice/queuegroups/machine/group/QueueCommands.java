@@ -54,7 +54,9 @@ final class QueueCommands {
     }
 
     void define(CommandReader command) {
-        queues.define(QueueDefinition.of(DefineQueueCommand.read(command.payload())), consumers::forget, releases);
+        QueueDefinition definition = QueueDefinition.of(DefineQueueCommand.read(command.payload()));
+        consumers.closeSelective(definition);
+        queues.define(definition, consumers::forget, releases);
     }
 
     void seek(CommandReader command) {

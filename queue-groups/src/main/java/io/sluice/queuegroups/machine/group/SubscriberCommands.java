@@ -1,10 +1,12 @@
 package io.sluice.queuegroups.machine.group;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.selector.Selector;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.AttachConsumerCommand;
 import io.sluice.queuegroups.api.command.DetachConsumerCommand;
+import io.sluice.queuegroups.api.command.ScreenCommand;
 import io.sluice.queuegroups.api.command.SetPrefetchCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
@@ -48,6 +50,10 @@ final class SubscriberCommands {
         Subscriber subscriber = known == null ? subscription.subscriber(client, epochs.getAsInt()) : known;
         if (known == null && subscribe.subscription().exclusive()) {
             subscriber.excludeOthers();
+        }
+        String where = subscribe.subscription().where();
+        if (known == null && !where.isEmpty() && subscription.dispatcher().servesSelectors()) {
+            subscription.screening().select(subscriber, Selector.parse(where));
         }
         subscriber.prefetch(subscribe.prefetchCount(), subscribe.prefetchBytes());
         context.emit(client, subscription.subscribed(subscriber));
@@ -97,6 +103,16 @@ final class SubscriberCommands {
         return named == null
                 ? "a work queue has no subscription to delete"
                 : named.abandon(subscriber.subscriptionId());
+    }
+
+    void screen(CommandReader command) {
+        ScreenCommand screen = ScreenCommand.read(command.payload());
+        Queue queue = queues.find(screen.queueId());
+        Subscription subscription = queue == null ? null : queue.subscription(screen.subscriptionId());
+        if (queue != null && subscription != null) {
+            subscription.screening().accept(screen);
+            queues.touch(queue, subscription);
+        }
     }
 
     void setPrefetch(CommandReader command) {

@@ -37,7 +37,7 @@ final class LooseMessages {
     }
 
     boolean inOrder() {
-        return log.lanes() == null;
+        return log.lanes() == null && subscription.screening().takenEnd() == 0;
     }
 
     long messages() {

@@ -2,6 +2,7 @@ package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.selector.Selector;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.QueueDetails;
@@ -23,6 +24,7 @@ import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
 import io.sluice.queuegroups.machine.subscription.DeadLetters;
 import io.sluice.queuegroups.machine.subscription.Dispatcher;
+import io.sluice.queuegroups.machine.subscription.Screening;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import it.unimi.dsi.fastutil.longs.LongSortedSet;
 import java.nio.ByteBuffer;
@@ -130,13 +132,45 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
 
     @Override
     public @Nullable Subscription join(SubscriptionSpec spec, String keyName, BiConsumer<ErrorCode, String> refuse) {
-        if (spec.withExclusive(false).equals(SubscriptionSpec.NONE)) {
-            return subscription.admitsAnother(spec, refuse) ? subscription : null;
+        if (spec.withExclusive(false).withWhere("").equals(SubscriptionSpec.NONE)) {
+            return admitsSelector(spec.where(), refuse) && subscription.admitsAnother(spec, refuse)
+                    ? subscription
+                    : null;
         }
         refuse.accept(
                 ErrorCode.FORBIDDEN,
                 "queue " + definition().name() + " has form work: its consumers share one subscription, which has no"
                         + " name and no filter");
+        return null;
+    }
+
+    private boolean admitsSelector(String where, BiConsumer<ErrorCode, String> refuse) {
+        String problem = Selector.problem(where);
+        String queue = "queue " + definition().name();
+        if (problem != null) {
+            refuse.accept(ErrorCode.FORBIDDEN, problem);
+        } else if (!where.isEmpty() && !subscription.dispatcher().servesSelectors()) {
+            refuse.accept(
+                    ErrorCode.FORBIDDEN,
+                    queue + " has orderByKey, fairBy or priority, which rule selectors out:"
+                            + " turn that off while the queue is empty, or use a topic");
+        } else if (!where.isEmpty() && !subscription.screening().hasRoomFor(Selector.parse(where))) {
+            refuse.accept(
+                    ErrorCode.QUOTA_EXCEEDED,
+                    "the consumers of " + queue + " have " + Screening.MOST_SELECTIONS
+                            + " distinct selectors: close some, or use a topic");
+        } else {
+            return true;
+        }
+        return false;
+    }
+
+    @Override
+    public @Nullable Subscription pullFrom(SubscriptionSpec spec, BiConsumer<ErrorCode, String> refuse) {
+        if (spec.where().isEmpty()) {
+            return Queue.super.pullFrom(spec, refuse);
+        }
+        refuse.accept(ErrorCode.FORBIDDEN, "a pull receive from a work queue cannot have a selector: use a consumer");
         return null;
     }
 

@@ -3,6 +3,7 @@ package io.sluice.queuegroups.machine.store;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +73,16 @@ public final class LineReader implements UnreadMessages {
         taker.accept(taken);
         pass(taken);
         return taken;
+    }
+
+    /** Passes over the start of what {@link #peek} returned. */
+    public void skip(Run run) {
+        pass(run);
+    }
+
+    /** See {@link Line#visit}. Leaves no trace in the state. */
+    public void lookAhead(long from, Predicate<Run> visitor) {
+        line.visit(from, visitor);
     }
 
     private void pass(Run run) {

@@ -316,6 +316,42 @@ public final class RunDeque implements ReadyRuns {
         return !budget.exhausted();
     }
 
+    /** The position behind the last message; 0 if there is none. */
+    public long endPosition() {
+        if (tail.isEmpty() && !sealed.isEmpty()) {
+            return sealed.getLast().endPosition();
+        }
+        Run last = tail.isEmpty() ? head.peekLast() : tail.peekLast();
+        return last == null ? 0 : last.endPosition();
+    }
+
+    /** After a rewrite that divided runs: keeps each part small enough for the next one. */
+    public void splitLargeParts() {
+        int most = 2 * chunkRuns;
+        if (head.size() <= most && tail.size() <= most && sealed.stream().allMatch(chunk -> chunk.runs() <= most)) {
+            return;
+        }
+        ArrayDeque<Chunk> before = sealed;
+        sealed = new ArrayDeque<>(before.size() + 2);
+        sealAll(List.copyOf(head));
+        for (Chunk chunk : before) {
+            if (chunk.runs() > most) {
+                sealAll(chunk.runList());
+            } else {
+                sealed.addLast(chunk);
+            }
+        }
+        sealAll(List.copyOf(tail));
+        head.clear();
+        tail.clear();
+    }
+
+    private void sealAll(List<Run> runs) {
+        for (int from = 0; from < runs.size(); from += chunkRuns) {
+            sealed.addLast(Chunk.seal(runs.subList(from, Math.min(runs.size(), from + chunkRuns))));
+        }
+    }
+
     private static ArrayDeque<Run> rewritten(ArrayDeque<Run> runs, Rewriter rewriter) {
         ArrayDeque<Run> result = new ArrayDeque<>(runs.size() + 1);
         runs.forEach(run -> rewriter.rewrite(run, result::addLast));

@@ -7,7 +7,9 @@ import io.sluice.queuegroups.machine.context.Holdings;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.store.LineReader;
 import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.store.RunDeque;
 import io.sluice.queuegroups.machine.store.Source;
 import java.util.ArrayDeque;
 import java.util.Map;
@@ -41,6 +43,7 @@ public final class Dispatcher {
     private final ArrayDeque<Subscriber> line = new ArrayDeque<>(2);
     private final SuspectDelivery suspects;
     private final LooseRuns loose;
+    private final Screening screening;
     private @Nullable Pulls pulls;
     /** What came back and goes next, as {@link #findNext} found it; null where the first ready message does. */
     private @Nullable Waiting returned;
@@ -62,6 +65,8 @@ public final class Dispatcher {
         this.source = source;
         this.redeliveries = redeliveries;
         this.checkedOut = checkedOut;
+        this.screening = new Screening(
+                new Screening.Parts(failures::subscriptionId, context, holdings, redeliveries, checkedOut, failures));
         this.loose = new LooseRuns(context, redeliveries, checkedOut);
         this.suspects = new SuspectDelivery(context, redeliveries, checkedOut, line, this::lineUp);
     }
@@ -80,6 +85,10 @@ public final class Dispatcher {
 
     /** A consumer whose credit may have grown gets its turn. */
     void lineUp(Subscriber subscriber) {
+        if (subscriber.selection != null) {
+            subscriber.selection.line.add(subscriber);
+            return;
+        }
         suspects.creditChanged(subscriber);
         if (!subscriber.inLine && subscriber.hasCredit()) {
             subscriber.inLine = true;
@@ -88,6 +97,7 @@ public final class Dispatcher {
     }
 
     void leave(Subscriber subscriber) {
+        screening.leave(subscriber);
         suspects.leave(subscriber);
         line.remove(subscriber);
         subscriber.inLine = false;
@@ -96,7 +106,8 @@ public final class Dispatcher {
     /** When it has something to do though nothing comes: at once where a dispatch stopped before it was through. */
     long nextDueMs() {
         long dueMs = paused() ? Run.NEVER : Math.min(suspects.nextDueMs(), loose.nextDueMs());
-        return pending ? context.nowMs() : pulls == null ? dueMs : Math.min(dueMs, pulls.nextDueMs());
+        long graceMs = screening.isStalled() ? Screening.PULL_GRACE_MS : 0;
+        return pending ? context.nowMs() : pulls == null ? dueMs : Math.min(dueMs, pulls.nextDueMs(graceMs));
     }
 
     /** Messages that were given out before the queue ordered by key must be settled before any other follows. */
@@ -129,6 +140,20 @@ public final class Dispatcher {
         return loose.full();
     }
 
+    public Screening screening() {
+        return screening;
+    }
+
+    /** What the leader is to examine for that sieve, or null. */
+    public @Nullable ScreenTask screenTask(int sieve) {
+        return screening.task(sieve, source);
+    }
+
+    /** Whether its consumers may each have a selector: it reads a work queue without lanes or order by key. */
+    public boolean servesSelectors() {
+        return source instanceof RunDeque && !holdings.definition().orderByKey();
+    }
+
     LooseRuns loose() {
         return loose;
     }
@@ -158,21 +183,22 @@ public final class Dispatcher {
         } else {
             giveOut();
         }
+        screening.plan(source, isAsked(), paused());
         context.shard().tookSteps(granted - stepsLeft);
-        loose.dispatched(isAsked() && !source.isEmpty() && !paused());
+        loose.dispatched((isAsked() || screening.isAsked()) && !source.isEmpty() && !paused());
         return granted - stepsLeft;
     }
 
     /** Nobody is given anything after the end of his wait, unless that came while this had too much to do. */
     private void dispatchPulls() {
         Pulls requests = Objects.requireNonNull(pulls);
-        if (!pending) {
+        if (!pending && !screening.isStalled()) {
             requests.endWaits(context.nowMs() - 1);
         }
         giveOut();
         pending |= source.isSearching() && requests.anyWaits();
         if (!pending) {
-            requests.endWaits(context.nowMs());
+            requests.endWaits(paused() ? context.nowMs() : screening.searchedUntilMs(source));
         }
     }
 
@@ -182,6 +208,10 @@ public final class Dispatcher {
         pending = !paused && (!line.isEmpty() || suspects.keepsOneFree() || anyPullWaits()) && !expireWaiting();
         if (pending || paused) {
             return;
+        }
+        if (screening.isAsked()) {
+            stepsLeft = Math.max(0, screening.serve(source, loose, stepsLeft));
+            pending = stepsLeft == 0;
         }
         if (pulls != null) {
             servePulls(pulls);
@@ -246,7 +276,8 @@ public final class Dispatcher {
     }
 
     private @Nullable Run peek() {
-        Run run = source.peek();
+        Run next = source.peek();
+        Run run = next == null ? null : screening.examined(next);
         return run == null ? null : holdings.definition().ordering(run, context.shard());
     }
 
@@ -329,6 +360,10 @@ public final class Dispatcher {
 
     /** Puts the first ready run aside where it can't be given to the next consumer in line; false where it can. */
     private boolean passOver(Run run) {
+        if (screening.rejects(run)) {
+            ((LineReader) source).skip(run);
+            return true;
+        }
         if (holdings.expired(run, context.nowMs())) {
             holdings.drop(take(run.count()), DropReason.EXPIRED);
             return true;
@@ -351,7 +386,11 @@ public final class Dispatcher {
 
     void verify(Iterable<Subscriber> subscribers, boolean served) {
         boolean idle = redeliveries.offers().first() == null
-                && (source.isEmpty() || loose.full() || oneAtATime() || loose.nextDueMs() != Run.NEVER);
+                && (source.isEmpty()
+                        || screening.isStalled()
+                        || loose.full()
+                        || oneAtATime()
+                        || loose.nextDueMs() != Run.NEVER);
         int standing = 0;
         boolean stopped = pending || !served || paused();
         for (Subscriber subscriber : subscribers) {

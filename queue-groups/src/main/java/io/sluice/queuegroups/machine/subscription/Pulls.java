@@ -262,10 +262,11 @@ public final class Pulls {
         }
     }
 
-    long nextDueMs() {
+    /** @param graceMs for which requests stay after the end of their wait */
+    long nextDueMs(long graceMs) {
         Lease lease = holder.firstToEnd();
         long endMs = lease == null ? Run.NEVER : lease.endMs();
-        return byEnd.isEmpty() ? endMs : Math.min(endMs, byEnd.first().untilMs());
+        return byEnd.isEmpty() ? endMs : Math.min(endMs, byEnd.first().untilMs() + graceMs);
     }
 
     /** Drops what clients have. */

@@ -39,6 +39,7 @@ public final class RedeliveryQueue {
     private final TreeMap<Moment, Waiting> expiring = new TreeMap<>();
     private final Int2ObjectLinkedOpenHashMap<KeyLine> keys = new Int2ObjectLinkedOpenHashMap<>(2);
     private Ttl ttl = new Ttl(0, Ttl.UNCHANGED);
+    private PositionSpan offered = new PositionSpan();
     private long promotedMs;
     private long messages;
     private long bytes;
@@ -159,6 +160,32 @@ public final class RedeliveryQueue {
             countFailing(line, waiting.attempts(), -waiting.run().count());
             refresh(key, line);
         }
+    }
+
+    /** The span gets the positions of all that is put on offer from now on. */
+    void noteOffersIn(PositionSpan span) {
+        offered = span;
+    }
+
+    /** Adds a part of what was on offer a moment ago, without noting it again. */
+    void putBack(Waiting waiting) {
+        PositionSpan noted = offered;
+        offered = new PositionSpan();
+        add(waiting);
+        offered = noted;
+    }
+
+    /** What waits at this position or next after it, or null. */
+    @Nullable
+    Waiting from(long position) {
+        Waiting here = at(position);
+        Map.Entry<Long, Waiting> next = all.higherEntry(position);
+        return here != null || next == null ? here : next.getValue();
+    }
+
+    /** The position behind the last message; 0 if there is none. */
+    long endPosition() {
+        return all.isEmpty() ? 0 : all.lastEntry().getValue().run().endPosition();
     }
 
     /** What waits at this position, or null. */
@@ -290,6 +317,7 @@ public final class RedeliveryQueue {
     }
 
     private void offer(Waiting waiting) {
+        offered.add(waiting.position(), waiting.run().endPosition());
         if (waiting.attempts().alone()) {
             suspects.put(waiting.position(), waiting);
         } else {

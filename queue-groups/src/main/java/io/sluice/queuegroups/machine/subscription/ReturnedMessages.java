@@ -101,6 +101,10 @@ final class ReturnedMessages {
         return new Waiting(rest.run().first(1), rest.attempts(), rest.notBeforeMs());
     }
 
+    long subscriptionId() {
+        return subscriptionId;
+    }
+
     void purge(Lease lease) {
         holdings.drop(lease.run(), DropReason.PURGED);
     }

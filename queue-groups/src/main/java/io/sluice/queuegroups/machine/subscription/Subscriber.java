@@ -43,6 +43,10 @@ public final class Subscriber {
     /** Whether it gets nothing more until it has settled what it has. */
     boolean keptFree;
 
+    /** The consumers of a work queue that have its selector; null if it has none. */
+    @Nullable
+    Selection selection;
+
     /** The pull receive that it serves now; null for a consumer. */
     private @Nullable PullTurn turn;
 
@@ -64,6 +68,10 @@ public final class Subscriber {
 
     public ClientKey client() {
         return client;
+    }
+
+    public boolean hasSelector() {
+        return selection != null;
     }
 
     public int epoch() {

@@ -3,7 +3,9 @@ package io.sluice.queuegroups.machine.subscription;
 import io.sluice.protocol.ConsumerMode;
 import io.sluice.protocol.DeadLetterReason;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.KeyFilter;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.selector.Selector;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.Origin;
@@ -135,6 +137,10 @@ public final class Subscription {
 
     public Dispatcher dispatcher() {
         return dispatcher;
+    }
+
+    public Screening screening() {
+        return dispatcher.screening();
     }
 
     /** A consumer that is new here. */
@@ -344,6 +350,7 @@ public final class Subscription {
             dispatcher.leave(subscriber);
         }
         subscribers.clear();
+        screening().screenBy(KeyFilter.ALL, Selector.ALL);
         purge();
         dispatcher.loose().settle();
     }
@@ -402,7 +409,11 @@ public final class Subscription {
         }
         Check.same(messages, checkedOut.unacked(), "unacked messages of a queue");
         Check.same(leases, checkedOut.leaseCount(), "leases of a queue");
-        dispatcher.verify(subscribers.values(), upToDate);
+        dispatcher.verify(
+                subscribers.values().stream()
+                        .filter(each -> !each.hasSelector())
+                        .toList(),
+                upToDate);
         served.verify();
         if (pulls != null) {
             pulls.verify();
@@ -410,7 +421,9 @@ public final class Subscription {
         timeouts.verify(subscribers.values());
         for (Waiting waiting : redeliveries.all()) {
             Check.that(
-                    waiting.run().endPosition() <= firstReadyPosition, "a waiting message stands behind a ready one");
+                    waiting.run().endPosition()
+                            <= Math.max(firstReadyPosition, screening().takenEnd()),
+                    "a waiting message stands behind a ready one");
         }
     }
 
@@ -425,6 +438,9 @@ public final class Subscription {
         timeouts.write(out);
         dispatcher.write(out);
         redeliveries.write(out);
+        if (out.version() >= 3) {
+            screening().write(out);
+        }
     }
 
     public void read(StateReader in) {
@@ -442,6 +458,9 @@ public final class Subscription {
         timeouts.read(in, subscribers);
         dispatcher.read(in, subscribers);
         redeliveries.read(in, holdings::restore);
+        if (in.version() >= 3) {
+            screening().read(in, subscribers);
+        }
         dispatcher.loose().settle();
     }
 }

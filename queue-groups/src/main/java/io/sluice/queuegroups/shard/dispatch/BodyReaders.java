@@ -35,6 +35,9 @@ public final class BodyReaders implements AutoCloseable {
     /** To read, check and pass on a byte. Not measured, since a slow disk must not lengthen pauses. */
     private static final int WORK_NS_PER_BYTE = 1;
 
+    /** Makes a tenant heavy that takes more than 2 % of a core. */
+    private static final int CHARGED_NS_PER_BYTE = 20;
+
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition work = lock.newCondition();
     private final Map<Long, ArrayDeque<Job>> jobsByTenant = new HashMap<>();
@@ -88,6 +91,19 @@ public final class BodyReaders implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
+        }
+    }
+
+    /** Counts work of a job that its bytes did not foretell. Cheap bytes count as they are, others by their time. */
+    void charge(long tenantId, long bytes, long workNs) {
+        lock.lock();
+        try {
+            heavy.served(tenantId, 0, Math.max(bytes, workNs / CHARGED_NS_PER_BYTE));
+            if (heavy.isHeavy(tenantId)) {
+                heavy.worked(workNs);
+            }
+        } finally {
+            lock.unlock();
         }
     }
 

@@ -27,6 +27,9 @@ public final class TenantShardFigures {
     private final Counter deadLettersRefused;
     private final Map<DropReason, Counter> dropped = new EnumMap<>(DropReason.class);
     private final Counter bodyReads;
+    private final Counter selectorSteps;
+    private final Counter screened;
+    private final Counter undecided;
     private final Timer dwell;
     private final Counter logWaitMs;
     private final Counter logCommands;
@@ -52,6 +55,10 @@ public final class TenantShardFigures {
             dropped.put(reason, meters.counter("sluice_dropped_total", description, "reason", reason.label()));
         }
         bodyReads = meters.counter("sluice_body_reads_total", "Log entries read from disk for deliveries");
+        selectorSteps = meters.counter("sluice_selector_steps_total", "Steps that selectors of topics took");
+        screened = meters.counter("sluice_screened_total", "Messages read to evaluate a selector before delivery");
+        undecided = meters.counter(
+                "sluice_selector_undecided_total", "Evaluations that exceeded a limit, or met a body that is not XML");
         dwell = meters.timer("sluice_dwell_seconds", "Time from publish to first delivery");
         logWaitMs = meters.counter("sluice_log_wait_ms_total", "Time for which commands waited for the log, summed up");
         logCommands = meters.counter("sluice_log_commands_total", "Commands in the log");
@@ -73,6 +80,18 @@ public final class TenantShardFigures {
         long before = logWaitNs.getAndAdd(waitedNs);
         // Most waits are shorter than the counter's unit.
         logWaitMs.add((before + waitedNs) / 1_000_000 - before / 1_000_000);
+    }
+
+    public void routed(long steps) {
+        selectorSteps.add(steps);
+    }
+
+    public void screened(long count) {
+        screened.add(count);
+    }
+
+    public void undecided(long count) {
+        undecided.add(count);
     }
 
     void confirmed(long count) {

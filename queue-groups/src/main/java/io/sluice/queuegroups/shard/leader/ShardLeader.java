@@ -45,6 +45,7 @@ public final class ShardLeader implements Proposer.Listener, Recovery.Leader {
     private final EventOutbox outbox;
     private final ShardMeters meters;
     private final WorkerExecutor worker;
+    private Runnable afterEntry = () -> {};
     private boolean closing;
     private boolean limitsProposed;
 
@@ -90,6 +91,11 @@ public final class ShardLeader implements Proposer.Listener, Recovery.Leader {
     /** Refuses publishes from now on for which a twin has no memory. */
     public void limitPublishes(Intake.Room room) {
         intake.limit(room);
+    }
+
+    /** Runs the task whenever an entry of this leader was applied. */
+    public void afterEachEntry(Runnable task) {
+        afterEntry = task;
     }
 
     /** Commands of a gateway loop. */
@@ -211,6 +217,8 @@ public final class ShardLeader implements Proposer.Listener, Recovery.Leader {
             meters.applied(entry, commands);
             hashes.applied(entry.sizeBytes());
             machine.takeConsumerWork(queue::applied);
+            machine.takeSelectorWork(meters::routed);
+            afterEntry.run();
         } else {
             meters.failed(commands.size());
         }

@@ -3,6 +3,7 @@ package io.sluice.queuegroups.shard.leader;
 import io.sluice.metrics.Meters;
 import io.sluice.metrics.Meters.Counter;
 import io.sluice.metrics.Meters.Timer;
+import io.sluice.queuegroups.machine.context.SelectorWork;
 import io.sluice.queuegroups.shard.append.Pending;
 import io.sluice.queuegroups.shard.append.Proposer;
 import io.sluice.queuegroups.shard.figures.NodeFigures;
@@ -84,6 +85,11 @@ public final class ShardMeters {
             waitedNs += entry.sinceNs() - each.sinceNs();
         }
         tenants.tenant(tenantId(logged, 0)).logged(logged.size(), sizeBytes, waitedNs);
+    }
+
+    void routed(long tenantId, SelectorWork.Use use) {
+        tenants.tenant(tenantId).routed(use.steps());
+        tenants.tenant(tenantId).undecided(use.overrunCount());
     }
 
     void failed(int commandCount) {

@@ -10,6 +10,7 @@ import io.sluice.queuegroups.machine.HashLog;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.machine.context.Effects;
 import io.sluice.queuegroups.machine.context.MachineLimits;
+import io.sluice.queuegroups.machine.context.SelectorWork;
 import io.sluice.queuegroups.machine.entry.CommandReader;
 import io.sluice.queuegroups.machine.group.QueueSearch;
 import io.sluice.queuegroups.machine.state.Snapshot;
@@ -52,6 +53,8 @@ public final class ShardStateMachine implements LogStateMachine {
     private final ReentrantLock lock = new ReentrantLock(true);
 
     private final ConcurrentHashMap<Long, Integer> consumerWork = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Long, SelectorWork.Use> selectorWork = new ConcurrentHashMap<>();
+
     private ShardMachine machine;
     private @Nullable EffectSink sink;
     private @Nullable Leadership leadership;
@@ -68,6 +71,7 @@ public final class ShardStateMachine implements LogStateMachine {
     private volatile boolean hashing;
     private volatile long fixedFrom = Long.MAX_VALUE;
     private volatile List<ShardCommand> fanOuts = List.of();
+    private volatile List<Long> screeningTenants = List.of();
     private long changes;
     /** A snapshot whose steps nobody has begun to take. */
     private volatile @Nullable Snapshot unwritten;
@@ -145,6 +149,8 @@ public final class ShardStateMachine implements LogStateMachine {
         publishFigures();
         if (effects != Effects.DROP) {
             machine.consumerWork().forEach((tenantId, runs) -> consumerWork.merge(tenantId, runs, Math::max));
+            machine.selectorWork()
+                    .forEach((tenantId, use) -> selectorWork.merge(tenantId, use, SelectorWork.Use::plus));
         }
         changeCount = ++changes;
         flush();
@@ -224,6 +230,7 @@ public final class ShardStateMachine implements LogStateMachine {
         machineVersion = machine.machineVersion();
         fixedFrom = machine.fixedFrom();
         fanOuts = machine.fanOuts();
+        screeningTenants = machine.screens().tenants();
         publishHash();
     }
 
@@ -322,6 +329,21 @@ public final class ShardStateMachine implements LogStateMachine {
                 taker.accept(tenantId, runs);
             }
         }
+    }
+
+    /** The same for {@link ShardMachine#selectorWork}. */
+    public void takeSelectorWork(BiConsumer<Long, SelectorWork.Use> taker) {
+        for (Long tenantId : selectorWork.keySet()) {
+            SelectorWork.Use use = selectorWork.remove(tenantId);
+            if (use != null) {
+                taker.accept(tenantId, use);
+            }
+        }
+    }
+
+    /** Tenants whose subscriptions wait for a SCREEN. Any thread. */
+    public List<Long> screeningTenants() {
+        return screeningTenants;
     }
 
     /** Raft term in which this replica leads, 0 while it does not. Any thread. */

@@ -1,0 +1,64 @@
+package io.sluice.queuegroups.api.command;
+
+import io.sluice.queuegroups.api.CommandType;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The leader has read messages ahead of a subscription, and tells which of them match a selector.
+ *
+ * <p>Layout 3: {@code u64 queueId, u64 subscriptionId, u16 sieve, u64 round, u64 endPosition, u16 count}, then
+ * {@code u64 start, u64 end} of each range.
+ *
+ * @param sieve which of the subscription's questions it answers
+ * @param round of that question; the machine ignores the answer to an earlier one
+ * @param endPosition before which all messages were examined
+ * @param matches ascending
+ */
+public record ScreenCommand(
+        long queueId, long subscriptionId, int sieve, long round, long endPosition, List<Match> matches)
+        implements Payload {
+    public static final int MOST_MATCHES = 1_024;
+
+    /** Positions from {@code start} to before {@code end}. */
+    public record Match(long start, long end) {}
+
+    @Override
+    public CommandType type() {
+        return CommandType.SCREEN;
+    }
+
+    @Override
+    public int layout() {
+        return 3;
+    }
+
+    @Override
+    public void write(PayloadWriter out) {
+        out.i64(queueId)
+                .i64(subscriptionId)
+                .u16(sieve)
+                .i64(round)
+                .i64(endPosition)
+                .u16(matches.size());
+        matches.forEach(match -> out.i64(match.start).i64(match.end));
+    }
+
+    public static ScreenCommand read(PayloadReader in) {
+        ScreenCommand screen = new ScreenCommand(in.i64(), in.i64(), in.u16(), in.i64(), in.i64(), new ArrayList<>());
+        long end = 0;
+        for (int left = in.u16(); left > 0; left--) {
+            Match match = new Match(in.i64(), in.i64());
+            if (left > MOST_MATCHES
+                    || match.start < end
+                    || match.end <= match.start
+                    || match.end > screen.endPosition) {
+                throw in.malformed("its ranges are too many, or out of order");
+            }
+            screen.matches.add(match);
+            end = match.end;
+        }
+        in.end();
+        return screen;
+    }
+}

@@ -1,0 +1,36 @@
+package io.sluice.queuegroups.machine.context;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.BiConsumer;
+
+/** The steps that selectors took in the entry being applied, by tenant. */
+public final class SelectorWork {
+    private final Map<Long, Use> byTenant = new LinkedHashMap<>();
+
+    /** @param mostSteps of one command @param overrunCount evaluations whose steps ran out */
+    public record Use(long steps, long mostSteps, long overrunCount) {
+        public Use plus(Use other) {
+            return new Use(
+                    steps + other.steps, Math.max(mostSteps, other.mostSteps), overrunCount + other.overrunCount);
+        }
+    }
+
+    /** Counts one command. */
+    public void add(long tenantId, long steps, long overrunCount) {
+        byTenant.merge(tenantId, new Use(steps, steps, overrunCount), Use::plus);
+    }
+
+    public long steps(long tenantId) {
+        Use use = byTenant.get(tenantId);
+        return use == null ? 0 : use.steps;
+    }
+
+    public void forEach(BiConsumer<Long, Use> visitor) {
+        byTenant.forEach(visitor);
+    }
+
+    void clear() {
+        byTenant.clear();
+    }
+}

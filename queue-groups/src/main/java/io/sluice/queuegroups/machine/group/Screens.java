@@ -1,0 +1,46 @@
+package io.sluice.queuegroups.machine.group;
+
+import io.sluice.queuegroups.machine.context.ScreenRequests;
+import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.subscription.ScreenTask;
+import io.sluice.queuegroups.machine.subscription.Subscription;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Tells the leader which messages wait for a SCREEN. Changes no state. */
+public final class Screens {
+    private final Groups groups;
+    private final ScreenRequests requests;
+
+    public Screens(Groups groups, ScreenRequests requests) {
+        this.groups = groups;
+        this.requests = requests;
+    }
+
+    public List<Long> tenants() {
+        return requests.tenants();
+    }
+
+    /** See {@link ScreenRequests#next}. */
+    public List<ScreenRequests.Address> next(long tenantId, int most) {
+        return requests.next(tenantId, most);
+    }
+
+    /** Null if the sieve no longer waits, or its group takes no commands now. */
+    public @Nullable ScreenTask task(ScreenRequests.Address address) {
+        GroupMachine group = groups.find(address.groupId());
+        if (group != null && group.held()) {
+            return null;
+        }
+        Queue queue = group == null || group.isStill() || group.deleted()
+                ? null
+                : group.queues().find(address.queueId());
+        Subscription subscription = queue == null ? null : queue.subscription(address.subscriptionId());
+        ScreenTask task =
+                subscription == null ? null : subscription.dispatcher().screenTask(address.sieve());
+        if (task == null) {
+            requests.remove(address);
+        }
+        return task;
+    }
+}

@@ -1,0 +1,64 @@
+package io.sluice.queuegroups.machine.subscription;
+
+import io.sluice.protocol.selector.Selector;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.store.LineReader;
+import io.sluice.queuegroups.machine.store.Run;
+import org.jspecify.annotations.Nullable;
+
+/** Hides the messages of a line from a subscription until the leader has examined them, and tells which to skip. */
+final class LineScreen {
+    private final String filter;
+    private final Selector selector;
+    private final Sieve sieve;
+
+    /** Where the subscription was when it last looked. The sieve knows nothing of what is before. */
+    private long position;
+
+    LineScreen(String filter, Selector selector, Sieve sieve) {
+        this.filter = filter;
+        this.selector = selector;
+        this.sieve = sieve;
+    }
+
+    Sieve sieve() {
+        return sieve;
+    }
+
+    /** The start of the subscription's next run, as far as all match or none does; null if that is not known. */
+    @Nullable
+    Run examined(Run next) {
+        if (next.position() < position) {
+            sieve.restart(next.position());
+        }
+        position = next.position();
+        sieve.passTo(position);
+        long end = matches(next) ? sieve.matchEnd() : sieve.matchStart();
+        return end <= position ? null : next.first((int) Math.min(next.count(), end - position));
+    }
+
+    /** For what {@link #examined} returned. */
+    boolean matches(Run run) {
+        return sieve.matchStart() <= run.position();
+    }
+
+    @Nullable
+    ScreenTask task(LineReader reader) {
+        return sieve.task(filter, selector, (cursor, visitor) -> reader.lookAhead(Math.max(cursor, position), visitor));
+    }
+
+    void write(StateWriter out) {
+        out.string(filter);
+        out.string(selector.text());
+        out.varint(position);
+        sieve.write(out);
+    }
+
+    static LineScreen read(StateReader in, Sieve sieve) {
+        LineScreen screen = new LineScreen(in.string(), Selector.parse(in.string()), sieve);
+        screen.position = in.varint();
+        sieve.read(in);
+        return screen;
+    }
+}

@@ -1,0 +1,41 @@
+package io.sluice.queuegroups.machine.subscription;
+
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
+
+/** The smallest range of positions that includes all that were added. */
+final class PositionSpan {
+    private long start;
+    private long end;
+
+    long start() {
+        return start;
+    }
+
+    long end() {
+        return end;
+    }
+
+    boolean isEmpty() {
+        return start == end;
+    }
+
+    void add(long from, long to) {
+        start = isEmpty() ? from : Math.min(start, from);
+        end = Math.max(end, to);
+    }
+
+    void clear() {
+        start = 0;
+        end = 0;
+    }
+
+    void write(StateWriter out) {
+        out.varint(start);
+        out.varint(end);
+    }
+
+    void read(StateReader in) {
+        add(in.varint(), in.varint());
+    }
+}

@@ -1,0 +1,23 @@
+package io.sluice.queuegroups.machine.subscription;
+
+import io.sluice.protocol.selector.Selector;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.command.ScreenCommand;
+import io.sluice.queuegroups.machine.context.ScreenRequests;
+import io.sluice.queuegroups.machine.store.Run;
+import java.util.List;
+
+/**
+ * Messages that the leader is to examine for a sieve. Immutable.
+ *
+ * @param filter a key filter that they must match too
+ * @param runs by position
+ */
+public record ScreenTask(ScreenRequests.Address address, long round, String filter, Selector selector, List<Run> runs) {
+    /** @param endPosition before which all of the runs were examined */
+    public ShardCommand answer(long endPosition, List<ScreenCommand.Match> matches) {
+        return new ScreenCommand(
+                        address.queueId(), address.subscriptionId(), address.sieve(), round, endPosition, matches)
+                .forGroup(address.tenantId(), address.groupId());
+    }
+}

@@ -1,0 +1,246 @@
+package io.sluice.queuegroups.machine.subscription;
+
+import io.sluice.protocol.KeyFilter;
+import io.sluice.protocol.selector.Selector;
+import io.sluice.queuegroups.api.command.ScreenCommand;
+import io.sluice.queuegroups.machine.context.ClientKey;
+import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.context.Holdings;
+import io.sluice.queuegroups.machine.context.ScreenRequests;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.store.LineReader;
+import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.store.RunDeque;
+import io.sluice.queuegroups.machine.store.Source;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The selectors of one subscription that the leader evaluates: one for all that it reads from a line, or those of a
+ * work queue's consumers.
+ *
+ * <p><em>Invariants:</em> a consumer with a selector gets only messages that a SCREEN has named. After a dispatch, a
+ * sieve asks for a SCREEN if a client waits for messages that were not examined.
+ */
+public final class Screening {
+    /** Distinct selectors among the consumers of a work queue. */
+    public static final int MOST_SELECTIONS = 256;
+
+    /** How long after the end of its wait a pull receive stays while the leader searches a backlog. */
+    static final long PULL_GRACE_MS = 5_000;
+
+    private static final int SELECTIONS_PER_STEP = 16;
+
+    private final Parts parts;
+    private final TreeMap<Integer, Selection> selections = new TreeMap<>();
+
+    /** Messages that were put on offer again since the last dispatch. */
+    private final PositionSpan offered = new PositionSpan();
+
+    private @Nullable LineScreen screen;
+
+    /** Whether the last dispatch stopped at a message of the line that was not examined. */
+    private boolean stalled;
+
+    private long takenEnd;
+
+    record Parts(
+            LongSupplier subscriptionId,
+            GroupContext context,
+            Holdings holdings,
+            RedeliveryQueue redeliveries,
+            CheckedOutMessages checkedOut,
+            ReturnedMessages returned) {}
+
+    Screening(Parts parts) {
+        this.parts = parts;
+        parts.redeliveries().noteOffersIn(offered);
+    }
+
+    private Sieve newSieve(int number) {
+        GroupContext context = parts.context;
+        return new Sieve(
+                context,
+                new ScreenRequests.Address(
+                        context.tenantId(),
+                        context.groupId(),
+                        parts.holdings.definition().queueId(),
+                        parts.subscriptionId.getAsLong(),
+                        number));
+    }
+
+    /** Of its line, the subscription gets only what matches both. Forgets all that was examined. */
+    public void screenBy(String filter, Selector selector) {
+        if (screen != null) {
+            screen.sieve().ask(false);
+        }
+        screen =
+                filter.equals(KeyFilter.ALL) && selector.isAll() ? null : new LineScreen(filter, selector, newSieve(0));
+    }
+
+    /** See {@link LineScreen#examined}. */
+    @Nullable
+    Run examined(Run next) {
+        return screen == null ? next : screen.examined(next);
+    }
+
+    boolean rejects(Run examined) {
+        return screen != null && !screen.matches(examined);
+    }
+
+    private boolean isUnused() {
+        return screen == null && selections.isEmpty() && takenEnd == 0 && !stalled;
+    }
+
+    /** Pull receives whose wait ended by this time may be told that there is nothing. */
+    long searchedUntilMs(Source source) {
+        long nowMs = parts.context.nowMs();
+        Run next = screen == null ? null : source.peek();
+        return next == null || examined(next) != null
+                ? nowMs
+                : Math.min(nowMs, Math.max(nowMs - PULL_GRACE_MS, next.readyMs() - 1));
+    }
+
+    boolean isStalled() {
+        return stalled;
+    }
+
+    /** Messages before this position may have overtaken ready ones; 0 if none has. */
+    public long takenEnd() {
+        return takenEnd;
+    }
+
+    /** Whether a consumer with a selector may have credit. */
+    boolean isAsked() {
+        return !selections.isEmpty() && selections.values().stream().anyMatch(selection -> !selection.line.isEmpty());
+    }
+
+    private @Nullable Selection find(Selector selector) {
+        return selections.values().stream()
+                .filter(each -> each.selector.equals(selector))
+                .findFirst()
+                .orElse(null);
+    }
+
+    public boolean hasRoomFor(Selector selector) {
+        return selections.size() < MOST_SELECTIONS || find(selector) != null;
+    }
+
+    /** Before a new consumer of a work queue is added to the subscription. */
+    public void select(Subscriber subscriber, Selector selector) {
+        if (selections.isEmpty()) {
+            offered.clear();
+        }
+        Selection known = find(selector);
+        int free = 1;
+        while (known == null && selections.containsKey(free)) {
+            free++;
+        }
+        (known == null ? open(free, selector) : known).join(subscriber);
+    }
+
+    private Selection open(int number, Selector selector) {
+        Selection selection = new Selection(number, selector, parts.redeliveries, this::newSieve);
+        selections.put(number, selection);
+        return selection;
+    }
+
+    void leave(Subscriber subscriber) {
+        Selection selection = subscriber.selection;
+        if (selection != null) {
+            selection.line.remove(subscriber);
+            selection.members.remove(subscriber);
+            if (selection.members.isEmpty()) {
+                selection.ready.ask(false);
+                selection.returned.ask(false);
+                selections.remove(selection.number);
+            }
+        }
+    }
+
+    /** Serves the consumers with selectors. @return the steps that are left */
+    int serve(Source source, LooseRuns loose, int steps) {
+
+        SelectiveDelivery delivery = new SelectiveDelivery(parts, loose, steps);
+        selections.values().forEach(selection -> delivery.serve(selection, (RunDeque) source));
+        takenEnd = Math.max(takenEnd, delivery.takenEnd());
+        parts.context.shard().touched(selections.size() / SELECTIONS_PER_STEP);
+        return delivery.stepsLeft();
+    }
+
+    /** After a dispatch. @param asked whether a client without a selector of its own waits */
+    void plan(Source source, boolean asked, boolean paused) {
+        if (isUnused()) {
+            return;
+        }
+        Run next = source.peek();
+        takenEnd = next != null && next.position() < takenEnd ? takenEnd : 0;
+        stalled = asked && !paused && next != null && examined(next) == null;
+        if (screen != null) {
+            screen.sieve().ask(stalled);
+        }
+        for (Selection selection : selections.values()) {
+            if (!offered.isEmpty()) {
+                selection.nextPass.add(offered.start(), offered.end());
+            }
+            selection.plan(((RunDeque) source).endPosition(), paused);
+        }
+        offered.clear();
+    }
+
+    @Nullable
+    ScreenTask task(int sieve, Source source) {
+        Selection selection = selections.get(sieve / 2);
+        if (selection != null) {
+            return selection.task(sieve, (RunDeque) source);
+        }
+        return screen == null || sieve != 0 ? null : screen.task((LineReader) source);
+    }
+
+    public void accept(ScreenCommand command) {
+        Selection selection = selections.get(command.sieve() / 2);
+        if (selection != null) {
+            selection.sieve(command.sieve()).accept(command);
+        } else if (screen != null && command.sieve() == 0) {
+            screen.sieve().accept(command);
+        }
+    }
+
+    void write(StateWriter out) {
+        out.bool(isUnused());
+        if (isUnused()) {
+            return;
+        }
+        out.bool(stalled);
+        out.varint(takenEnd);
+        (selections.isEmpty() ? new PositionSpan() : offered).write(out);
+        out.bool(screen != null);
+        if (screen != null) {
+            screen.write(out);
+        }
+        out.varint(selections.size());
+        selections.forEach((number, selection) -> {
+            out.varint(number);
+            out.string(selection.selector.text());
+            selection.write(out);
+        });
+    }
+
+    /** After the consumers and the returned messages. */
+    void read(StateReader in, Map<ClientKey, Subscriber> subscribers) {
+        if (in.bool()) {
+            return;
+        }
+        stalled = in.bool();
+        takenEnd = in.varint();
+        offered.clear();
+        offered.read(in);
+        screen = in.bool() ? LineScreen.read(in, newSieve(0)) : null;
+        for (int left = in.count(); left > 0; left--) {
+            open((int) in.varint(), Selector.parse(in.string())).read(in, subscribers);
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.sluice.queuegroups.machine.subscription;
+
+import io.sluice.protocol.KeyFilter;
+import io.sluice.protocol.selector.Selector;
+import io.sluice.queuegroups.machine.context.ClientKey;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.store.RunDeque;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The consumers of a work queue that have the same selector.
+ *
+ * <p>Ready messages are examined once, in order. Returned ones are examined in passes; those that return during a pass
+ * belong to the next one. Ready messages wait for the end of a pass, and have their turn before the next begins.
+ */
+final class Selection {
+    final int number;
+    final Selector selector;
+    final Sieve ready;
+    final Sieve returned;
+    final Set<Subscriber> members = new LinkedHashSet<>(2);
+
+    /** Members that may have credit, in the order of their turns. */
+    final Set<Subscriber> line = new LinkedHashSet<>(2);
+
+    final PositionSpan nextPass = new PositionSpan();
+
+    private final RedeliveryQueue redeliveries;
+    private long passEnd;
+
+    /** @param number from 1; its sieves have twice that, and the next */
+    Selection(int number, Selector selector, RedeliveryQueue redeliveries, IntFunction<Sieve> sieves) {
+        this.number = number;
+        this.selector = selector;
+        this.redeliveries = redeliveries;
+        this.ready = sieves.apply(2 * number);
+        this.returned = sieves.apply(2 * number + 1);
+        this.passEnd = redeliveries.endPosition();
+    }
+
+    void join(Subscriber subscriber) {
+        members.add(subscriber);
+        subscriber.selection = this;
+    }
+
+    /** The first member with credit, or null. */
+    @Nullable
+    Subscriber next() {
+        for (Iterator<Subscriber> each = line.iterator(); each.hasNext(); each.remove()) {
+            Subscriber first = each.next();
+            if (first.hasCredit()) {
+                return first;
+            }
+        }
+        return null;
+    }
+
+    boolean isInPass() {
+        Waiting next = redeliveries.from(returned.cursor());
+        return returned.hasMatches() || next != null && Math.max(returned.cursor(), next.position()) < passEnd;
+    }
+
+    /** After a dispatch: asks the leader for what its consumers need next. */
+    void plan(long readyEnd, boolean paused) {
+        if (!isInPass()) {
+            returned.restart(nextPass.start());
+            passEnd = nextPass.end();
+            nextPass.clear();
+        }
+        boolean wanted = !paused && next() != null;
+        returned.ask(wanted && !returned.hasMatches() && isInPass());
+        ready.ask(wanted && !ready.hasMatches() && ready.cursor() < readyEnd);
+    }
+
+    Sieve sieve(int sieve) {
+        return sieve == 2 * number ? ready : returned;
+    }
+
+    @Nullable
+    ScreenTask task(int sieve, RunDeque runs) {
+        Sieve.Scan ofReady = (from, visitor) -> runs.visit(chunk -> chunk.endPosition() > from, visitor);
+        return sieve(sieve).task(KeyFilter.ALL, selector, sieve(sieve) == ready ? ofReady : this::scanPass);
+    }
+
+    private void scanPass(long from, Predicate<Run> visitor) {
+        Waiting next = redeliveries.from(from);
+        while (next != null && next.position() < passEnd && visitor.test(next.run())) {
+            next = redeliveries.from(next.run().endPosition());
+        }
+    }
+
+    void write(StateWriter out) {
+        ready.write(out);
+        returned.write(out);
+        nextPass.write(out);
+        out.varint(passEnd);
+        for (Set<Subscriber> subscribers : List.of(members, line)) {
+            out.varint(subscribers.size());
+            subscribers.forEach(subscriber -> subscriber.client().write(out));
+        }
+    }
+
+    void read(StateReader in, Map<ClientKey, Subscriber> subscribers) {
+        ready.read(in);
+        returned.read(in);
+        nextPass.read(in);
+        passEnd = in.varint();
+        for (int left = in.count(); left > 0; left--) {
+            join(Objects.requireNonNull(subscribers.get(ClientKey.read(in))));
+        }
+        for (int left = in.count(); left > 0; left--) {
+            line.add(Objects.requireNonNull(subscribers.get(ClientKey.read(in))));
+        }
+    }
+}

@@ -1,0 +1,139 @@
+package io.sluice.queuegroups.machine.subscription;
+
+import io.sluice.protocol.selector.Selector;
+import io.sluice.queuegroups.api.command.ScreenCommand;
+import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.context.ScreenRequests;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.store.Run;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the leader has reported about a selector: up to which position it examined messages, and which of them match.
+ *
+ * <p><em>Invariants:</em> it asks for more only when all matches are used up. Each question has a round of its own,
+ * so a late or repeated SCREEN changes nothing.
+ */
+final class Sieve {
+    private static final int MOST_RUNS = 2_048;
+
+    private final GroupContext context;
+    private final ScreenRequests.Address address;
+
+    /** From the end of each range to its start. */
+    private final TreeMap<Long, Long> matches = new TreeMap<>();
+
+    private long cursor;
+    private long round;
+    private boolean asks;
+
+    /** Shows runs by position, from about the given one on, while the visitor answers true. */
+    interface Scan {
+        void from(long position, Predicate<Run> visitor);
+    }
+
+    Sieve(GroupContext context, ScreenRequests.Address address) {
+        this.context = context;
+        this.address = address;
+    }
+
+    /** The first position that was not examined. */
+    long cursor() {
+        return cursor;
+    }
+
+    void restart(long position) {
+        ask(false);
+        matches.clear();
+        cursor = position;
+    }
+
+    void ask(boolean wanted) {
+        if (wanted && !asks) {
+            // The index keeps it apart from the rounds of an earlier sieve at this address.
+            round = Math.max(round + 1, context.shard().index());
+            context.shard().screenRequests().add(address);
+        } else if (asks && !wanted) {
+            context.shard().screenRequests().remove(address);
+        }
+        asks = wanted;
+    }
+
+    /** Null if it asks for nothing. Changes nothing. */
+    @Nullable
+    ScreenTask task(String filter, Selector selector, Scan scan) {
+        if (!asks) {
+            return null;
+        }
+        List<Run> runs = new ArrayList<>();
+        scan.from(cursor, run -> {
+            if (run.endPosition() > cursor) {
+                runs.add(run.position() < cursor ? run.after((int) (cursor - run.position())) : run);
+            }
+            return runs.size() < MOST_RUNS;
+        });
+        return new ScreenTask(address, round, filter, selector, runs);
+    }
+
+    void accept(ScreenCommand screen) {
+        if (asks && screen.round() == round) {
+            restart(Math.max(cursor, screen.endPosition()));
+            screen.matches().forEach(match -> matches.put(match.end(), match.start()));
+        }
+    }
+
+    boolean hasMatches() {
+        return !matches.isEmpty();
+    }
+
+    /** Of the first range of matches; the cursor if there is none. */
+    long matchStart() {
+        return matches.isEmpty() ? cursor : matches.firstEntry().getValue();
+    }
+
+    long matchEnd() {
+        return matches.isEmpty() ? cursor : matches.firstKey();
+    }
+
+    boolean hasMatchIn(long start, long end) {
+        Map.Entry<Long, Long> next = matches.higherEntry(start);
+        return next != null && next.getValue() < end;
+    }
+
+    /** Forgets the matches before the position. */
+    void passTo(long position) {
+        while (hasMatches() && matchEnd() <= position) {
+            matches.pollFirstEntry();
+        }
+        if (hasMatches() && matchStart() < position) {
+            matches.put(matchEnd(), position);
+        }
+    }
+
+    void write(StateWriter out) {
+        out.varint(cursor);
+        out.varint(round);
+        out.bool(asks);
+        out.varint(matches.size());
+        matches.forEach((end, start) -> {
+            out.varint(end);
+            out.varint(start);
+        });
+    }
+
+    void read(StateReader in) {
+        cursor = in.varint();
+        long storedRound = in.varint();
+        ask(in.bool());
+        round = storedRound;
+        for (int left = in.count(); left > 0; left--) {
+            matches.put(in.varint(), in.varint());
+        }
+    }
+}

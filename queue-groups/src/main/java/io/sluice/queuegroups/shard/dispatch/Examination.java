@@ -1,0 +1,107 @@
+package io.sluice.queuegroups.shard.dispatch;
+
+import io.sluice.protocol.KeyFilter;
+import io.sluice.protocol.MessageFormat;
+import io.sluice.protocol.MessageReader;
+import io.sluice.protocol.selector.SelectorEvaluator;
+import io.sluice.protocol.selector.XmlMatcher;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.command.ScreenCommand;
+import io.sluice.queuegroups.api.command.ScreenCommand.Match;
+import io.sluice.queuegroups.machine.entry.EntryMessages;
+import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.subscription.ScreenTask;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import net.jpountz.lz4.LZ4Exception;
+import net.jpountz.lz4.LZ4Factory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Evaluates a selector on the messages of one {@link ScreenTask}, one message a step. It can answer after any step.
+ *
+ * <p><em>Confined to:</em> one thread at a time.
+ */
+public final class Examination {
+    private final ScreenTask task;
+    private final List<String> filter;
+    private final Supplier<XmlMatcher> xml;
+    private final List<Match> matches = new ArrayList<>();
+    private int runIndex;
+    private int inRun;
+    private long endPosition;
+    private int undecidedCount;
+
+    public Examination(ScreenTask task, Supplier<XmlMatcher> xml) {
+        this.task = task;
+        this.filter = KeyFilter.words(task.filter());
+        this.xml = xml;
+    }
+
+    public boolean isDone() {
+        return runIndex == task.runs().size() || matches.size() == ScreenCommand.MOST_MATCHES;
+    }
+
+    /** Of the log entry that the next step needs. */
+    public long nextIndex() {
+        return task.runs().get(runIndex).index();
+    }
+
+    /** Examines the next message, and returns its size in bytes. */
+    public int step(EntryMessages entry) {
+        Run run = task.runs().get(runIndex);
+        ByteBuffer message = entry.slice(run.ordinal() + inRun, 1);
+        long position = run.position() + inRun;
+        if (matches(message, run.publishedMs())) {
+            boolean continues =
+                    !matches.isEmpty() && matches.get(matches.size() - 1).end() == position;
+            matches.add(new Match(continues ? matches.remove(matches.size() - 1).start() : position, position + 1));
+        }
+        endPosition = position + 1;
+        if (++inRun == run.count()) {
+            runIndex++;
+            inRun = 0;
+        }
+        return message.remaining();
+    }
+
+    public ShardCommand answer() {
+        return task.answer(endPosition, matches);
+    }
+
+    /** Messages that did not match because of a limit, or because they are not XML. */
+    int undecidedCount() {
+        return undecidedCount;
+    }
+
+    private boolean matches(ByteBuffer message, long publishedMs) {
+        SelectorEvaluator headers = new SelectorEvaluator(message, 0, publishedMs);
+        boolean passes = KeyFilter.matches(filter, MessageFormat.key(message, 0)) && headers.matches(task.selector());
+        undecidedCount += headers.overrunCount();
+        if (!passes || !task.selector().readsBody()) {
+            return passes;
+        }
+        byte[] body = plainBody(message);
+        XmlMatcher.Result result =
+                body == null ? XmlMatcher.Result.UNDECIDED : xml.get().match(task.selector(), body);
+        undecidedCount += result == XmlMatcher.Result.UNDECIDED ? 1 : 0;
+        return result == XmlMatcher.Result.MATCH;
+    }
+
+    /** Null if it is too large, or cannot be decompressed. */
+    private static byte @Nullable [] plainBody(ByteBuffer message) {
+        boolean compressed = (MessageFormat.flags(message, 0) & MessageFormat.COMPRESSED_LZ4) != 0;
+        int bytes = compressed ? MessageFormat.uncompressedBytes(message, 0) : MessageReader.bodyBytes(message, 0);
+        if (bytes < 0 || bytes > XmlMatcher.MAX_BODY_BYTES) {
+            return null;
+        }
+        byte[] stored = MessageReader.body(message, 0);
+        try {
+            return compressed ? LZ4Factory.safeInstance().safeDecompressor().decompress(stored, bytes) : stored;
+        } catch (LZ4Exception | IndexOutOfBoundsException e) {
+            return null;
+        }
+    }
+}

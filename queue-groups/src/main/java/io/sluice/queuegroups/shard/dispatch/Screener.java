@@ -1,0 +1,190 @@
+package io.sluice.queuegroups.shard.dispatch;
+
+import io.sluice.log.api.DamagedLogException;
+import io.sluice.log.api.LogReader;
+import io.sluice.protocol.selector.XmlMatcher;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.machine.context.ScreenRequests;
+import io.sluice.queuegroups.machine.entry.EntryMessages;
+import io.sluice.queuegroups.machine.subscription.ScreenTask;
+import io.sluice.queuegroups.shard.append.Pending;
+import io.sluice.queuegroups.shard.figures.NodeFigures;
+import io.sluice.queuegroups.shard.replica.ShardStateMachine;
+import io.vertx.core.Context;
+import it.unimi.dsi.fastutil.longs.LongOpenHashSet;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads messages ahead of subscriptions whose selectors the machine cannot evaluate, and logs the matches as SCREEN.
+ *
+ * <p>The tenant pays twice: the work is done in its turns of the {@link BodyReaders}, and the command waits in its lane.
+ *
+ * <p><em>Invariants:</em> a tenant has one batch under way at most. <em>Confined to:</em> the shard's context.
+ */
+public final class Screener {
+    private static final Logger LOG = LoggerFactory.getLogger(Screener.class);
+    private static final int MOST_SIEVES = 256;
+
+    /** A turn ends with the message that exceeds this. */
+    private static final long TURN_NS = 1_000_000;
+
+    /** Turns of a batch, shared by its sieves. Each has at least one. */
+    private static final int BATCH_TURNS = 16;
+
+    private static final long RETRY_MS = 250;
+
+    private final Context context;
+    private final ShardStateMachine machine;
+    private final Reads reads;
+    private final NodeFigures figures;
+    private final Consumer<Pending> propose;
+    private final LongOpenHashSet underWay = new LongOpenHashSet();
+
+    /** @param damaged told when the log is not what was written */
+    public record Reads(LogReader log, BodyReaders readers, Consumer<DamagedLogException> damaged) {}
+
+    public Screener(
+            Context context, ShardStateMachine machine, Reads reads, NodeFigures figures, Consumer<Pending> propose) {
+        this.context = context;
+        this.machine = machine;
+        this.reads = reads;
+        this.figures = figures;
+        this.propose = propose;
+    }
+
+    /** After entries were applied. */
+    public void screenIfDue() {
+        for (long tenantId : machine.screeningTenants()) {
+            if (machine.term() != 0 && underWay.add(tenantId)) {
+                new Batch(tenantId).submit();
+            }
+        }
+    }
+
+    /** The sieves of one tenant that waited when it began. Its turns run on reader threads, one after the other. */
+    private final class Batch {
+        private final long tenantId;
+        private final long changeCount = machine.changeCount();
+        private final ArrayDeque<ScreenRequests.Address> left = new ArrayDeque<>();
+        private @Nullable Examination current;
+        private @Nullable XmlMatcher xml;
+        private @Nullable EntryMessages entry;
+        private long entryIndex;
+        private int turnsEach;
+        private int turnsLeft;
+
+        /** Confined to the shard's context: proposals without an outcome, and one for the turns. */
+        private int openCount = 1;
+
+        private boolean failed;
+
+        Batch(long tenantId) {
+            this.tenantId = tenantId;
+        }
+
+        void submit() {
+            reads.readers.submit(new BodyReaders.Job(tenantId, 0, this::turn));
+        }
+
+        private void turn() {
+            try {
+                work();
+                if (machine.term() != 0 && (current != null || !left.isEmpty())) {
+                    submit();
+                } else {
+                    context.runOnContext(now -> close(null));
+                }
+            } catch (DamagedLogException e) {
+                reads.damaged.accept(e);
+            } catch (IOException | RuntimeException e) {
+                LOG.error("tenant {}: cannot evaluate a selector on entry {}; retrying", tenantId, entryIndex, e);
+                context.runOnContext(now -> close(e));
+            }
+        }
+
+        private void work() throws IOException {
+            if (turnsEach == 0) {
+                left.addAll(machine.read(now -> now.screens().next(tenantId, MOST_SIEVES)));
+                turnsEach = Math.max(1, BATCH_TURNS / Math.max(1, left.size()));
+            }
+            if (current == null && !left.isEmpty()) {
+                ScreenTask task = machine.read(now -> now.screens().task(left.removeFirst()));
+                current = task == null ? null : new Examination(task, this::xml);
+                turnsLeft = turnsEach;
+            }
+            Examination examination = current;
+            if (examination != null && (!examine(examination) || --turnsLeft == 0)) {
+                current = null;
+                figures.tenant(tenantId).undecided(examination.undecidedCount());
+                ShardCommand answer = examination.answer();
+                context.runOnContext(now -> {
+                    openCount++;
+                    propose.accept(new Pending(answer, this::close));
+                });
+            }
+        }
+
+        /** Takes one turn. @return whether it can go on */
+        private boolean examine(Examination examination) throws IOException {
+            long startNs = System.nanoTime();
+            long count = 0;
+            long bytes = 0;
+            boolean more = !examination.isDone();
+            while (more && (count == 0 || System.nanoTime() - startNs < TURN_NS)) {
+                EntryMessages messages = entry(examination.nextIndex());
+                if (messages != null) {
+                    bytes += examination.step(messages);
+                    count++;
+                }
+                more = messages != null && !examination.isDone();
+            }
+            reads.readers.charge(tenantId, bytes, System.nanoTime() - startNs);
+            figures.tenant(tenantId).screened(count);
+            return more;
+        }
+
+        /** Null if it was released: its messages have left, or the next task names their new place. */
+        private @Nullable EntryMessages entry(long index) throws IOException {
+            if (index != entryIndex) {
+                entryIndex = index;
+                try {
+                    entry = EntryMessages.of(reads.log.read(index));
+                } catch (IllegalArgumentException released) {
+                    entry = null;
+                }
+            }
+            return entry;
+        }
+
+        private XmlMatcher xml() {
+            if (xml == null) {
+                xml = new XmlMatcher();
+            }
+            return xml;
+        }
+
+        private void close(@Nullable Throwable failure) {
+            failed |= failure != null;
+            if (--openCount == 0) {
+                if (failed) {
+                    context.owner().setTimer(RETRY_MS, fired -> end());
+                } else {
+                    end();
+                }
+            }
+        }
+
+        private void end() {
+            underWay.remove(tenantId);
+            // Otherwise the sieves of a held group would be looked at without a pause.
+            if (machine.changeCount() != changeCount) {
+                screenIfDue();
+            }
+        }
+    }
+}
