@@ -207,9 +207,21 @@ public record ClusterMap(
 
     /** With one more shard, which is forming. No other change may be under way. */
     public ClusterMap withShard() {
+        return withShard(nextHolders());
+    }
+
+    /** As {@link #withShard()}, on these nodes. */
+    public ClusterMap withShard(List<String> holders) {
         List<List<String>> more = new ArrayList<>(replicas);
-        more.add(nextHolders());
+        more.add(holders);
         return new ClusterMap(version, lastNumber, members, more, List.of(log(replicas.size())), "", removed, true);
+    }
+
+    /** With the same holders of a shard in another order. The first one is to lead it. */
+    public ClusterMap reordered(int shard, List<String> holders) {
+        List<List<String>> all = new ArrayList<>(replicas);
+        all.set(shard, holders);
+        return new ClusterMap(version, lastNumber, members, all, unsettled, leaving, removed, forming);
     }
 
     /** That log is held as it should be; with the last one, a node that leaves is gone. */

@@ -34,6 +34,8 @@ final class ChangeSet {
     @Nullable
     ClusterMap cluster;
 
+    Placements placements;
+
     final List<ShardTask> tasks = new ArrayList<>();
     final Set<Long> droppedTasks = new LinkedHashSet<>();
     final Set<Long> touchedGroups = new LinkedHashSet<>();
@@ -46,6 +48,15 @@ final class ChangeSet {
         this.index = index;
         this.timeMs = timeMs;
         this.who = who;
+        this.placements = state.placements();
+    }
+
+    /** For tasks that follow from the entry that was just applied. Their ids come after those of its own tasks. */
+    static ChangeSet afterEntry(ControlState state) {
+        ChangeSet next = new ChangeSet(state, state.lastIndex(), state.timeMs(), "");
+        long lastId = state.tasks().isEmpty() ? 0 : state.tasks().lastKey();
+        next.ordinal = (int) Math.max(0, lastId + 1 - (next.index << 16));
+        return next;
     }
 
     ControlState state() {
@@ -159,6 +170,7 @@ final class ChangeSet {
         if (cluster != null) {
             state.cluster(cluster);
         }
+        state.placements(placements);
         droppedTasks.forEach(state::removeTask);
         tasks.forEach(state::put);
         if (placed > 0) {

@@ -33,6 +33,12 @@ public final class ControlMachine {
     /** Applies the entry at that log index. */
     public Applied apply(long index, ControlEntry entry) {
         state.advance(index, entry.timeMs());
+        Applied applied = perform(index, entry);
+        PlacementSteps.advance(state);
+        return applied;
+    }
+
+    private Applied perform(long index, ControlEntry entry) {
         if (entry.command() instanceof Restore restore) {
             return restore.apply(state, index);
         }
@@ -132,6 +138,10 @@ public final class ControlMachine {
             return NodeRules.addShard(pending, add);
         } else if (command instanceof NodeCommand.SettleLog settle) {
             return NodeRules.settle(pending, settle);
+        } else if (command instanceof PlacementCommand.PlaceTenant place) {
+            return RoleRules.place(pending, place);
+        } else if (command instanceof PlacementCommand.SetShardRole set) {
+            return RoleRules.setRole(pending, set);
         } else if (command instanceof ControlCommand.Note) {
             return null;
         }

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -27,6 +28,7 @@ public final class ControlState {
     private final AtomicLong queueCount = new AtomicLong();
     private volatile Counters counters = new Counters(0, 0, 0, 0);
     private volatile ClusterMap cluster = ClusterMap.EMPTY;
+    private volatile Placements placements = Placements.NONE;
 
     /**
      * @param lastIndex of the last entry applied
@@ -76,6 +78,14 @@ public final class ControlState {
 
     void cluster(ClusterMap map) {
         cluster = map;
+    }
+
+    public Placements placements() {
+        return placements;
+    }
+
+    void placements(Placements changed) {
+        placements = changed;
     }
 
     /** Machine time: that of the last entry, or of one before that was later. */
@@ -190,7 +200,8 @@ public final class ControlState {
                 new ArrayList<>(plans.values()),
                 new ArrayList<>(tasks.values()),
                 new ArrayList<>(audit.records().values()),
-                cluster);
+                cluster,
+                placements.equals(Placements.NONE) ? null : placements);
     }
 
     void load(Image image) {
@@ -205,15 +216,18 @@ public final class ControlState {
         audit.load(image.audit());
         counters = image.counters();
         cluster = image.cluster();
+        placements = Objects.requireNonNullElse(image.placements(), Placements.NONE);
     }
 
+    /** @param placements null while there are none, as in the formats before them */
     record Image(
             Counters counters,
             List<TenantRecord> tenants,
             List<Plan> plans,
             List<ShardTask> tasks,
             List<AuditRecord> audit,
-            ClusterMap cluster) {}
+            ClusterMap cluster,
+            @Nullable Placements placements) {}
 
     /** Checks what always holds. @throws IllegalStateException with what does not */
     public void verify() {
@@ -233,6 +247,12 @@ public final class ControlState {
                                 .mapToLong(TenantRecord::queueCount)
                                 .sum(),
                 "number of queues");
+        placements
+                .shards()
+                .forEach((shard, use) -> check(
+                        shard < cluster.replicas().size()
+                                && (use.tenant().isEmpty() || tenants.containsKey(use.tenant())),
+                        "role of shard " + shard));
         int records = audit.records().size();
         check(records <= Bounds.AUDIT_RECORDS + Bounds.AUDIT_RECORDS_OF_TENANTS, "audit records " + records);
     }

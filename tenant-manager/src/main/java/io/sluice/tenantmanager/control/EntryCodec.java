@@ -57,6 +57,8 @@ public final class EntryCodec {
         ADD_SHARD(NodeCommand.AddShard.class),
         SETTLE_LOG(NodeCommand.SettleLog.class),
         RESTORE(Restore.class),
+        PLACE_TENANT(PlacementCommand.PlaceTenant.class),
+        SET_SHARD_ROLE(PlacementCommand.SetShardRole.class),
         NOTE(ControlCommand.Note.class);
 
         private final Class<? extends ControlCommand> commandClass;

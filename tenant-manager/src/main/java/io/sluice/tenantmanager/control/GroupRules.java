@@ -66,7 +66,10 @@ final class GroupRules {
     static @Nullable Refused merge(ChangeSet pending, GroupSpec spec, int shardCount, String field) {
         TenantRecord tenant = Objects.requireNonNull(pending.tenant);
         GroupRecord before = tenant.groups().get(spec.name());
-        if (before != null && spec.form() != null && spec.form() != before.form()) {
+        if (before != null
+                && spec.form() != null
+                && spec.form() != before.form()
+                && pending.state().cluster().version() < FormRules.CHANGES_SINCE) {
             return Refused.conflict(
                     field + "form",
                     "group '" + spec.name() + "' has form '" + before.form().label()
@@ -76,7 +79,8 @@ final class GroupRules {
         if (refused != null) {
             return refused;
         }
-        GroupRecord base = before != null ? before : blank(pending, tenant, spec, shardCount);
+        GroupRecord base =
+                before != null ? withForm(pending, before, spec.form()) : blank(pending, tenant, spec, shardCount);
         Map<String, Integer> changed = new LinkedHashMap<>();
         GroupRecord group = mergeQueues(pending, base, spec.queues(), changed);
         refused = check(pending, tenant, group, changed, field);
@@ -92,17 +96,24 @@ final class GroupRules {
             pending.tenant = tenant.withGroup(group, pending.timeMs());
         }
         define(pending, tenant, group, before == null, changed);
+        PlacementRules.followStreams(pending, tenant, base, group);
         return StorageRules.apply(pending, tenant, group, spec.storage(), field);
     }
 
-    /** A tenant's groups live together: a flood stays in one shard. The next tenant gets the next one. */
+    /** The form of a group is only the default for its new queues. */
+    private static GroupRecord withForm(ChangeSet pending, GroupRecord group, @Nullable GroupForm form) {
+        if (form == null || form == group.form()) {
+            return group;
+        }
+        pending.changes.add(Change.update(
+                "form of new queues in group " + group.name(), group.form().label(), form.label()));
+        return new GroupRecord(group.id(), group.name(), form, group.shard(), group.ready(), group.queues());
+    }
+
     private static GroupRecord blank(ChangeSet pending, TenantRecord tenant, GroupSpec spec, int shardCount) {
         pending.changes.add(Change.create("group " + spec.name()));
         GroupForm form = spec.form() == null ? GroupForm.WORK : spec.form();
-        int shard = tenant.groups().values().stream()
-                .mapToInt(GroupRecord::shard)
-                .findFirst()
-                .orElseGet(() -> pending.nextShard(shardCount));
+        int shard = PlacementRules.shardOfNew(pending, tenant, spec, shardCount);
         GroupStorage storage = spec.storage() == null ? GroupStorage.DISK : spec.storage();
         return new GroupRecord(pending.nextId(), spec.name(), form, storage.in(shard), false, new TreeMap<>());
     }

@@ -25,6 +25,7 @@ final class MoveRules {
         int placed = pending.state().cluster().replicas().size();
         int shards = placed > 0 ? placed : move.shardCount();
         Refused refused = check(pending, group, move.shard(), shards);
+        refused = refused == null ? PlacementRules.admitMove(pending, tenant, group, move.shard()) : refused;
         if (refused == null) {
             pending.tenant = tenant;
             pending.moveGroup(tenant, group, GroupStorage.of(group.shard()).in(move.shard()));
@@ -89,6 +90,7 @@ final class MoveRules {
         }
         pending.tenant = pending.state().tenant(task.tenant());
         pending.droppedTasks.add(task.id());
+        PlacementSteps.calledOff(pending, task, callOff.reason());
         pending.tasks.add(task.then(pending.nextId(), ShardTask.Kind.FORGET_IMPORT, task.toShard()));
         pending.changes.add(Change.update(
                 "shard of group " + task.group(),

@@ -6,6 +6,7 @@ import io.sluice.tenantmanager.control.ControlResult.Change;
 import io.sluice.tenantmanager.control.ControlResult.Refused;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +43,7 @@ final class NodeRules {
             return busy;
         }
         ClusterMap with = before.with(add.node(), add.host(), add.raftPort());
-        pending.cluster = with.placed(spread(with, add.node()), "");
+        pending.cluster = with.placed(spread(with, add.node(), pending.placements), "");
         pending.created = true;
         pending.changes.add(Change.create("node " + add.node()));
         addMoves(pending, before);
@@ -68,6 +69,10 @@ final class NodeRules {
         if (busy != null) {
             return busy;
         }
+        Refused named = RoleRules.refuseRemoval(pending.state(), remove.node());
+        if (named != null) {
+            return named;
+        }
         pending.cluster = before.placed(without(before, remove.node()), remove.node());
         pending.changes.add(Change.delete("node " + remove.node()));
         addMoves(pending, before);
@@ -83,6 +88,13 @@ final class NodeRules {
         if (add.shard() < next) {
             return null;
         }
+        pending.created = true;
+        return addShardOn(pending, before.nextHolders());
+    }
+
+    static @Nullable Refused addShardOn(ChangeSet pending, List<String> holders) {
+        ClusterMap before = pending.state().cluster();
+        int next = before.replicas().size();
         if (next == LogSettings.MAX_SHARDS) {
             return Refused.conflict("shard", "a cluster has " + next + " shards at most");
         }
@@ -94,9 +106,8 @@ final class NodeRules {
         if (!before.isFormed() || before.members().stream().anyMatch(member -> member.version() == 0)) {
             return Refused.conflict("", "a node of the cluster has never served: start it first");
         }
-        pending.cluster = before.withShard();
-        pending.created = true;
-        pending.changes.add(Change.create(add.target() + " on " + before.nextHolders()));
+        pending.cluster = before.withShard(holders);
+        pending.changes.add(Change.create(ClusterMap.log(next) + " on " + holders));
         return null;
     }
 
@@ -122,7 +133,7 @@ final class NodeRules {
                                 + " 'changing'");
     }
 
-    private static void addMoves(ChangeSet pending, ClusterMap before) {
+    static void addMoves(ChangeSet pending, ClusterMap before) {
         ClusterMap after = pending.cluster;
         for (int shard = 0; after != null && shard < after.replicas().size(); shard++) {
             String from = String.valueOf(before.replicas().get(shard));
@@ -133,12 +144,16 @@ final class NodeRules {
         }
     }
 
-    /** The new node takes replicas from those with the most, until it has about as many. */
-    private static List<List<String>> spread(ClusterMap map, String added) {
+    /** The new node takes replicas from those with the most, until it has about as many. Pinned shards stay. */
+    private static List<List<String>> spread(ClusterMap map, String added, Placements placements) {
         List<List<String>> placed = copy(map.replicas());
+        List<List<String>> movable = IntStream.range(0, placed.size())
+                .filter(shard -> !placements.of(shard).pinned())
+                .mapToObj(placed::get)
+                .toList();
         while (true) {
-            String fullest = fullest(placed, map.staying());
-            if (load(placed, fullest) - load(placed, added) < 2 || !take(placed, fullest, added)) {
+            String fullest = fullest(movable, map.staying());
+            if (load(placed, fullest) - load(placed, added) < 2 || !take(movable, fullest, added)) {
                 return placed;
             }
         }

@@ -107,6 +107,7 @@ final class TenantRules {
         }
         tenant.groups().values().forEach(group -> pending.deleteGroup(tenant, group));
         pending.removed = tenant;
+        RoleRules.release(pending, tenant.name());
         pending.changes.add(Change.delete("tenant " + tenant.name()));
         return null;
     }

@@ -99,8 +99,10 @@ public final class ControlService implements AutoCloseable {
                 waiters.settled(applied.settled());
                 outcomes.settle(requestId, applied.result());
                 upkeep.changed();
-                if (applied.result() instanceof ControlResult.Done done
-                        && !done.tasks().isEmpty()) {
+                boolean placing = !state.placements().tasks().isEmpty();
+                if (placing
+                        || (applied.result() instanceof ControlResult.Done done
+                                && !done.tasks().isEmpty())) {
                     reconciler.wake();
                 }
             }
