@@ -1,9 +1,12 @@
 package io.sluice.client;
 
+import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueBounds;
 import io.sluice.protocol.frame.Nack.Outcome;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -17,6 +20,7 @@ import java.util.function.LongConsumer;
  */
 public final class Consumer implements AutoCloseable {
     private static final long CLOSE_WAIT_MS = 10_000;
+    private static final long COMMIT_WAIT_MS = 2_000;
 
     private final ClientSession session;
     private final String queue;
@@ -25,11 +29,14 @@ public final class Consumer implements AutoCloseable {
     private final HandlerRunner dispatcher;
     private final SerialExecutor executor;
     private final ReturnedKeys returnedKeys;
+    private final boolean autoAck;
+    private final Map<Object, CompletableFuture<?>> commits = new ConcurrentHashMap<>();
     private volatile CompletableFuture<Void> ended;
 
     Consumer(ClientSession session, String queue, ConsumerOptions options, HandlerRunner.Handlers handlers) {
         this.session = session;
         this.queue = queue;
+        this.autoAck = options.autoAck();
         this.settlements = new Settlements();
         this.executor = session.callbacks().serial(options.callbacksOnEventLoop());
         this.dispatcher = new HandlerRunner(
@@ -117,7 +124,7 @@ public final class Consumer implements AutoCloseable {
         CompletableFuture<Void> handled = beginClose();
         if (mayWait) {
             await(handled);
-            session.onLoop(channel::close);
+            closeAfterCommits();
             await(ended);
         }
     }
@@ -127,10 +134,40 @@ public final class Consumer implements AutoCloseable {
         stop();
         CompletableFuture<Void> handled = new CompletableFuture<>();
         executor.execute(() -> {
-            session.onLoop(channel::close);
+            closeAfterCommits();
             handled.complete(null);
         });
         return handled;
+    }
+
+    /** UNSUBSCRIBE would overtake transactions that are under way, and make them fail. */
+    private void closeAfterCommits() {
+        var unused = CompletableFuture.allOf(commits.values().toArray(new CompletableFuture<?>[0]))
+                .orTimeout(COMMIT_WAIT_MS, TimeUnit.MILLISECONDS)
+                .whenComplete((done, failure) -> session.onLoop(channel::close));
+    }
+
+    String queue() {
+        return queue;
+    }
+
+    /** An automatic ack would overtake the transaction, and the message would be gone without its results. */
+    boolean mayTransactOn(ClientSession other) {
+        return other == session && !autoAck;
+    }
+
+    /** A transaction acks these messages. After a conflict this consumer may still have some of them. */
+    void committing(DeliveryBatch batch, CompletableFuture<?> outcome) {
+        Object token = new Object();
+        commits.put(token, outcome);
+        var unused = outcome.whenComplete((done, failure) -> {
+            commits.remove(token);
+            if (failure instanceof PublishRejectedException rejected
+                    && rejected.code() == ErrorCode.CONFLICT
+                    && holds(batch.run())) {
+                batch.releaseUndecided();
+            }
+        });
     }
 
     private void await(CompletableFuture<Void> future) {

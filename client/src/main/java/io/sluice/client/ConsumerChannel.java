@@ -239,6 +239,11 @@ final class ConsumerChannel implements Channel {
 
     // Deliveries and decisions
 
+    /** The handle under which tags of that generation are valid now; 0 if there is none. */
+    int handleOf(long tagGeneration) {
+        return handle >= 0 && settlements.isCurrent(tagGeneration) ? handle : 0;
+    }
+
     void delivered(Deliver frame) {
         // SETTLED may come later, or not at all.
         long settledFrames = settlements.settled(frame.settledFrames());

@@ -2,6 +2,7 @@ package io.sluice.client;
 
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.frame.Nack.Outcome;
+import io.sluice.protocol.frame.TagSettlement;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 
@@ -13,6 +14,16 @@ public final class DeliveryBatch implements Iterable<Delivery> {
     DeliveryBatch(Consumer consumer, DeliveredRun run) {
         this.consumer = consumer;
         this.run = run;
+    }
+
+    Consumer consumer() {
+        return consumer;
+    }
+
+    /** On the event loop. */
+    TagSettlement asAck() {
+        return TagSettlement.ack(
+                consumer.channel().handleOf(run.generation()), run.firstTag(), run.firstTag() + run.count() - 1);
     }
 
     DeliveredRun run() {

@@ -24,8 +24,12 @@ import java.util.concurrent.TimeUnit;
 
 /** Makes one connection: TCP, TLS, CONNECT and its answer. <em>Confined to:</em> the client's event loop. */
 final class Dialer {
-    private static final long FEATURES =
-            Features.SETTLED | Features.LZ4 | Features.REPLIES | Features.DURABILITY | Features.SUBSCRIPTION_OPTIONS;
+    private static final long FEATURES = Features.SETTLED
+            | Features.LZ4
+            | Features.TRANSACTIONS
+            | Features.REPLIES
+            | Features.DURABILITY
+            | Features.SUBSCRIPTION_OPTIONS;
 
     private final Vertx vertx;
     private final Context loop;

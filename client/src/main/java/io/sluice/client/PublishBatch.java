@@ -6,6 +6,7 @@ import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.PublishCredit;
+import io.sluice.protocol.frame.TagSettlement;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,9 @@ final class PublishBatch {
     /** Of messages that are acked with these; null where these may be sent in parts. */
     private final @Nullable List<byte[]> receipts;
 
+    /** Acked with it, if it is a {@link Publish#TRANSACTION}; else null. */
+    private @Nullable List<DeliveryBatch> deliveries;
+
     private int count;
     private int lastSectionStart;
 
@@ -30,8 +34,10 @@ final class PublishBatch {
     }
 
     /** Stored together or not at all, and acks these receipts with it. */
-    PublishBatch(long firstSequence, int expectedBytes, List<byte[]> receipts) {
+    PublishBatch(
+            long firstSequence, int expectedBytes, List<byte[]> receipts, @Nullable List<DeliveryBatch> deliveries) {
         this(firstSequence, Unpooled.buffer(expectedBytes), new ArrayList<>(), 0, receipts);
+        this.deliveries = deliveries;
     }
 
     private PublishBatch(
@@ -56,11 +62,12 @@ final class PublishBatch {
     }
 
     long lastSequence() {
-        return firstSequence + count - 1;
+        return firstSequence + count() - 1;
     }
 
+    /** Sequences that it uses. */
     int count() {
-        return count;
+        return deliveries == null ? count : 1;
     }
 
     int bytes() {
@@ -69,7 +76,7 @@ final class PublishBatch {
 
     /** What it uses of the publish credit. */
     long cost() {
-        return PublishCredit.cost(bytes(), count);
+        return PublishCredit.cost(bytes(), Math.max(1, count));
     }
 
     ByteBuf body() {
@@ -115,6 +122,18 @@ final class PublishBatch {
     Publish frame(int handle, int flags) {
         List<byte[]> acks = receipts == null ? List.of() : receipts;
         int all = isWhole() ? flags | Publish.ATOMIC : flags;
+        if (deliveries != null) { // Handles change with each connection.
+            List<TagSettlement> settlements =
+                    deliveries.stream().map(DeliveryBatch::asAck).toList();
+            return new Publish(
+                    handle,
+                    all | Publish.TRANSACTION,
+                    firstSequence,
+                    List.copyOf(sections),
+                    acks,
+                    body.nioBuffer(),
+                    settlements);
+        }
         return new Publish(handle, all, firstSequence, List.copyOf(sections), acks, body.nioBuffer());
     }
 

@@ -4,7 +4,6 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.Names;
-import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.SendReply;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -66,8 +65,11 @@ public final class Publisher implements AutoCloseable {
 
     /** For messages that are stored together or not at all, perhaps with acks of the messages that they came from. */
     public Transaction transaction() {
-        int most = Math.min(Publish.MAX_SECTIONS, options.windowMessages());
-        return new Transaction(this, most, Math.max(1, session.maxMessageBytes() / 2));
+        return new Transaction(session, options, queue -> this, true);
+    }
+
+    boolean hasEnded() {
+        return channel.buffer().hasFailed();
     }
 
     /**
@@ -100,7 +102,7 @@ public final class Publisher implements AutoCloseable {
         return requestMany(queue, message, ReplyChannel.MOST_REPLIES, timeoutMs);
     }
 
-    Message compressed(Message message) {
+    private Message compressed(Message message) {
         return BodyCodec.compress(message, options.compressAboveBytes());
     }
 

@@ -18,8 +18,11 @@ import java.util.concurrent.CompletableFuture;
 public final class Receipt {
     private final ReceiptChannel channel;
     private final byte[] bytes;
+    private final String queue;
 
-    Receipt(ReceiptChannel channel, byte[] bytes) {
+    /** @param queue {@code group/queue}, or empty if it is unknown */
+    Receipt(ReceiptChannel channel, byte[] bytes, String queue) {
+        this.queue = queue;
         this.channel = channel;
         this.bytes = bytes;
     }
@@ -53,6 +56,10 @@ public final class Receipt {
     /** The work takes longer: the lease ends after this time from now on. */
     public CompletableFuture<Boolean> extend(long leaseMs) {
         return settle(Action.EXTEND, Math.max(0, leaseMs));
+    }
+
+    String queue() {
+        return queue;
     }
 
     byte[] bytes() {

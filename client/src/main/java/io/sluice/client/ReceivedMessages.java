@@ -25,7 +25,7 @@ final class ReceivedMessages {
         List<ReceivedMessage> messages = new ArrayList<>(items.size());
         for (Item item : items) {
             try {
-                messages.add(read(item));
+                messages.add(read(queue, item));
             } catch (DamagedBodyException e) {
                 receipts.giveBack(item.receipt(), Action.REQUEUE);
                 session.callbacks()
@@ -35,7 +35,7 @@ final class ReceivedMessages {
         return List.copyOf(messages);
     }
 
-    private ReceivedMessage read(Item item) {
+    private ReceivedMessage read(String queue, Item item) {
         ByteBuffer message = item.message();
         int at = message.position();
         MessageValidator.Checked checked = validator.check(message, at, message.remaining(), 1);
@@ -50,7 +50,7 @@ final class ReceivedMessages {
                 item.publishedMs(),
                 item.firstDeliveredMs(),
                 item.deadLetter(),
-                new Receipt(receipts, item.receipt()),
+                new Receipt(receipts, item.receipt(), queue),
                 item.offset());
     }
 

@@ -6,6 +6,7 @@ import io.sluice.protocol.Message;
 import io.sluice.protocol.Names;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.Receive;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -37,6 +38,8 @@ public final class SluiceClient implements AutoCloseable {
     private final ClientSession session;
     private final ReceiptChannel receipts;
     private final PullChannel pulls;
+    private final TransactionPublishers committers = new TransactionPublishers(
+            group -> openPublisher(group, PublisherOptions.DEFAULT, OpenProducer.TRANSACTION_PREFIX));
     private final Set<AutoCloseable> open = ConcurrentHashMap.newKeySet();
 
     private SluiceClient(ClientOptions options, Vertx vertx, boolean ownVertx) {
@@ -95,12 +98,20 @@ public final class SluiceClient implements AutoCloseable {
      * @throws SluiceException when the server refuses ({@code NOT_FOUND}, {@code FORBIDDEN}, …) or does not answer
      */
     public Publisher publisher(String group, PublisherOptions publisherOptions) {
+        Publisher publisher = openPublisher(group, publisherOptions, "auto-");
+        open.add(publisher);
+        return publisher;
+    }
+
+    /** @param prefix of a generated producer name */
+    private Publisher openPublisher(String group, PublisherOptions publisherOptions, String prefix) {
+        requireOtherThread();
         String problem = Names.problem("group name", group);
         if (problem != null) {
             throw new IllegalArgumentException(problem);
         }
         String given = publisherOptions.producerName();
-        String name = given.isEmpty() ? "auto-" + randomHex() : given;
+        String name = given.isEmpty() ? prefix + randomHex() : given;
         // With room for the frame's own fields and many sections.
         int batchBytes = Math.min(publisherOptions.batchBytes(), Math.max(1, session.maxMessageBytes() / 2));
         PublisherOptions fitting = publisherOptions.withBatch(publisherOptions.batchMessages(), batchBytes);
@@ -112,9 +123,15 @@ public final class SluiceClient implements AutoCloseable {
             session.onLoop(() -> channel.end(e.code(), "the publisher was never opened"));
             throw e;
         }
-        Publisher publisher = new Publisher(session, channel, publisherOptions, open::remove);
-        open.add(publisher);
-        return publisher;
+        return new Publisher(session, channel, publisherOptions, open::remove);
+    }
+
+    /**
+     * Begins a transaction over any queues of the tenant. It is committed in the group of its first ack, or else of its
+     * first message. The first commit in a group waits for the server, so it must not run on the client's event loop.
+     */
+    public Transaction transaction() {
+        return new Transaction(session, PublisherOptions.DEFAULT, committers::of, false);
     }
 
     /**
@@ -165,7 +182,7 @@ public final class SluiceClient implements AutoCloseable {
      */
     public Receipt receipt(String text) {
         return new Receipt(
-                receipts, Base64.getUrlDecoder().decode(text.replace('+', '-').replace('/', '_')));
+                receipts, Base64.getUrlDecoder().decode(text.replace('+', '-').replace('/', '_')), "");
     }
 
     /**
@@ -247,6 +264,7 @@ public final class SluiceClient implements AutoCloseable {
             }
         }
         open.clear();
+        committers.close();
         try {
             await(receipts.settled(), CLOSE_WAIT_MS, "the server did not answer settlements");
         } catch (SluiceException e) {

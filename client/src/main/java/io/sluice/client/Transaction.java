@@ -1,51 +1,85 @@
 package io.sluice.client;
 
+import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.Names;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.frame.Features;
+import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.SettleReceipts;
+import io.sluice.protocol.frame.TagSettlement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Messages that are stored together or not at all, and messages of a {@link Receiver} that are acked with them. So the
- * results of a message are there once, whatever fails on the way.
+ * Acks and messages that take effect together or not at all. So the results of a message are stored once, whatever
+ * fails on the way.
  *
- * <p>Nothing happens before {@link #commit}. <em>Confined to:</em> one thread.
+ * <p>All messages to ack must be in one shard. Results may go to any queue of the tenant; those for another shard
+ * arrive shortly after the commit. Nothing happens before {@link #commit}: to roll back, drop this object.
+ *
+ * <p><em>Confined to:</em> one thread.
  */
 public final class Transaction {
-    private final Publisher publisher;
-    private final int maxMessages;
-    private final int maxBytes;
+
+    private final ClientSession session;
+    private final PublisherOptions options;
+    private final Function<String, Publisher> publishers;
+    private final boolean ofPublisher;
     private final List<byte[]> receipts = new ArrayList<>();
+    private final List<DeliveryBatch> deliveries = new ArrayList<>();
     private final List<Addressed> messages = new ArrayList<>();
+    private String ackedQueue = "";
+    private boolean namesGroups;
     private int bytes;
 
     /** A message, and the queue that it goes to. */
     record Addressed(String queue, Message message, int bodyCrc) {}
 
-    /** What is committed. */
-    record Content(List<byte[]> receipts, List<Addressed> messages, int bytes) {
+    /**
+     * What is committed.
+     *
+     * @param deliveries null where an atomic PUBLISH is enough, which servers of all releases take
+     */
+    record Content(
+            List<byte[]> receipts,
+            List<Addressed> messages,
+            int bytes,
+            @Nullable List<DeliveryBatch> deliveries) {
+
+        /** Sequences that it uses. */
         int count() {
-            return messages.size();
+            return deliveries == null ? messages.size() : 1;
         }
 
         PublishBatch batch(long firstSequence) {
-            PublishBatch batch = new PublishBatch(firstSequence, bytes, receipts);
+            PublishBatch batch = new PublishBatch(firstSequence, bytes, receipts, deliveries);
             messages.forEach(each -> batch.append(each.queue(), each.message(), each.bodyCrc()));
             return batch;
         }
     }
 
-    Transaction(Publisher publisher, int maxMessages, int maxBytes) {
-        this.publisher = publisher;
-        this.maxMessages = maxMessages;
-        this.maxBytes = maxBytes;
+    /**
+     * @param publishers finds the publisher that commits, by the address of the first queue that is acked or published to
+     * @param ofPublisher whether that is always the same one, so that a queue's name is enough
+     */
+    Transaction(
+            ClientSession session,
+            PublisherOptions options,
+            Function<String, Publisher> publishers,
+            boolean ofPublisher) {
+        this.session = session;
+        this.options = options;
+        this.publishers = publishers;
+        this.ofPublisher = ofPublisher;
     }
 
     /**
-     * Acks a message with this transaction. Its queue may be in another group than the publisher's.
+     * Acks a message of a {@link Receiver} with this transaction.
      *
      * @throws IllegalStateException when there are 1,024 already
      */
@@ -54,18 +88,48 @@ public final class Transaction {
             throw new IllegalStateException("a transaction acks at most " + receipts.size() + " messages");
         }
         receipts.add(receipt.bytes());
+        ackedQueue = ackedQueue.isEmpty() ? receipt.queue() : ackedQueue;
+        return this;
+    }
+
+    /**
+     * Acks a message of a {@link Consumer} with this transaction. Do not settle it yourself until the commit has failed.
+     *
+     * @throws IllegalArgumentException if the consumer has {@code autoAck}, or belongs to another client
+     * @throws IllegalStateException when there are 1,024 deliveries or batches already
+     */
+    public Transaction ack(Delivery delivery) {
+        return ack(delivery.asBatch());
+    }
+
+    /** As {@link #ack(Delivery)}, for all messages of a batch. */
+    public Transaction ack(DeliveryBatch batch) {
+        if (!batch.consumer().mayTransactOn(session)) {
+            throw new IllegalArgumentException("a transaction cannot ack for the " + batch.consumer()
+                    + ": turn its autoAck off, and use the same client for both");
+        }
+        if (deliveries.size() == TagSettlement.MAX_COUNT) {
+            throw new IllegalStateException(
+                    "a transaction acks at most " + deliveries.size() + " deliveries or batches");
+        }
+        deliveries.add(batch);
+        ackedQueue = ackedQueue.isEmpty() ? batch.consumer().queue() : ackedQueue;
         return this;
     }
 
     /**
      * Publishes a message with this transaction.
      *
-     * @param queue name of a queue of the publisher's group
+     * @param queue {@code group/queue}; in a transaction of a {@link Publisher} also the name of a queue of its group
      * @throws IllegalArgumentException for a wrong name or message, or when there is too much in the transaction
      */
     public Transaction publish(String queue, Message message) {
-        Message toSend = publisher.compressed(message);
-        String problem = Names.isValidQueue(queue) ? MessageWriter.problem(toSend) : Names.queueProblem(queue);
+        int maxMessages = Math.min(Publish.MAX_SECTIONS, options.windowMessages());
+        int maxBytes = Math.max(1, session.maxMessageBytes() / 2);
+        Message toSend = BodyCodec.compress(message, options.compressAboveBytes());
+        boolean withGroup = !ofPublisher || queue.contains("/");
+        String problem = withGroup ? QueueAddress.problem(queue) : Names.queueProblem(queue);
+        problem = problem == null ? MessageWriter.problem(toSend) : problem;
         int size = problem == null ? MessageWriter.sizeBytes(toSend) : 0;
         if (problem == null && (bytes + size > maxBytes || messages.size() == maxMessages)) {
             problem = "a transaction has at most " + maxMessages + " messages and " + maxBytes + " bytes";
@@ -74,6 +138,7 @@ public final class Transaction {
             throw new IllegalArgumentException(problem);
         }
         messages.add(new Addressed(queue, toSend, MessageWriter.crc(toSend.body())));
+        namesGroups |= withGroup;
         bytes += size;
         return this;
     }
@@ -81,16 +146,45 @@ public final class Transaction {
     /**
      * Does all of it, or nothing.
      *
-     * <p>It fails with a {@link PublishRejectedException}. {@code CONFLICT} means that another client has one of the
-     * messages to ack, or that they were acked before: drop your results. After any other code the messages to ack are
-     * still yours, until their leases end: give them back, or commit again.
+     * <p>It fails with a {@link PublishRejectedException}. {@code CONFLICT} means that a message to ack is no longer
+     * yours, or was acked before: drop your results. The client then releases the transaction's deliveries. After any
+     * other code the messages to ack are still yours: give them back, or commit again.
      *
      * @return completes when everything is on disk on a majority
+     * @throws IllegalStateException if the transaction is empty
      */
     public CompletableFuture<Confirmation> commit() {
-        if (messages.isEmpty()) {
-            throw new IllegalStateException("nothing to publish: use Receipt.ack()");
+        if (messages.isEmpty() && receipts.isEmpty() && deliveries.isEmpty()) {
+            throw new IllegalStateException("the transaction is empty: ack or publish a message in it");
         }
-        return publisher.commit(new Content(List.copyOf(receipts), List.copyOf(messages), bytes));
+        boolean plain = !namesGroups && deliveries.isEmpty() && !messages.isEmpty();
+        if (!plain && !session.has(Features.TRANSACTIONS)) {
+            return refused(ErrorCode.FORBIDDEN, ClientSession.unsupported("such transactions"));
+        }
+        Publisher publisher;
+        try {
+            publisher = publishers.apply(
+                    ackedQueue.isEmpty() && !messages.isEmpty()
+                            ? messages.get(0).queue()
+                            : ackedQueue);
+        } catch (SluiceException e) {
+            return refused(e.code(), String.valueOf(e.getMessage()));
+        }
+        List<DeliveryBatch> acked = List.copyOf(deliveries);
+        CompletableFuture<Confirmation> outcome = publisher.commit(
+                new Content(List.copyOf(receipts), List.copyOf(messages), bytes, plain ? null : acked));
+        if (acked.isEmpty()) {
+            return outcome;
+        }
+        // A future of its own: the deliveries need the outcome also if the application cancels or times out.
+        CompletableFuture<Confirmation> told = new CompletableFuture<>();
+        acked.forEach(batch -> batch.consumer().committing(batch, outcome));
+        var unused = outcome.handle(
+                (done, failure) -> failure == null ? told.complete(done) : told.completeExceptionally(failure));
+        return told;
+    }
+
+    private static CompletableFuture<Confirmation> refused(ErrorCode code, String message) {
+        return CompletableFuture.failedFuture(new PublishRejectedException(code, message, 0));
     }
 }

@@ -39,7 +39,7 @@ class OutboxTest {
         var each = new Transaction.Addressed("q", message, MessageWriter.crc(message.body()));
         List<byte[]> receipts = List.of(new byte[] {1});
         outbox.append(
-                new Transaction.Content(receipts, Collections.nCopies(count, each), count * MESSAGE_BYTES),
+                new Transaction.Content(receipts, Collections.nCopies(count, each), count * MESSAGE_BYTES, null),
                 (s, rejection) -> told.add(s));
     }
 

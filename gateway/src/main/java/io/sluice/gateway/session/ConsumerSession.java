@@ -18,7 +18,9 @@ import io.sluice.protocol.frame.Settled;
 import io.sluice.protocol.frame.Subscribed;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
+import io.sluice.queuegroups.api.command.TransactionParts;
 import io.sluice.tenantmanager.spi.NodeClients;
 import org.jspecify.annotations.Nullable;
 
@@ -127,6 +129,20 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
             dirty = true;
             scope.loop.turn().atEnd(flush);
         }
+    }
+
+    /** Whether a transaction may settle tags up to this one. */
+    boolean wasSent(long tag) {
+        return state == State.ACTIVE && tag <= deliveries.sentTag();
+    }
+
+    TransactionParts.Pushed inTransaction(SettleCommand.Settlement settlement) {
+        return new TransactionParts.Pushed(queue.groupId(), sender, settles.epoch(), settlement);
+    }
+
+    /** A transaction has settled so many deliveries. */
+    void committed(long count) {
+        deliveries.settled(count);
     }
 
     void setPrefetch(Prefetch wanted) {

@@ -17,6 +17,7 @@ import io.sluice.protocol.frame.Reject;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.CloseProducerCommand;
 import io.sluice.queuegroups.api.command.OpenProducerCommand;
+import io.sluice.queuegroups.api.command.TransactionParts;
 import io.sluice.tenantmanager.api.GroupView;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
     private final GroupView group;
     private final Route route;
     private final PublishTarget target;
+    private final TransactionTarget transactions;
     private final String name;
     private final RetransmissionTimer timer;
     private final Runnable flush = this::flush;
@@ -72,13 +74,19 @@ final class ProducerSession implements RetransmissionTimer.Requester {
     private PublishWindow window = PublishWindow.none();
     private ProducerLog log;
 
-    ProducerSession(SessionScope scope, Handles<ProducerSession> handles, OpenProducer request, GroupView group) {
+    ProducerSession(
+            SessionScope scope,
+            Handles<ProducerSession> handles,
+            Handles<ConsumerSession> consumers,
+            OpenProducer request,
+            GroupView group) {
         this.scope = scope;
         this.handles = handles;
         this.request = request;
         this.group = group;
         this.route = scope.shards.routes().of(scope.principal.tenantId(), group.name(), group.groupId(), group.shard());
         this.target = new PublishTarget(scope, route);
+        this.transactions = new TransactionTarget(scope, route, consumers);
         this.sender = scope.shards.senders().add(this::on);
         this.name = request.producerName().isEmpty() ? scope.shards.anonymousProducer(sender) : request.producerName();
         this.admission = new PublishAdmission(scope.flow, scope.loop.timers(), request.rejectOverRate());
@@ -156,9 +164,9 @@ final class ProducerSession implements RetransmissionTimer.Requester {
         if (state != State.OPEN) {
             return;
         }
-        int count = publish.count();
+        int count = publish.sequenceCount();
         long bytes = publish.messages().remaining();
-        long cost = PublishCredit.cost(bytes, count);
+        long cost = publish.cost();
         boolean withinCredit = window.admits(cost, publish.atomic() || count == 1);
         window.sent(cost);
         scope.flow.figures.publishedBytes.add(bytes);
@@ -192,14 +200,20 @@ final class ProducerSession implements RetransmissionTimer.Requester {
     private void admit(Publish publish, int count, long bytes) {
         PublishTarget.Checked checked = target.check(publish);
         Refusal refusal = checked.refusal();
-        if (refusal == null) {
-            boolean reject = (publish.flags() & Publish.REJECT_OVER_RATE) != 0;
-            refusal = admission.take(count, bytes, checked.largestBytes(), reject);
+        if (refusal == null && publish.isTransaction()) {
+            refusal = transactions.refusal(publish, checked.groupIds());
         }
-        long cost = PublishCredit.cost(bytes, count);
+        // A tenant that is over its storage quota must still be able to ack.
+        if (refusal == null && bytes > 0) {
+            boolean reject = (publish.flags() & Publish.REJECT_OVER_RATE) != 0;
+            refusal = admission.take(publish.count(), bytes, checked.largestBytes(), reject);
+        }
+        long cost = publish.cost();
         if (refusal == null) {
-            scope.flow.operations.settled(checked.acks().size());
-            log.publish(publish, checked.sections(), checked.acks(), cost);
+            scope.flow.operations.settled(
+                    checked.acks().size() + publish.settlements().size());
+            TransactionParts parts = publish.isTransaction() ? transactions.parts(publish, checked.groupIds()) : null;
+            log.publish(publish, checked.sections(), checked.acks(), parts, cost);
         } else {
             scope.flow.operations.charge(1);
             log.skip(count, cost, refusal);
@@ -209,8 +223,10 @@ final class ProducerSession implements RetransmissionTimer.Requester {
     private void on(ShardEvent event) {
         if (event instanceof ShardEvent.Confirmed confirmed) {
             resolved(log.confirmed(confirmed.firstSequence(), confirmed.lastSequence()));
+            transactions.confirmed(confirmed.firstSequence(), confirmed.lastSequence());
         } else if (event instanceof ShardEvent.Rejected rejected) {
             resolved(log.rejected(rejected));
+            transactions.rejected(rejected);
         } else if (event instanceof ShardEvent.ProducerOpened opened) {
             opened(opened);
         } else if (event instanceof ShardEvent.ProducerOwned owned) {

@@ -1,11 +1,16 @@
 package io.sluice.gateway.session;
 
+import io.sluice.config.ShardNumbers;
 import io.sluice.gateway.flow.Refusal;
 import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.shards.Routes;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.Names;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.queuegroups.api.command.PublishCommand.Ack;
 import io.sluice.queuegroups.api.command.PublishCommand.Section;
@@ -14,6 +19,7 @@ import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.QueueView;
 import io.sluice.tenantmanager.api.TenantView;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -47,16 +53,22 @@ final class PublishTarget {
     }
 
     /** @param id of the queue @param refusal why it may not be published to, or null */
-    private record Queue(long id, @Nullable Refusal refusal) {}
+    private record Queue(
+            long groupId,
+            long id,
+            boolean needsKeys,
+            @Nullable Refusal refusal) {}
 
     /**
      * What a publish comes to.
      *
      * @param refusal why it may not be published, or null; then the rest is of no use
+     * @param groupIds of the sections of a transaction
      */
-    record Checked(@Nullable Refusal refusal, List<Section> sections, List<Ack> acks, int largestBytes) {
+    record Checked(
+            @Nullable Refusal refusal, List<Section> sections, List<Long> groupIds, List<Ack> acks, int largestBytes) {
         private static Checked not(Refusal refusal) {
-            return new Checked(refusal, List.of(), List.of(), 0);
+            return new Checked(refusal, List.of(), List.of(), List.of(), 0);
         }
     }
 
@@ -64,8 +76,12 @@ final class PublishTarget {
         List<Section> sections = new ArrayList<>(publish.sections().size());
         int position = publish.messages().position();
         int largest = 0;
+        List<Long> groupIds = publish.isTransaction() ? new ArrayList<>() : List.of();
         for (Publish.Section section : publish.sections()) {
-            Queue queue = queue(section.queue());
+            QueueAddress address = publish.isTransaction() ? QueueAddress.parse(section.queue()) : null;
+            Queue queue = address == null
+                    ? queue(section.queue())
+                    : resolve(directory.tenant(principal.tenantId()), address.group(), address.queue());
             if (queue.refusal != null) {
                 return Checked.not(queue.refusal);
             }
@@ -75,12 +91,33 @@ final class PublishTarget {
                 String problem = "PUBLISH to " + section.queue() + ": " + checked.problem();
                 return Checked.not(Refusal.of(ErrorCode.BAD_FRAME, problem));
             }
+            // Another shard could only drop such a message, after the confirm.
+            if (publish.isTransaction()
+                    && queue.needsKeys
+                    && !haveKeys(publish.messages(), position, section.count())) {
+                return Checked.not(
+                        Refusal.of(ErrorCode.FORBIDDEN, section.queue() + " has form state: give each message a key"));
+            }
             largest = Math.max(largest, checked.largestBytes());
             sections.add(new Section(queue.id, section.count(), section.bytes(), checked.flags()));
             position += section.bytes();
+            if (publish.isTransaction()) {
+                groupIds.add(queue.groupId);
+            }
         }
         List<Ack> acks = publish.receipts().isEmpty() ? List.of() : new ArrayList<>();
-        return new Checked(open(publish.receipts(), acks), sections, acks, largest);
+        return new Checked(open(publish.receipts(), acks), sections, groupIds, acks, largest);
+    }
+
+    private static boolean haveKeys(ByteBuffer messages, int position, int count) {
+        int at = position;
+        for (int i = 0; i < count; i++) {
+            if (MessageFormat.key(messages, at).isEmpty()) {
+                return false;
+            }
+            at += MessageFormat.sizeBytes(messages, at);
+        }
+        return true;
     }
 
     /** Turns receipts into acks; answers why not, or null. */
@@ -102,10 +139,7 @@ final class PublishTarget {
                 return Refusal.of(ErrorCode.FORBIDDEN, denied);
             }
             if (from.shard() != route.shard()) {
-                String apart =
-                        "queue groups " + from.group + " and " + route.group + " are in different shards, so that"
-                                + " one publish cannot change both: ask the operator for `sluice tenant gather`";
-                return Refusal.of(ErrorCode.FORBIDDEN, apart);
+                return TransactionTarget.apart(from, route);
             }
             acks.add(new Ack(place.groupId(), place.queueId(), place.subscriptionId(), place.tag(), place.position()));
         }
@@ -122,7 +156,7 @@ final class PublishTarget {
         }
         Queue queue = queues.get(name);
         if (queue == null) {
-            queue = resolve(view, name);
+            queue = resolve(view, route.group, name);
             if (queue.refusal == null) {
                 queues.put(name, queue);
             }
@@ -130,27 +164,34 @@ final class PublishTarget {
         return queue;
     }
 
-    private Queue resolve(@Nullable TenantView view, String name) {
+    private Queue resolve(@Nullable TenantView view, String group, String name) {
         if (!Names.isValidQueue(name)) {
             // Refusals are logged, so what they quote is bounded.
             return refused(ErrorCode.NOT_FOUND, String.valueOf(Names.queueProblem(name)));
         }
-        if (!principal.permissions().mayPublish(route.group, name)) {
+        if (!principal.permissions().mayPublish(group, name)) {
+            return refused(
+                    ErrorCode.FORBIDDEN, "key " + principal.keyName() + " may not publish to " + group + "/" + name);
+        }
+        GroupView now = view == null ? null : view.groups().get(group);
+        boolean own = group.equals(route.group);
+        if (now == null || own && now.groupId() != route.groupId) {
+            return refused(ErrorCode.NOT_FOUND, "queue group " + group + (own ? " was deleted" : " does not exist"));
+        }
+        if (!own && (ShardNumbers.isTwin(now.shard()) || ShardNumbers.isTwin(route.shard()))) {
             return refused(
                     ErrorCode.FORBIDDEN,
-                    "key " + principal.keyName() + " may not publish to " + route.group + "/" + name);
-        }
-        GroupView now = view == null ? null : view.groups().get(route.group);
-        if (now == null || now.groupId() != route.groupId) {
-            return refused(ErrorCode.NOT_FOUND, "queue group " + route.group + " was deleted");
+                    "queue group " + route.group + " or " + group
+                            + " is in memory, so one transaction cannot span both: keep both on disk");
         }
         QueueView queue = now.queues().get(name);
         return queue == null
-                ? refused(ErrorCode.NOT_FOUND, "queue group " + route.group + " has no queue " + name)
-                : new Queue(queue.queueId(), null);
+                ? refused(ErrorCode.NOT_FOUND, "queue group " + group + " has no queue " + name)
+                : new Queue(
+                        now.groupId(), queue.queueId(), queue.options().get(QueueOption.FORM) == GroupForm.STATE, null);
     }
 
     private static Queue refused(ErrorCode code, String message) {
-        return new Queue(0, Refusal.of(code, message));
+        return new Queue(0, 0, false, Refusal.of(code, message));
     }
 }

@@ -23,6 +23,7 @@ import io.sluice.protocol.frame.Subscribe;
 import io.sluice.protocol.frame.Unsubscribe;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.tenantmanager.api.GroupView;
+import io.sluice.tenantmanager.api.Permissions;
 import io.sluice.tenantmanager.api.QueueView;
 import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.api.Verdict;
@@ -102,13 +103,19 @@ final class Session {
             scope.refuse(open.requestId(), ErrorCode.FORBIDDEN, String.valueOf(Names.problem("producer name", name)));
         } else if (group == null) {
             scope.refuse(open.requestId(), ErrorCode.NOT_FOUND, "there is no queue group " + shortened(open.group()));
-        } else if (!scope.principal.permissions().mayPublishIn(group.name())) {
+        } else if (!mayProduce(group.name(), name)) {
             String message = "key " + scope.principal.keyName() + " may not publish in queue group " + group.name();
             scope.refuse(open.requestId(), ErrorCode.FORBIDDEN, message);
         } else {
             durabilities.tell(group);
-            producers.opening(new ProducerSession(scope, producers, open, group));
+            producers.opening(new ProducerSession(scope, producers, consumers, open, group));
         }
+    }
+
+    private boolean mayProduce(String group, String producerName) {
+        Permissions permissions = scope.principal.permissions();
+        return permissions.mayPublishIn(group)
+                || producerName.startsWith(OpenProducer.TRANSACTION_PREFIX) && permissions.mayConsumeIn(group);
     }
 
     private void publish(Publish publish) {

@@ -12,6 +12,7 @@ import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.SkipSequencesCommand;
+import io.sluice.queuegroups.api.command.TransactionParts;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -114,11 +115,16 @@ public final class ProducerLog {
     }
 
     public void publish(
-            Publish publish, List<PublishCommand.Section> sections, List<PublishCommand.Ack> acks, long cost) {
+            Publish publish,
+            List<PublishCommand.Section> sections,
+            List<PublishCommand.Ack> acks,
+            @Nullable TransactionParts transaction,
+            long cost) {
         sendSkip();
-        long first = use(publish.count());
+        long first = use(publish.sequenceCount());
         ByteBuffer messages = HeldMessages.of(publish.messages());
-        ShardCommand command = new PublishCommand(opened.epoch, first, publish.atomic(), sections, acks, messages)
+        ShardCommand command = new PublishCommand(
+                        opened.epoch, first, publish.atomic(), sections, acks, messages, transaction)
                 .from(
                         opened.route.tenantId,
                         opened.route.groupId,

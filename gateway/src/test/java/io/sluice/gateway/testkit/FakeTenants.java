@@ -177,6 +177,11 @@ public final class FakeTenants implements Directory, Admission {
 
     private record NotSecret(boolean publishes) implements Permissions {
         @Override
+        public boolean mayConsumeIn(String group) {
+            return true;
+        }
+
+        @Override
         public boolean mayPublish(String group, String queue) {
             return publishes && !queue.equals("secret");
         }

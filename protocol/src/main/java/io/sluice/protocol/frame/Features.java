@@ -17,8 +17,12 @@ public final class Features {
     /** The server sends {@link GroupDurability}. */
     public static final long DURABILITY = 2048;
 
+    /** The server takes {@link Publish#TRANSACTION}. */
+    public static final long TRANSACTIONS = 256;
+
     /** The bits that each format version brought, from version 1 on. */
-    private static final long[] BROUGHT = {SETTLED | LZ4, 0, REPLIES | DURABILITY | SUBSCRIPTION_OPTIONS};
+    private static final long[] BROUGHT = {SETTLED | LZ4, 0, REPLIES | DURABILITY | SUBSCRIPTION_OPTIONS | TRANSACTIONS
+    };
 
     private Features() {}
 

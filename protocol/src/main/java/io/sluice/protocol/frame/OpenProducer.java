@@ -10,6 +10,10 @@ import io.netty.buffer.ByteBuf;
  *     connection only
  */
 public record OpenProducer(int requestId, boolean rejectOverRate, String group, String producerName) implements Frame {
+
+    /** A key that may only consume in a group can open producers whose names begin with this, for its transactions. */
+    public static final String TRANSACTION_PREFIX = "tx.";
+
     static Frame read(BodyReader in) {
         return new OpenProducer(
                 in.u32("requestId"), in.u8("overRate") == 1, in.string("group"), in.string("producerName"));

@@ -17,15 +17,28 @@ import java.util.List;
  * @param sections consecutive runs of messages for one queue
  * @param receipts of messages that are done with this, at most {@link SettleReceipts#MAX_RECEIPTS}
  * @param messages the messages of all sections, in order
+ * @param settlements of pushed deliveries, only with {@link #TRANSACTION}; on the wire they follow the receipts
  */
 public record Publish(
-        int handle, int flags, long firstSequence, List<Section> sections, List<byte[]> receipts, ByteBuffer messages)
+        int handle,
+        int flags,
+        long firstSequence,
+        List<Section> sections,
+        List<byte[]> receipts,
+        ByteBuffer messages,
+        List<TagSettlement> settlements)
         implements Carrier {
     /** All messages or none. */
     public static final int ATOMIC = 1;
 
     /** Reject instead of pacing when a rate is exceeded. */
     public static final int REJECT_OVER_RATE = 2;
+
+    /**
+     * The frame is atomic and has one sequence. It has settlements, may have no section, and a section may name its
+     * queue as {@code group/queue}. Needs {@link Features#TRANSACTIONS}.
+     */
+    public static final int TRANSACTION = 4;
 
     public static final int MAX_SECTIONS = 1024;
 
@@ -41,8 +54,33 @@ public record Publish(
         this(handle, flags, firstSequence, sections, List.of(), messages);
     }
 
+    /** One that settles no pushed deliveries. */
+    public Publish(
+            int handle,
+            int flags,
+            long firstSequence,
+            List<Section> sections,
+            List<byte[]> receipts,
+            ByteBuffer messages) {
+        this(handle, flags, firstSequence, sections, receipts, messages, List.of());
+    }
+
+    public boolean isTransaction() {
+        return (flags & TRANSACTION) != 0;
+    }
+
+    /** Sequences that it uses. */
+    public int sequenceCount() {
+        return isTransaction() ? 1 : count();
+    }
+
+    /** What it uses of the publish credit. A transaction without messages counts as one empty message. */
+    public long cost() {
+        return PublishCredit.cost(messages.remaining(), Math.max(1, count()));
+    }
+
     public boolean atomic() {
-        return (flags & ATOMIC) != 0 || !receipts.isEmpty();
+        return (flags & (ATOMIC | TRANSACTION)) != 0 || !receipts.isEmpty();
     }
 
     /** Messages in all sections. */
@@ -66,15 +104,17 @@ public record Publish(
             bytes += section.bytes();
             sections.add(section);
         }
-        if (firstSequence == 0 || sectionCount == 0) {
+        boolean transaction = (flags & TRANSACTION) != 0;
+        if (firstSequence == 0 || sectionCount == 0 && !transaction) {
             in.fail("PUBLISH needs a firstSequence of at least 1 and at least one section");
         }
         if (bytes > Integer.MAX_VALUE) {
             in.fail("the sections claim " + bytes + " bytes of messages");
         }
         List<byte[]> receipts = SettleReceipts.readReceipts(in);
+        List<TagSettlement> settlements = transaction ? TagSettlement.readAll(in) : List.of();
         ByteBuffer messages = in.view("messages", (int) bytes);
-        return new Publish(handle, flags, firstSequence, List.copyOf(sections), receipts, messages);
+        return new Publish(handle, flags, firstSequence, List.copyOf(sections), receipts, messages, settlements);
     }
 
     private static Section readSection(BodyReader in) {
@@ -98,5 +138,8 @@ public record Publish(
             out.writeInt(section.count()).writeInt(section.bytes());
         }
         SettleReceipts.writeReceipts(receipts, out);
+        if (isTransaction()) {
+            TagSettlement.writeAll(settlements, out);
+        }
     }
 }

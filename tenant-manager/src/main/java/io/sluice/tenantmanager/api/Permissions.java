@@ -12,6 +12,9 @@ public interface Permissions {
 
     boolean mayConsume(String group, String queue);
 
+    /** Whether there is a queue name in the group that it may consume. */
+    boolean mayConsumeIn(String group);
+
     /** Whether it may make, change and delete the queue; with queue {@code *}, the group and all that is in it. */
     boolean mayManage(String group, String queue);
 

@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.directory;
 
 import io.sluice.tenantmanager.api.Permissions;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -83,6 +84,11 @@ public final class CompiledPermissions implements Permissions {
     @Override
     public boolean mayConsume(String group, String queue) {
         return any(consume, group, queue);
+    }
+
+    @Override
+    public boolean mayConsumeIn(String group) {
+        return Arrays.stream(consume).anyMatch(rule -> rule.group().matches(group));
     }
 
     @Override

@@ -1,0 +1,42 @@
+package io.sluice.client;
+
+import io.sluice.protocol.QueueAddress;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/** The publishers through which a client commits its transactions, one for each group. Safe for any thread. */
+final class TransactionPublishers {
+
+    private final Function<String, Publisher> opener;
+    private final Map<String, Publisher> byGroup = new ConcurrentHashMap<>();
+
+    /** @param opener opens a publisher for a group; blocks */
+    TransactionPublishers(Function<String, Publisher> opener) {
+        this.opener = opener;
+    }
+
+    /** The publisher for the group of a queue. Blocks if it must be opened. @param address empty if it is unknown */
+    Publisher of(String address) {
+        if (address.isEmpty()) {
+            throw new IllegalStateException(
+                    "a receipt in text form names no group: use publisher(group).transaction()");
+        }
+        String group = QueueAddress.of(address).group();
+        Publisher known = byGroup.get(group);
+        if (known != null && !known.hasEnded()) {
+            return known;
+        }
+        // Without a lock, for which the event loop could wait while it has to answer.
+        Publisher opened = opener.apply(group);
+        Publisher kept = byGroup.merge(group, opened, (other, own) -> other.hasEnded() ? own : other);
+        if (kept != opened) {
+            opened.close();
+        }
+        return kept;
+    }
+
+    void close() {
+        byGroup.values().forEach(Publisher::close);
+    }
+}

@@ -1,0 +1,132 @@
+package io.sluice.gateway.session;
+
+import io.sluice.gateway.flow.Refusal;
+import io.sluice.gateway.shards.Route;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.frame.Nack;
+import io.sluice.protocol.frame.Publish;
+import io.sluice.protocol.frame.TagSettlement;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
+import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
+import io.sluice.queuegroups.api.command.TransactionParts;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the transactions of one producer, and translates their consumer handles for the shard.
+ *
+ * <p><em>Confined to:</em> one event loop.
+ */
+final class TransactionTarget {
+
+    private final SessionScope scope;
+    private final Route route;
+    private final Handles<ConsumerSession> consumers;
+
+    /** Settlements without an outcome, by sequence. */
+    private final TreeMap<Long, List<TagSettlement>> pending = new TreeMap<>();
+
+    /** @param route to the producer's group @param consumers of the producer's connection */
+    TransactionTarget(SessionScope scope, Route route, Handles<ConsumerSession> consumers) {
+        this.scope = scope;
+        this.route = route;
+        this.consumers = consumers;
+    }
+
+    /** Why the transaction cannot be logged, or null. @param groupIds of its sections */
+    @Nullable
+    Refusal refusal(Publish publish, List<Long> groupIds) {
+        if (scope.loop.directory().version() < 3) {
+            return Refusal.of(
+                    ErrorCode.FORBIDDEN, "this transaction needs format version 3: finish the upgrade of all nodes");
+        }
+        if (groupIds.isEmpty()
+                && publish.receipts().isEmpty()
+                && publish.settlements().isEmpty()) {
+            return Refusal.of(ErrorCode.BAD_FRAME, "the transaction is empty: ack or publish a message in it");
+        }
+        return refusal(publish.settlements());
+    }
+
+    private @Nullable Refusal refusal(List<TagSettlement> settlements) {
+        long tagCount = 0;
+        for (TagSettlement each : settlements) {
+            ConsumerSession consumer = consumers.get(each.handle());
+            if (consumer == null || !consumer.wasSent(each.lastTag())) {
+                return Refusal.of(
+                        ErrorCode.CONFLICT,
+                        "nothing was stored: this connection has no consumer " + each.handle() + " with tag "
+                                + each.lastTag() + "; drop the results");
+            }
+            if (consumer.route().shard() != route.shard()) {
+                return apart(consumer.route(), route);
+            }
+            tagCount += Math.min(Integer.MAX_VALUE, each.lastTag() - each.firstTag() + 1);
+        }
+        return tagCount <= TagSettlement.MAX_TAGS
+                ? null
+                : Refusal.of(
+                        ErrorCode.TOO_LARGE,
+                        "a transaction settles at most " + TagSettlement.MAX_TAGS + " deliveries, not " + tagCount
+                                + ": split it");
+    }
+
+    static Refusal apart(Route acked, Route producer) {
+        return Refusal.of(
+                ErrorCode.FORBIDDEN,
+                "queue groups " + acked.group + " and " + producer.group
+                        + " are in different shards: commit the transaction in " + acked.group
+                        + " and ack only there, or ask the operator for `sluice tenant gather`");
+    }
+
+    /** For a transaction without a refusal, which goes to the log now. */
+    TransactionParts parts(Publish publish, List<Long> groupIds) {
+        List<TransactionParts.Pushed> pushed = new ArrayList<>();
+        for (TagSettlement each : publish.settlements()) {
+            Settlement settlement =
+                    new Settlement(outcome(each.outcome()), each.delayMs(), each.firstTag(), each.lastTag());
+            pushed.add(Objects.requireNonNull(consumers.get(each.handle())).inTransaction(settlement));
+        }
+        pending.put(publish.firstSequence(), publish.settlements());
+        return new TransactionParts(groupIds, pushed);
+    }
+
+    private static Outcome outcome(Nack.@Nullable Outcome outcome) {
+        return outcome == null
+                ? Outcome.ACK
+                : switch (outcome) {
+                    case REQUEUE -> Outcome.REQUEUE;
+                    case DISCARD -> Outcome.DISCARD;
+                    case RELEASE -> Outcome.RELEASE;
+                };
+    }
+
+    /** Updates the unacked counts that people see of the consumers. */
+    void confirmed(long firstSequence, long lastSequence) {
+        if (pending.isEmpty()) {
+            return;
+        }
+        Map<Long, List<TagSettlement>> done = pending.subMap(firstSequence, true, lastSequence, true);
+        done.values().forEach(settlements -> settlements.forEach(this::count));
+        done.clear();
+    }
+
+    private void count(TagSettlement settled) {
+        ConsumerSession consumer = consumers.get(settled.handle());
+        if (consumer != null) {
+            consumer.committed(settled.lastTag() - settled.firstTag() + 1);
+        }
+    }
+
+    void rejected(ShardEvent.Rejected rejected) {
+        if (rejected.code().usesSequence()) {
+            pending.subMap(rejected.firstSequence(), true, rejected.lastSequence(), true)
+                    .clear();
+        }
+    }
+}

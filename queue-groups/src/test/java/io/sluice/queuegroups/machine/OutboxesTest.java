@@ -1,0 +1,107 @@
+package io.sluice.queuegroups.machine;
+
+import static io.sluice.queuegroups.machine.Harness.GROUP;
+import static io.sluice.queuegroups.machine.Harness.ORIGIN;
+import static io.sluice.queuegroups.machine.Harness.TENANT;
+import static io.sluice.queuegroups.machine.Harness.only;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.OverflowPolicy;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.DeleteGroupCommand;
+import io.sluice.queuegroups.api.command.DeleteQueueCommand;
+import io.sluice.queuegroups.api.command.PublishCommand;
+import io.sluice.queuegroups.api.command.TransactionParts;
+import io.sluice.queuegroups.machine.queue.Outboxes;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class OutboxesTest {
+
+    private static final long TARGET = 2;
+
+    private final List<Harness.Sent> effects = new ArrayList<>();
+    private final TwoShards shards = new TwoShards((shard, sent) -> effects.addAll(sent));
+    private final int epoch;
+    private long sequence;
+
+    OutboxesTest() {
+        shards.group(GROUP, 0);
+        shards.group(TARGET, 1);
+        shards.queue(TARGET, 20, Harness.options(1, OverflowPolicy.REJECT, 5));
+        shards.queue(TARGET, 21, QueueOptions.DEFAULT);
+        epoch = shards.of(GROUP).openProducer(1);
+    }
+
+    private void transact(long... queueIds) {
+        List<PublishCommand.Section> sections = LongStream.of(queueIds)
+                .mapToObj(id -> new PublishCommand.Section(id, 1, new Messages.Spec(0).sizeBytes(), 0))
+                .toList();
+        ByteBuffer results = Messages.encode(Harness.plain(0, queueIds.length));
+        TransactionParts parts = new TransactionParts(Collections.nCopies(queueIds.length, TARGET), List.of());
+        shards.apply(new PublishCommand(epoch, ++sequence, true, sections, List.of(), results, parts)
+                .from(TENANT, GROUP, ORIGIN, 1));
+    }
+
+    private long ready(long queueId) {
+        return shards.of(TARGET).machine.stats(TARGET, queueId).ready();
+    }
+
+    @Test
+    void fullQueueDelaysOnlyItsOwnMessages() {
+        transact(20, 20, 20, 21);
+        shards.forward(10);
+        assertThat(List.of(ready(20), ready(21))).containsExactly(1L, 1L);
+        assertThat(shards.of(GROUP).machine.usage(TENANT).storageBytes())
+                .isEqualTo(2L * new Messages.Spec(0).sizeBytes());
+
+        shards.queue(TARGET, 20, QueueOptions.DEFAULT);
+        shards.forward(10);
+        assertThat(ready(20)).isEqualTo(3);
+        assertThat(shards.outboxes()).isEmpty();
+    }
+
+    @Test
+    void deletedGroupStillForwards() {
+        transact(21, 21);
+        shards.apply(new DeleteGroupCommand(99).forGroup(TENANT, GROUP));
+        shards.tick();
+        shards.of(GROUP).restart();
+        shards.forward(10);
+        assertThat(ready(21)).isEqualTo(2);
+        assertThat(shards.of(GROUP).machine.groups().all()).isEmpty();
+    }
+
+    @Test
+    void messagesForDeletedTargetAreDroppedAndCounted() {
+        transact(21, 21);
+        shards.apply(new DeleteQueueCommand(99, 21).forGroup(TENANT, TARGET));
+        shards.forward(1);
+        transact(20, 20, 20);
+        shards.apply(new DeleteGroupCommand(100).forGroup(TENANT, TARGET));
+        shards.forward(1);
+        shards.tick();
+        assertThat(only(effects, Effect.QueueDeleted.class))
+                .extracting(Effect.QueueDeleted::messages)
+                .containsExactly(2L, 3L);
+        assertThat(shards.liveBytes()).isZero();
+    }
+
+    @Test
+    void outboxesOfOneGroupAreBounded() {
+        transact(LongStream.range(100, 100 + Outboxes.MAX_COUNT).toArray());
+        transact(100, 21);
+        transact(100);
+        assertThat(only(effects, ShardEvent.Rejected.class))
+                .extracting(ShardEvent.Rejected::code)
+                .containsExactly(ErrorCode.THROTTLED);
+        assertThat(shards.outboxes()).hasSize(Outboxes.MAX_COUNT);
+    }
+}
