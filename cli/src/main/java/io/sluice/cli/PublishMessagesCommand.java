@@ -84,6 +84,9 @@ final class PublishMessagesCommand implements Callable<Integer> {
                             + " happens; can be given several times")
     private List<String> receipts = List.of();
 
+    @Option(names = "--mandatory", description = "fail if no subscription of the topic wants a message")
+    private boolean mandatory;
+
     @Spec
     private CommandSpec spec;
 
@@ -97,7 +100,7 @@ final class PublishMessagesCommand implements Callable<Integer> {
         ConnectionNotes notes = new ConnectionNotes(err);
         CountDownLatch ended = new CountDownLatch(1);
         try (SluiceClient client = connection.connect(notes);
-                Publisher publisher = client.publisher(parts[0], OPTIONS)) {
+                Publisher publisher = client.publisher(parts[0], OPTIONS.withMandatory(mandatory))) {
             if (messages.isEmpty() && StandardOutput.kindOf(Path.of("/dev/fd/0")) == StandardOutput.Kind.TERMINAL) {
                 err.println("publishing each line that you type; Ctrl-D ends");
                 err.flush();

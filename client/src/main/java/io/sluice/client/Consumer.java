@@ -2,6 +2,7 @@ package io.sluice.client;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueBounds;
+import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Nack.Outcome;
 import java.util.List;
 import java.util.Map;
@@ -127,6 +128,23 @@ public final class Consumer implements AutoCloseable {
             closeAfterCommits();
             await(ended);
         }
+    }
+
+    /**
+     * As {@link #close}, and deletes the durable subscription with its messages. The handler must not call this.
+     *
+     * @throws SluiceException if the subscription stays, because it is declared or others use it, or if no answer came
+     */
+    public void closeAndDelete() {
+        if (executor.isCurrent() || session.isLoop()) {
+            throw new IllegalStateException("closeAndDelete waits for the handler: call it from another thread");
+        }
+        if (!session.has(Features.SUBSCRIPTION_OPTIONS)) {
+            throw new SluiceException(ErrorCode.UNAVAILABLE, ClientSession.unsupported("closeAndDelete"));
+        }
+        channel.deleteOnClose();
+        close();
+        channel.checkDeleted();
     }
 
     /** As {@link #close}, but waits for nothing; done when the handler has finished. */

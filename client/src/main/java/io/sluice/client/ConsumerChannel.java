@@ -50,6 +50,8 @@ final class ConsumerChannel implements Channel {
     private volatile boolean ordersByKey;
     private volatile QueueBounds bounds = QueueBounds.NONE;
     private boolean closing;
+    private volatile boolean deleting;
+    private volatile @Nullable ConsumerClosed lastAnswer;
 
     ConsumerChannel(
             ClientSession session,
@@ -202,7 +204,7 @@ final class ConsumerChannel implements Channel {
     private void leaveOrGoOn(Link on) {
         settle();
         if (closing) {
-            on.send(new Unsubscribe(handle));
+            on.send(new Unsubscribe(handle, deleting));
         } else if (stopped) {
             tellPrefetch();
         }
@@ -336,7 +338,24 @@ final class ConsumerChannel implements Channel {
         return settlements.isEmpty() ? null : new SluiceException(ErrorCode.UNAVAILABLE, lost);
     }
 
+    /** Any thread, before {@link #close}. */
+    void deleteOnClose() {
+        deleting = true;
+    }
+
+    /** Any thread, after the end. @throws SluiceException unless the server confirmed the deletion */
+    void checkDeleted() {
+        ConsumerClosed answer = lastAnswer;
+        if (answer == null || answer.code().retryable()) {
+            throw new SluiceException(
+                    ErrorCode.UNAVAILABLE, "the subscription may still exist: subscribe and delete it again");
+        } else if (answer.code() != ErrorCode.NOT_FOUND) {
+            throw new SluiceException(answer.code(), answer.message());
+        }
+    }
+
     void closed(ConsumerClosed frame) {
+        lastAnswer = deleting ? frame : null;
         Link on = link;
         dropHandle();
         resumable = false;

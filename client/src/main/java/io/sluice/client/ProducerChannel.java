@@ -4,6 +4,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.CloseProducer;
 import io.sluice.protocol.frame.Confirm;
 import io.sluice.protocol.frame.Failure;
+import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.ProducerClosed;
 import io.sluice.protocol.frame.ProducerOpened;
@@ -76,8 +77,17 @@ final class ProducerChannel implements Channel {
         open(newLink);
     }
 
+    private int flags() {
+        return (options.rejectOverRate() ? Publish.REJECT_OVER_RATE : 0)
+                | (options.mandatory() ? Publish.MANDATORY : 0);
+    }
+
     private void open(Link on) {
         opening = true;
+        if (options.mandatory() && !session.has(Features.SUBSCRIPTION_OPTIONS)) {
+            refused(on, new Failure(0, ErrorCode.FORBIDDEN, ClientSession.unsupported("mandatory")));
+            return;
+        }
         groupMissing = false;
         session.request(
                 on,
@@ -173,7 +183,7 @@ final class ProducerChannel implements Channel {
             if (batch == null || link == null) {
                 return;
             }
-            link.sendNow(batch.frame(handle, options.rejectOverRate() ? Publish.REJECT_OVER_RATE : 0), batch.body());
+            link.sendNow(batch.frame(handle, flags()), batch.body());
         }
     }
 

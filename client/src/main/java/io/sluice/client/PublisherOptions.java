@@ -19,6 +19,7 @@ package io.sluice.client;
  *     not doubled)
  * @param callbacksOnEventLoop whether callbacks run on the event loop: cheaper, but they must be quick and must not
  *     publish blockingly
+ * @param mandatory whether a message that no subscription of its topic wants is rejected as {@code NO_ROUTE}
  */
 public record PublisherOptions(
         String producerName,
@@ -31,9 +32,10 @@ public record PublisherOptions(
         int batchMessages,
         int batchBytes,
         long outcomeTimeoutMs,
-        boolean callbacksOnEventLoop) {
+        boolean callbacksOnEventLoop,
+        boolean mandatory) {
     public static final PublisherOptions DEFAULT =
-            new PublisherOptions("", 16_384, 8 << 20, true, false, true, 0, 1_024, 128 << 10, 30_000, false);
+            new PublisherOptions("", 16_384, 8 << 20, true, false, true, 0, 1_024, 128 << 10, 30_000, false, false);
 
     public PublisherOptions {
         if (outcomeTimeoutMs < 1) {
@@ -45,6 +47,51 @@ public record PublisherOptions(
         if (batchMessages < 1 || batchMessages > 65_536 || batchBytes < 1) {
             throw new IllegalArgumentException("batch: 1 to 65536 messages and at least 1 byte are allowed");
         }
+    }
+
+    /** @deprecated Start from {@link #DEFAULT}. */
+    @Deprecated
+    public PublisherOptions(
+            String producerName,
+            int windowMessages,
+            int windowBytes,
+            boolean blockWhenFull,
+            boolean rejectOverRate,
+            boolean retryThrottled,
+            int compressAboveBytes,
+            int batchMessages,
+            int batchBytes,
+            long outcomeTimeoutMs,
+            boolean callbacksOnEventLoop) {
+        this(
+                producerName,
+                windowMessages,
+                windowBytes,
+                blockWhenFull,
+                rejectOverRate,
+                retryThrottled,
+                compressAboveBytes,
+                batchMessages,
+                batchBytes,
+                outcomeTimeoutMs,
+                callbacksOnEventLoop,
+                false);
+    }
+
+    public PublisherOptions withMandatory(boolean value) {
+        return new PublisherOptions(
+                producerName,
+                windowMessages,
+                windowBytes,
+                blockWhenFull,
+                rejectOverRate,
+                retryThrottled,
+                compressAboveBytes,
+                batchMessages,
+                batchBytes,
+                outcomeTimeoutMs,
+                callbacksOnEventLoop,
+                value);
     }
 
     public PublisherOptions withProducerName(String value) {
@@ -59,7 +106,8 @@ public record PublisherOptions(
                 batchMessages,
                 batchBytes,
                 outcomeTimeoutMs,
-                callbacksOnEventLoop);
+                callbacksOnEventLoop,
+                mandatory);
     }
 
     public PublisherOptions withWindow(int messages, int bytes) {
@@ -74,7 +122,8 @@ public record PublisherOptions(
                 batchMessages,
                 batchBytes,
                 outcomeTimeoutMs,
-                callbacksOnEventLoop);
+                callbacksOnEventLoop,
+                mandatory);
     }
 
     public PublisherOptions withBlockWhenFull(boolean value) {
@@ -89,7 +138,8 @@ public record PublisherOptions(
                 batchMessages,
                 batchBytes,
                 outcomeTimeoutMs,
-                callbacksOnEventLoop);
+                callbacksOnEventLoop,
+                mandatory);
     }
 
     public PublisherOptions withRejectOverRate(boolean value) {
@@ -104,7 +154,8 @@ public record PublisherOptions(
                 batchMessages,
                 batchBytes,
                 outcomeTimeoutMs,
-                callbacksOnEventLoop);
+                callbacksOnEventLoop,
+                mandatory);
     }
 
     public PublisherOptions withRetryThrottled(boolean value) {
@@ -119,7 +170,8 @@ public record PublisherOptions(
                 batchMessages,
                 batchBytes,
                 outcomeTimeoutMs,
-                callbacksOnEventLoop);
+                callbacksOnEventLoop,
+                mandatory);
     }
 
     public PublisherOptions withCompressAboveBytes(int value) {
@@ -134,7 +186,8 @@ public record PublisherOptions(
                 batchMessages,
                 batchBytes,
                 outcomeTimeoutMs,
-                callbacksOnEventLoop);
+                callbacksOnEventLoop,
+                mandatory);
     }
 
     public PublisherOptions withBatch(int messages, int bytes) {
@@ -149,7 +202,8 @@ public record PublisherOptions(
                 messages,
                 bytes,
                 outcomeTimeoutMs,
-                callbacksOnEventLoop);
+                callbacksOnEventLoop,
+                mandatory);
     }
 
     public PublisherOptions withOutcomeTimeoutMs(long value) {
@@ -164,7 +218,8 @@ public record PublisherOptions(
                 batchMessages,
                 batchBytes,
                 value,
-                callbacksOnEventLoop);
+                callbacksOnEventLoop,
+                mandatory);
     }
 
     public PublisherOptions withCallbacksOnEventLoop(boolean value) {
@@ -179,6 +234,7 @@ public record PublisherOptions(
                 batchMessages,
                 batchBytes,
                 outcomeTimeoutMs,
-                value);
+                value,
+                mandatory);
     }
 }

@@ -126,7 +126,7 @@ final class HeldPublisher {
         nextSequence = sequence + 1;
         sent += publish.cost();
         unconfirmed.put(sequence, publish);
-        int flags = publish.reject() ? Publish.REJECT_OVER_RATE : 0;
+        int flags = (publish.reject() ? Publish.REJECT_OVER_RATE : 0) | (publish.mandatory() ? Publish.MANDATORY : 0);
         Publish.Section section = new Publish.Section(publish.queue(), 1, publish.bytes());
         connection.accept(
                 new Publish(handle, flags, sequence, List.of(section), publish.receipts(), publish.message()));

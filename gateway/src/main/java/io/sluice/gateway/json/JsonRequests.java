@@ -121,7 +121,7 @@ final class JsonRequests implements WireReceiver {
             case "resumeConsumer" -> resumeConsumer(fields);
             case "ack" -> settle(fields, () -> ack(fields));
             case "nack" -> settle(fields, () -> nack(fields));
-            case "unsubscribe" -> settle(fields, () -> new Unsubscribe(handle(fields)));
+            case "unsubscribe" -> settle(fields, () -> new Unsubscribe(handle(fields), fields.flag("delete", false)));
             case "receive" -> pulls.receive(fields);
             case "cancelReceive" -> pulls.cancel(fields);
             case "settleReceipts" -> pulls.settle(fields);
@@ -219,11 +219,13 @@ final class JsonRequests implements WireReceiver {
             fields.check(Names.problem("producer", producer));
         }
         List<byte[]> acks = fields.has("ack") ? fields.arrayOfBytes("ack", SettleReceipts.MAX_RECEIPTS) : List.of();
+        boolean mandatory = fields.flag("mandatory", false);
         QueueAddress queue = address(fields);
         fields.check(MessageWriter.problem(message));
         if (fields.problem() == null && queue != null) {
             ByteBuffer bytes = MessageWriter.toBuffer(message);
-            HeldPublish publish = new HeldPublish(id, queue.queue(), sequence, overRate.equals("reject"), acks, bytes);
+            HeldPublish publish =
+                    new HeldPublish(id, queue.queue(), sequence, overRate.equals("reject"), acks, bytes, mandatory);
             publishers.publish(queue, producer, publish);
         }
     }

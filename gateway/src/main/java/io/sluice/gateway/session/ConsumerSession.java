@@ -361,9 +361,9 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     }
 
     /** UNSUBSCRIBE of the client. */
-    void unsubscribe() {
+    void unsubscribe(boolean delete) {
         if (state == State.ACTIVE) {
-            leave(commands::unsubscribe);
+            leave(() -> commands.unsubscribe(delete));
         }
     }
 

@@ -11,6 +11,7 @@ import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.Names;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.queuegroups.api.command.PublishCommand.Ack;
 import io.sluice.queuegroups.api.command.PublishCommand.Section;
@@ -73,6 +74,10 @@ final class PublishTarget {
     }
 
     Checked check(Publish publish) {
+        if (publish.mandatory() && directory.version() < SubscriptionSpec.OPTIONS_SINCE) {
+            return Checked.not(
+                    Refusal.of(ErrorCode.FORBIDDEN, "not all nodes know mandatory yet: finish their upgrade"));
+        }
         List<Section> sections = new ArrayList<>(publish.sections().size());
         int position = publish.messages().position();
         int largest = 0;

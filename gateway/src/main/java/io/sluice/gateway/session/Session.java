@@ -263,8 +263,8 @@ final class Session {
 
     private void unsubscribe(Unsubscribe unsubscribe) {
         ConsumerSession consumer = find(consumers::get, unsubscribe.handle(), "UNSUBSCRIBE");
-        if (consumer != null) {
-            consumer.unsubscribe();
+        if (consumer != null && scope.supports(0, unsubscribe)) {
+            consumer.unsubscribe(unsubscribe.delete());
         }
     }
 

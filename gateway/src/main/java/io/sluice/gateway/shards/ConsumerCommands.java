@@ -84,7 +84,12 @@ public final class ConsumerCommands implements SettleBatcher.Target {
     }
 
     public void unsubscribe() {
-        leave(new UnsubscribeCommand().from(tenantId, queue.groupId(), origin, sender));
+        unsubscribe(false);
+    }
+
+    /** @param delete whether its subscription goes too */
+    public void unsubscribe(boolean delete) {
+        leave(new UnsubscribeCommand(delete).from(tenantId, queue.groupId(), origin, sender));
     }
 
     /** @param suspectTag up to which a message may be why the client is gone, see {@link DetachConsumerCommand} */

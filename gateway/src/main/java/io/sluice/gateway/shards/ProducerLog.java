@@ -130,7 +130,8 @@ public final class ProducerLog {
                         opened.route.groupId,
                         shards.origin().pack(),
                         opened.sender);
-        submit(new Unresolved.Entry(first, nextSequence - 1, cost, 0, command));
+        submit(new Unresolved.Entry(
+                first, nextSequence - 1, cost, 0, publish.mandatory() ? command.mandatory() : command));
     }
 
     private long use(int count) {

@@ -14,10 +14,28 @@ import org.jspecify.annotations.Nullable;
  * @param reject whether it is rejected rather than held back when the tenant is over a rate
  * @param receipts of pulled messages that are acked with it
  * @param message in wire form
+ * @param mandatory whether it is rejected if no subscription wants it
  */
 public record HeldPublish(
-        @Nullable Object id, String queue, long sequence, boolean reject, List<byte[]> receipts, ByteBuffer message) {
+        @Nullable Object id,
+        String queue,
+        long sequence,
+        boolean reject,
+        List<byte[]> receipts,
+        ByteBuffer message,
+        boolean mandatory) {
     private static final int OVERHEAD_BYTES = 128;
+
+    /** One that is not mandatory. */
+    public HeldPublish(
+            @Nullable Object id,
+            String queue,
+            long sequence,
+            boolean reject,
+            List<byte[]> receipts,
+            ByteBuffer message) {
+        this(id, queue, sequence, reject, receipts, message, false);
+    }
 
     /** One that acks nothing. */
     public HeldPublish(@Nullable Object id, String queue, long sequence, boolean reject, ByteBuffer message) {

@@ -40,6 +40,9 @@ public record Publish(
      */
     public static final int TRANSACTION = 4;
 
+    /** Reject a message that no subscription of its topic wants, as {@code NO_ROUTE}. */
+    public static final int MANDATORY = 0x80;
+
     public static final int MAX_SECTIONS = 1024;
 
     /**
@@ -77,6 +80,10 @@ public record Publish(
     /** What it uses of the publish credit. A transaction without messages counts as one empty message. */
     public long cost() {
         return PublishCredit.cost(messages.remaining(), Math.max(1, count()));
+    }
+
+    public boolean mandatory() {
+        return (flags & MANDATORY) != 0;
     }
 
     public boolean atomic() {

@@ -28,6 +28,8 @@ final class FormsBench implements Callable<Integer> {
         FAN_OUT_SINGLY,
         WIDE_FAN_OUT,
         IDLE_SUBSCRIPTIONS,
+        STATE,
+        LARGE_STATE,
         REPLAY,
         REPLAY_SINGLY,
         FAIR_TURNS;
@@ -48,6 +50,8 @@ final class FormsBench implements Callable<Integer> {
                 case IDLE_SUBSCRIPTIONS -> new IdleSubscriptions();
                 case REPLAY -> new StreamReplay(1_000_000, false);
                 case REPLAY_SINGLY -> new StreamReplay(200_000, true);
+                case STATE -> new StateUpdates(100);
+                case LARGE_STATE -> new StateUpdates(200_000);
                 case FAIR_TURNS -> new FairTurns();
             };
             Medians medians = new Medians(kind.toString());

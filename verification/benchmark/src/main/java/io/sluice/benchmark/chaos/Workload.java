@@ -32,6 +32,7 @@ final class Workload implements AutoCloseable {
     private final List<Where> backlogs = new ArrayList<>();
     private final List<Thread> feeding = new ArrayList<>();
     private final List<Taker> takers = new CopyOnWriteArrayList<>();
+    private final List<StateTraffic> states = new ArrayList<>();
     private final Thread unrest = new Thread(this::unsettle, "chaos-unrest");
     private final SplittableRandom random;
     private volatile boolean calm;
@@ -62,6 +63,7 @@ final class Workload implements AutoCloseable {
                 }
             }
             take(new Where(producers.size(), tenant, key, Admin.PLAIN, Admin.DONE, "", 0));
+            states.add(new StateTraffic(stage, admin, producing, tenant, key));
             Where deep = new Where(producers.size(), tenant, key, Admin.PLAIN, Admin.DEEP, "", 0);
             backlogs.add(deep);
             new InitialBacklog(stage, producing, deep).publish(load.backlog());
@@ -153,6 +155,9 @@ final class Workload implements AutoCloseable {
         if (!left.isEmpty()) {
             stage.judge().violation(Kind.STUCK, "not drained " + DRAIN_MS / 1_000 + " s after the last fault: " + left);
         }
+        for (StateTraffic state : states) {
+            state.drain(DRAIN_MS);
+        }
         stage.judge().judgeEnd();
     }
 
@@ -182,6 +187,7 @@ final class Workload implements AutoCloseable {
             thread.join(5_000);
         }
         takers.forEach(taker -> taker.die(false));
+        states.forEach(StateTraffic::close);
         later.shutdownNow();
         producing.close();
     }

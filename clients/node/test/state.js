@@ -1,0 +1,26 @@
+// State queues and the options of subscriptions. StateIT of system-tests runs it.
+import assert from "node:assert/strict";
+import { connect } from "../sluice.js";
+
+const { SLUICE_URL: url, SLUICE_TENANT: tenant, SLUICE_KEY: key } = process.env;
+const client = await connect({ url, tenant, key });
+const ignore = () => undefined;
+
+await client.publish("shop/prices", "1", { key: "tea" });
+await client.publish("shop/prices", "2", { key: "tea" });
+const current = await new Promise((resolve, reject) => {
+  client.consume("shop/prices", resolve, { start: "earliest" }).catch(reject);
+});
+assert.equal(current.text, "2");
+await assert.rejects(client.consume("shop/prices", ignore, { start: new Date() }), /keeps no history/);
+
+const durable = { subscription: "a", durable: true };
+const alone = await client.consume("shop/news", ignore, { ...durable, exclusive: true });
+await assert.rejects(client.consume("shop/news", ignore, durable), { code: "ALREADY_EXISTS" });
+await client.publish("shop/news", "wanted", { mandatory: true });
+await alone.closeAndDelete();
+await assert.rejects(client.publish("shop/news", "unwanted", { mandatory: true }), { code: "NO_ROUTE" });
+
+await client.consume("shop/news", ignore, { ...durable, expireAfterMs: 1 });
+await client.close();
+console.log("closed");
