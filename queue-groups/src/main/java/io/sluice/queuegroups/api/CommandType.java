@@ -42,7 +42,7 @@ public enum CommandType {
     SETTLE_RECEIPTS(28),
     /** From the shard's leader. */
     TICK(32),
-    RELOCATE(33),
+    RELOCATE(33, 1, 3),
     RAISE_VERSION(34),
     STATE_HASH(35),
     SET_LIMITS(36),
@@ -106,7 +106,7 @@ public enum CommandType {
     public boolean knows(int layout, int flags) {
         int known = switch (this) {
             case PUBLISH -> layout >= 3 ? ShardCommand.MANDATORY | 0b111 : 0b11;
-            case SUBSCRIBE, UNSUBSCRIBE -> layout >= 3 ? 0b1 : 0;
+            case SUBSCRIBE, UNSUBSCRIBE, RELOCATE -> layout >= 3 ? 0b1 : 0;
             case RECEIVE -> layout >= 3 ? 0b11 : layout >= 2 ? 0b1 : 0;
             case CLOSE_PRODUCER, PICK_MESSAGES, SETTLE -> 0b1;
             default -> 0;

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Which options a stream has, and how a queue changes between the forms work, topic and stream. */
+/** Which options a stream has, and how a queue changes its form. */
 final class FormRules {
     /** The format version from which on a form can change. */
     static final int CHANGES_SINCE = 3;
@@ -39,6 +39,15 @@ final class FormRules {
     /** The options that come closest to these in another form. */
     static QueueOptions adapted(QueueOptions before, GroupForm to) {
         QueueOptions options = before.with(QueueOption.FORM, to);
+        if (to == GroupForm.STATE) {
+            long keys = before.get(QueueOption.MAX_MESSAGES);
+            return options.with(QueueOption.OVERFLOW, OverflowPolicy.REJECT)
+                    .with(
+                            QueueOption.MAX_MESSAGES,
+                            keys == 0 ? StateRules.DEFAULTS.get(QueueOption.MAX_MESSAGES) : keys)
+                    .with(QueueOption.MAX_AGE_MS, 0L)
+                    .with(QueueOption.TTL_MS, 0L);
+        }
         if (to == GroupForm.STREAM) {
             long most = before.get(QueueOption.MAX_MESSAGES);
             return options.with(QueueOption.OVERFLOW, OverflowPolicy.DROP_OLDEST)
@@ -63,7 +72,7 @@ final class FormRules {
             return null;
         }
         String has = "queue " + group.name() + "/" + queue.name() + " has form '" + before.form() + "'";
-        if (version < CHANGES_SINCE || before.form() == GroupForm.STATE || queue.form() == GroupForm.STATE) {
+        if (version < CHANGES_SINCE) {
             return Refused.conflict(field + "form", has + ", which cannot change: delete the queue and make it anew");
         }
         for (QueueRecord other : group.queues().values()) {

@@ -2,18 +2,37 @@ package io.sluice.queuegroups.api.command;
 
 import io.sluice.queuegroups.api.CommandType;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Live messages of one queue, logged again: what is still alive of them is referred to in this entry from now on.
  *
  * <p>Layout 1: {@code u64 queueId}, where they were as in {@link MessageRange#write}, then the messages, in the same
- * order.
+ * order. Layout 3 has flag 1: {@code u16 count} and the ids of the other queues follow the ranges.
  *
  * @param moves sorted by index and ordinal, none twice
  * @param messages those messages in wire form
+ * @param otherQueueIds queues of the group that share some of these messages, and go on sharing them
  */
-public record RelocateCommand(long queueId, List<MessageRange> moves, ByteBuffer messages) implements Payload {
+public record RelocateCommand(long queueId, List<MessageRange> moves, ByteBuffer messages, List<Long> otherQueueIds)
+        implements Payload {
+    private static final int SHARED = 1;
+
+    public RelocateCommand(long queueId, List<MessageRange> moves, ByteBuffer messages) {
+        this(queueId, moves, messages, List.of());
+    }
+
+    @Override
+    public int layout() {
+        return otherQueueIds.isEmpty() ? 1 : 3;
+    }
+
+    @Override
+    public int flags() {
+        return otherQueueIds.isEmpty() ? 0 : SHARED;
+    }
+
     @Override
     public CommandType type() {
         return CommandType.RELOCATE;
@@ -23,6 +42,10 @@ public record RelocateCommand(long queueId, List<MessageRange> moves, ByteBuffer
     public void write(PayloadWriter out) {
         out.i64(queueId);
         MessageRange.write(moves, out);
+        if (!otherQueueIds.isEmpty()) {
+            out.u16(otherQueueIds.size());
+            otherQueueIds.forEach(out::i64);
+        }
     }
 
     @Override
@@ -31,6 +54,12 @@ public record RelocateCommand(long queueId, List<MessageRange> moves, ByteBuffer
     }
 
     public static RelocateCommand read(PayloadReader in) {
-        return new RelocateCommand(in.i64(), MessageRange.read(in), in.rest());
+        long queueId = in.i64();
+        List<MessageRange> moves = MessageRange.read(in);
+        List<Long> others = new ArrayList<>();
+        for (int left = (in.flags() & SHARED) == 0 ? 0 : in.u16(); left > 0; left--) {
+            others.add(in.i64());
+        }
+        return new RelocateCommand(queueId, moves, in.rest(), others);
     }
 }

@@ -54,7 +54,7 @@ public final class Holdings {
         all = null;
     }
 
-    private void copyCounters(Holdings from) {
+    public void copyCounters(Holdings from) {
         acceptedCount = from.acceptedCount;
         leftCount = from.leftCount;
         deadLetteredCount = from.deadLetteredCount;

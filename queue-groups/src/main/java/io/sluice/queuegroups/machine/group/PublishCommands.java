@@ -287,7 +287,7 @@ final class PublishCommands {
                 takeEach(part.queue(), part.newRuns(), command, outcomes);
                 continue;
             }
-            int taken = queues.deduplication().offer(part.queue(), part.newRuns(), command.entry());
+            int taken = queues.offer(part.queue(), part.newRuns(), command.entry());
             outcomes.confirm(taken);
             if (taken < part.count()) {
                 refuse(part.queue(), part.count() - taken, 1, outcomes);
@@ -330,7 +330,7 @@ final class PublishCommands {
             Unwanted why = queue.unwanted(singles.get(i), command.entry(), isMandatory(command));
             if (why != null) {
                 outcomes.rejectNext(why.code(), why.message(queue));
-            } else if (queues.deduplication().offer(queue, List.of(singles.get(i)), command.entry()) == 1) {
+            } else if (queues.offer(queue, List.of(singles.get(i)), command.entry()) == 1) {
                 outcomes.confirm(1);
             } else if (queue.definition().isState()) {
                 // Updates of other keys may still fit.

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.group;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -109,6 +110,7 @@ final class QueueCommands {
             refuse(command, "the queue does not exist");
         } else {
             queue.purge(releases);
+            queue.holdings().dropped(queues.outboxes().drop(purge.queueId(), releases), DropReason.PURGED);
             if (purge.anew()) {
                 purgePulled(queue);
                 queues.deduplication().forget(purge.queueId());
@@ -167,11 +169,13 @@ final class QueueCommands {
         // Clients can name a queue only after its shard has defined it, so a missing one was deleted.
         Queue queue = queues.find(forward.queueId());
         MessageScanner scanner = new MessageScanner(command.entry(), area, firstOrdinal, context);
-        answer(
-                command,
-                queue == null
-                        ? ForwardedCommand.TARGET_DELETED
-                        : queues.inboxes().take(queue, forward, scanner, command.entry()));
+        if (queue == null) {
+            answer(command, ForwardedCommand.TARGET_DELETED);
+        } else if (forward.fromGroupId() == context.groupId()) {
+            answer(command, queues.inboxes().refill(queue, forward, scanner, command.entry()));
+        } else {
+            answer(command, queues.inboxes().take(queue, forward, scanner, command.entry()));
+        }
     }
 
     private void answer(CommandReader command, long messages) {
@@ -206,18 +210,22 @@ final class QueueCommands {
 
     void relocate(CommandReader command, int firstOrdinal) {
         RelocateCommand relocate = RelocateCommand.read(command.payload());
-        Queue queue = queues.find(relocate.queueId());
+
         List<MessageRange> moves = relocate.moves();
         if (!moves.isEmpty()
                 && moves.get(moves.size() - 1).index() >= context.shard().index()) {
             throw new MalformedCommandException("a message moves from a later entry");
         }
-        queues.outboxes()
-                .relocate(
-                        relocate.queueId(),
-                        new Relocation(context.shard().index(), firstOrdinal, moves, context.ledger()));
+        Relocation relocation = new Relocation(context.shard().index(), firstOrdinal, moves, context.ledger());
+        relocate(relocate.queueId(), relocation);
+        relocate.otherQueueIds().forEach(queueId -> relocate(queueId, relocation));
+    }
+
+    /** @param queueId of a queue, or of the target of an outbox */
+    private void relocate(long queueId, Relocation relocation) {
+        queues.outboxes().relocate(queueId, relocation);
+        Queue queue = queues.find(queueId);
         if (queue != null) {
-            Relocation relocation = new Relocation(context.shard().index(), firstOrdinal, moves, context.ledger());
             queue.rewrite(relocation::concerns, relocation::concerns, relocation);
             queues.noteDue(queue);
         }

@@ -112,7 +112,7 @@ public final class AtomicMessages {
 
     private void store(Queue queue) {
         List<NewRun> newRuns = all.getOrDefault(queue, List.of());
-        int taken = queues.deduplication().offer(queue, newRuns, entry);
+        int taken = queues.offer(queue, newRuns, entry);
         Check.same(NewRun.messages(newRuns), taken, "messages that a queue took of a transaction");
         queues.touch(queue);
     }

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.queue;
 
+import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.StateReader;
@@ -7,6 +8,7 @@ import io.sluice.queuegroups.machine.state.StateWriter;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.ToIntFunction;
 
 /**
  * Puts forwarded messages into the queues of one group, each once.
@@ -38,14 +40,43 @@ public final class Inboxes {
         }
         scanner.skip(known);
         List<NewRun> newRuns = scanner.read(forward.count() - known, ANY_FLAGS, queue.definition());
-        int stored = known + queues.deduplication().offer(queue, newRuns, entry);
-        queues.touch(queue);
+        int stored = known + offer(queue, newRuns, entry, some -> queues.offer(queue, some, entry));
         if (inbox == null) {
             inbox = new Inbox(forward.queueId(), new TreeMap<>());
             inboxes.put(forward.queueId(), inbox);
         }
         inbox.nextPositions.put(forward.fromGroupId(), forward.firstPosition() + stored);
         return stored;
+    }
+
+    /** The same for the group's own outbox after a change of form. Its head tells what is new, and advances at once. */
+    public int refill(Queue queue, ForwardCommand forward, MessageScanner scanner, ByteBuffer entry) {
+        OutboxHead head = queues.outboxes().head(forward.queueId(), 1);
+        if (head == null || head.firstPosition() != forward.firstPosition() || forward.count() == 0) {
+            return 0;
+        }
+        List<NewRun> newRuns = scanner.read(forward.count(), ANY_FLAGS, queue.definition());
+        int stored = offer(queue, newRuns, entry, some -> queues.deduplication().offer(queue, some, entry));
+        queues.outboxes().release(forward.queueId(), forward.firstPosition() + stored);
+        return stored;
+    }
+
+    /** A state queue drops and counts messages without a key, which would block the outbox for ever. */
+    private int offer(Queue queue, List<NewRun> newRuns, ByteBuffer entry, ToIntFunction<List<NewRun>> taker) {
+        queues.touch(queue);
+        if (!queue.definition().isState()) {
+            return taker.applyAsInt(newRuns);
+        }
+        int count = 0;
+        for (NewRun single : NewRun.singles(newRuns, entry)) {
+            if (queue.unwanted(single, entry, false) != null) {
+                queue.holdings().dropped(1, DropReason.UNROUTED);
+            } else if (taker.applyAsInt(List.of(single)) == 0) {
+                break;
+            }
+            count++;
+        }
+        return count;
     }
 
     void remove(long queueId) {

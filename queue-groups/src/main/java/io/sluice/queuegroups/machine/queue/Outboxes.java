@@ -66,17 +66,32 @@ public final class Outboxes {
 
     /** Appends the messages, and pins them. */
     public void add(long toGroupId, long toQueueId, Run run) {
-        Box box = boxes.find(toQueueId);
-        if (box == null) {
-            // A group that was in memory has lost this number, but its targets have not.
-            freePosition = Math.max(freePosition, Math.min(context.nowMs(), MAX_TIME_MS) * POSITIONS_PER_MS);
-            box = new Box(id(toGroupId, toQueueId), freePosition, new RunDeque());
-            boxes.put(toQueueId, box);
-            context.emit(NODE, new Effect.OutboxOpened(box.id));
-        }
+        Box known = boxes.find(toQueueId);
+        Box box = known == null ? open(id(toGroupId, toQueueId), new RunDeque()) : known;
         context.ledger().hold(run);
         box.runs.add(run.at(box.firstPosition + box.runs.messages()));
         freePosition += run.count();
+    }
+
+    /** Puts pinned messages for a queue of this group before those that wait for it. All get new positions. */
+    void refill(long queueId, RunDeque runs) {
+        Box later = boxes.remove(queueId);
+        if (later != null) {
+            runs.append(later.runs);
+        }
+        if (!runs.isEmpty()) {
+            open(id(context.groupId(), queueId), runs);
+        }
+    }
+
+    private Box open(OutboxId id, RunDeque runs) {
+        // A group that was in memory has lost its positions, but its targets have not.
+        long first = Math.max(freePosition, Math.min(context.nowMs(), MAX_TIME_MS) * POSITIONS_PER_MS);
+        Box box = new Box(id, first, runs);
+        freePosition = first + runs.messages();
+        boxes.put(id.toQueueId(), box);
+        context.emit(NODE, new Effect.OutboxOpened(id));
+        return box;
     }
 
     private OutboxId id(long toGroupId, long toQueueId) {
@@ -85,24 +100,37 @@ public final class Outboxes {
 
     /** A repeated or late command changes nothing. */
     public void forwarded(ForwardedCommand forwarded, PendingReleases releases) {
-        Box box = boxes.remove(forwarded.queueId());
+        if (forwarded.endPosition() != ForwardedCommand.TARGET_DELETED) {
+            release(forwarded.queueId(), forwarded.endPosition());
+        } else if (has(forwarded.queueId())) {
+            long count = drop(forwarded.queueId(), releases);
+            context.emit(NODE, new Effect.QueueDeleted(context.tenantId(), "the target of an outbox", count));
+        }
+    }
+
+    /** Gives up the messages for a queue, and returns their number. */
+    public long drop(long toQueueId, PendingReleases releases) {
+        Box box = boxes.remove(toQueueId);
+        if (box == null) {
+            return 0;
+        }
+        releases.releaseLater(box.runs);
+        return box.runs.messages();
+    }
+
+    void release(long toQueueId, long endPosition) {
+        Box box = boxes.remove(toQueueId);
         if (box == null) {
             return;
         }
-        if (forwarded.endPosition() == ForwardedCommand.TARGET_DELETED) {
-            context.emit(
-                    NODE, new Effect.QueueDeleted(context.tenantId(), "the target of an outbox", box.runs.messages()));
-            releases.releaseLater(box.runs);
-            return;
-        }
         long position = box.firstPosition;
-        while (position < forwarded.endPosition() && !box.runs.isEmpty()) {
-            Run run = box.runs.take((int) Math.min(Integer.MAX_VALUE, forwarded.endPosition() - position));
+        while (position < endPosition && !box.runs.isEmpty()) {
+            Run run = box.runs.take((int) Math.min(Integer.MAX_VALUE, endPosition - position));
             context.ledger().release(run);
             position += run.count();
         }
         if (!box.runs.isEmpty()) {
-            boxes.put(forwarded.queueId(), new Box(box.id, position, box.runs));
+            boxes.put(toQueueId, new Box(box.id, position, box.runs));
         }
     }
 
@@ -154,10 +182,7 @@ public final class Outboxes {
 
     /** Releases everything: the group continues in another shard. */
     public void leave(PendingReleases releases) {
-        for (Box box : List.copyOf(boxes.all())) {
-            boxes.remove(box.id.toQueueId());
-            releases.releaseLater(box.runs);
-        }
+        ids().forEach(id -> drop(id.toQueueId(), releases));
     }
 
     void verify() {

@@ -5,6 +5,7 @@ import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.machine.context.Holdings;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
@@ -86,6 +87,16 @@ public interface Queue {
     RedriveTarget redriveTarget(long subscriptionId);
 
     void purge(PendingReleases releases);
+
+    Holdings holdings();
+
+    /**
+     * Gives away the messages that no subscription has taken, still pinned. {@link #leave} must follow.
+     *
+     * @param ordered gets lines whose positions rise; several of them may have the same message
+     * @param unordered gets the other messages
+     */
+    void drainTo(Consumer<RunDeque> ordered, Consumer<RunDeque> unordered);
 
     /** Removes everything without telling the consumers. */
     void leave(PendingReleases releases);

@@ -17,6 +17,7 @@ import io.sluice.queuegroups.machine.subscription.Subscription;
 import it.unimi.dsi.fastutil.longs.LongArrayList;
 import it.unimi.dsi.fastutil.longs.LongLinkedOpenHashSet;
 import it.unimi.dsi.fastutil.objects.ObjectLinkedOpenHashSet;
+import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -116,7 +117,7 @@ public final class Queues implements DeadLetters {
                     && definition.form() != queue.definition().form()) {
                 waiting.remove(queue);
                 touched.remove(queue);
-                queue = queue.reform(definition, closing, releases);
+                queue = reform(queue, definition, closing, releases);
                 queues.put(definition.queueId(), queue);
             }
             queue.redefine(
@@ -125,6 +126,31 @@ public final class Queues implements DeadLetters {
                             : definition);
             touch(queue);
         }
+    }
+
+    private Queue reform(
+            Queue old, QueueDefinition definition, Consumer<Subscription> closing, PendingReleases releases) {
+        if (!old.definition().isState() && !definition.isState()) {
+            return old.reform(definition, closing, releases);
+        }
+        Queue successor = make(definition);
+        outboxes.refill(
+                definition.queueId(), new Succession(context.ledger()).handOver(old, successor, closing, releases));
+        return successor;
+    }
+
+    /**
+     * Gives a queue new messages. While it is refilled after a change of form, they wait behind the old ones.
+     *
+     * @return how many of the first are stored, or were before
+     */
+    public int offer(Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
+        long queueId = queue.definition().queueId();
+        if (!outboxes.has(queueId)) {
+            return deduplication.offer(queue, newRuns, entry);
+        }
+        newRuns.forEach(each -> outboxes.add(context.groupId(), queueId, each.run()));
+        return (int) NewRun.messages(newRuns);
     }
 
     /** The queue leaves; its id never comes back. @return null where there is none, or its definition is newer */

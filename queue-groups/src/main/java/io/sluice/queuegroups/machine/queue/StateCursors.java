@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StateCursors {
     /** An update visits each cursor whose filter matches. */
-    private static final int MOST = 1_000;
+    static final int MOST = 1_000;
 
     /** Keys times subscriptions: about 20 MB. */
     private static final long MOST_BITS = 100_000_000;
@@ -134,7 +134,7 @@ final class StateCursors {
         return steps;
     }
 
-    private boolean isNeeded(StateRow row) {
+    boolean isNeeded(StateRow row) {
         return of(row).stream().anyMatch(cursor -> cursor.needs(row.number()));
     }
 

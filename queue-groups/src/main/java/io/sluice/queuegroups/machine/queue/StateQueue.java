@@ -8,6 +8,7 @@ import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.context.Holdings;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
@@ -251,6 +252,24 @@ public final class StateQueue implements Queue {
         }
         purgeRow = purgeRow == table.end() ? RowSet.NONE : purgeRow;
         return visits;
+    }
+
+    @Override
+    public Holdings holdings() {
+        return topic.holdings();
+    }
+
+    /** The current values, and the deletions that a subscription has yet to settle. */
+    @Override
+    public void drainTo(Consumer<RunDeque> ordered, Consumer<RunDeque> unordered) {
+        RunDeque values = new RunDeque();
+        table.forEach(block -> true, row -> {
+            if (row.position() >= purgePosition && (!row.isDeleted() || cursors.isNeeded(row))) {
+                context.ledger().hold(row.run());
+                values.add(row.run());
+            }
+        });
+        unordered.accept(values);
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.Chunk;
+import io.sluice.queuegroups.machine.store.DelayedRuns;
 import io.sluice.queuegroups.machine.store.LineReader;
 import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Run;
@@ -141,7 +142,13 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
                 .toList();
     }
 
-    Holdings holdings() {
+    /** A new one gets the durable subscriptions of its predecessor. */
+    void copySubscriptions(TopicQueue from) {
+        subscriptions.copy(from.subscriptions);
+    }
+
+    @Override
+    public Holdings holdings() {
         return holdings;
     }
 
@@ -283,6 +290,14 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
             subscriptions.wholeLine().releaseLater(releases);
         }
         List.copyOf(lines.all()).forEach(this::trim);
+    }
+
+    @Override
+    public void drainTo(Consumer<RunDeque> ordered, Consumer<RunDeque> unordered) {
+        for (TopicLine line : lines.all()) {
+            ordered.accept(line.ready.takeBefore(line.ready.end()));
+            line.exchangeDelayed(new DelayedRuns()).drainTo(unordered);
+        }
     }
 
     @Override

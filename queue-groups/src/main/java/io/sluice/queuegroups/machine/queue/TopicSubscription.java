@@ -129,6 +129,17 @@ final class TopicSubscription implements RedriveTarget {
         return durable;
     }
 
+    /** A new one continues a durable subscription. It has no users yet, so its expiry begins. */
+    void copySettings(TopicSubscription old) {
+        durable = true;
+        owner = old.owner;
+        pause(old.paused);
+        expireAfterMs = old.expireAfterMs;
+        expiryMs = expireAfterMs == 0
+                ? Run.NEVER
+                : Math.min(old.expiryMs, shared.context().nowMs() + expireAfterMs);
+    }
+
     /** A consumer makes it durable. */
     void keepFor(String keyName) {
         owner = durable || isShared() ? owner : keyName;

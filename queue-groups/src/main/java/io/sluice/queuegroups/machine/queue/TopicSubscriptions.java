@@ -248,6 +248,17 @@ final class TopicSubscriptions {
         return add(new TopicSubscription(nextId++, new Options(spec.name(), line), shared));
     }
 
+    /** Makes the durable ones of another queue here, without their messages, as far as a state queue can have them. */
+    void copy(TopicSubscriptions from) {
+        for (TopicSubscription old : from.all()) {
+            if (old.isDurable() && (shared.cursors() == null || size() < StateCursors.MOST)) {
+                TopicSubscription copy = open(new SubscriptionSpec(old.name, old.line.filter, true));
+                copy.copySettings(old);
+                noteExpiry(copy);
+            }
+        }
+    }
+
     private TopicSubscription add(TopicSubscription subscription) {
         byId.put(subscription.id(), subscription);
         noteExpiry(subscription);

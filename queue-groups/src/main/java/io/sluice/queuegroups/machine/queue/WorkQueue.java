@@ -390,6 +390,17 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
     }
 
     @Override
+    public Holdings holdings() {
+        return holdings;
+    }
+
+    @Override
+    public void drainTo(Consumer<RunDeque> ordered, Consumer<RunDeque> unordered) {
+        log.ready().drainTo(ordered);
+        log.delayed().drainTo(unordered);
+    }
+
+    @Override
     public void leave(PendingReleases releases) {
         log.releaseLater(releases);
         subscription.leave();

@@ -188,6 +188,21 @@ public final class RunDeque implements ReadyRuns {
         return all;
     }
 
+    /** Moves all runs of another one behind these, without decoding its chunks. */
+    public void append(RunDeque other) {
+        RunDeque moved = other.takeAll();
+        moved.head.forEach(this::add);
+        if (!moved.sealed.isEmpty()) {
+            if (!tail.isEmpty()) {
+                sealed.addLast(Chunk.seal(tail));
+                tail.clear();
+            }
+            sealed.addAll(moved.sealed);
+            recount();
+        }
+        moved.tail.forEach(this::add);
+    }
+
     /** Hands everything over and is empty then. */
     RunDeque takeAll() {
         RunDeque all = new RunDeque();

@@ -336,9 +336,14 @@ public final class Subscription {
      * Closes every consumer, since there is nothing to consume any more, and releases what they have and what waits.
      */
     public void close(String why) {
-        subscribers.values().forEach(subscriber -> announceClosed(subscriber, ErrorCode.NOT_FOUND, why));
+        close(ErrorCode.NOT_FOUND, why);
+    }
+
+    /** @param code after a retryable one, clients subscribe again */
+    public void close(ErrorCode code, String why) {
+        subscribers.values().forEach(subscriber -> announceClosed(subscriber, code, why));
         if (pulls != null) {
-            pulls.close(ErrorCode.NOT_FOUND, why);
+            pulls.close(code, why);
         }
         leave();
     }

@@ -6,69 +6,97 @@ import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.api.command.RelocateCommand;
 import io.sluice.queuegroups.machine.entry.EntryMessages;
 import io.sluice.queuegroups.machine.store.LiveRun;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads live messages from the log and makes RELOCATE commands of them, each for one queue and of bounded size.
+ * From format version 3 on, a run that lies within one of an earlier queue shares its copy.
  *
  * <p>Use once, on one thread that may block.
  */
 final class RelocationReader {
+
+    /** Bounds the work of one command. */
+    private static final int MAX_OTHER_QUEUES = 256;
+
     private final LogReader reader;
     private final int maxCommandBytes;
-    private final List<ShardCommand> commands = new ArrayList<>();
-    private final List<MessageRange> moves = new ArrayList<>();
-    private final List<ByteBuffer> bodies = new ArrayList<>();
-    private @Nullable LiveRun queueOf;
-    private int bytes;
+    private final int version;
+    private final List<Draft> drafts = new ArrayList<>();
+    private final TreeMap<Long, Copy> copiesByPlace = new TreeMap<>();
     private long entryIndex = -1;
     private @Nullable EntryMessages entry;
 
-    RelocationReader(LogReader reader, int maxCommandBytes) {
+    /** One command. @param first names its queue */
+    private record Draft(
+            LiveRun first, List<MessageRange> moves, ByteArrayOutputStream bodies, Set<Long> otherQueueIds) {
+
+        ShardCommand command() {
+            return new RelocateCommand(
+                            first.queueId(), moves, ByteBuffer.wrap(bodies.toByteArray()), List.copyOf(otherQueueIds))
+                    .forGroup(first.tenantId(), first.groupId());
+        }
+    }
+
+    private record Copy(long endPlace, Draft draft) {}
+
+    /** @param version the format version in force in the shard */
+    RelocationReader(LogReader reader, int maxCommandBytes, int version) {
         this.reader = reader;
         this.maxCommandBytes = maxCommandBytes;
+        this.version = version;
     }
 
     /** @param runs per queue sorted by index and ordinal, as {@code ShardMachine.liveRuns} answers them */
     List<ShardCommand> read(List<LiveRun> runs) throws IOException {
         for (LiveRun run : runs) {
-            EntryMessages messages = entry(run.index());
+            EntryMessages messages = version >= 3 && share(run) ? null : entry(run.index());
             if (messages != null) {
                 add(run, messages.slice(run.firstOrdinal(), run.count()));
             }
         }
-        finishCommand();
-        return commands;
+        return drafts.stream().map(Draft::command).toList();
+    }
+
+    /** Adds the run's queue to a command that has all its messages. Returns false if there is none. */
+    private boolean share(LiveRun run) {
+        long place = MessageRange.place(run.index(), run.firstOrdinal());
+        Map.Entry<Long, Copy> copy = copiesByPlace.floorEntry(place);
+        if (copy == null || copy.getValue().endPlace < place + run.count()) {
+            return false;
+        }
+        Draft draft = copy.getValue().draft;
+        if (draft.first.groupId() == run.groupId() && draft.otherQueueIds.size() < MAX_OTHER_QUEUES) {
+            draft.otherQueueIds.add(run.queueId());
+            return true;
+        }
+        return false;
     }
 
     private void add(LiveRun run, ByteBuffer messages) {
-        LiveRun before = queueOf;
-        boolean sameQueue = before != null && before.queueId() == run.queueId() && before.groupId() == run.groupId();
-        if (!sameQueue || bytes + messages.remaining() > maxCommandBytes) {
-            finishCommand();
+        Draft draft = drafts.isEmpty() ? null : drafts.get(drafts.size() - 1);
+        if (draft == null
+                || draft.first.queueId() != run.queueId()
+                || draft.first.groupId() != run.groupId()
+                || draft.bodies.size() + messages.remaining() > maxCommandBytes) {
+            draft = new Draft(run, new ArrayList<>(), new ByteArrayOutputStream(), new TreeSet<>());
+            drafts.add(draft);
         }
-        queueOf = run;
-        moves.add(new MessageRange(run.index(), run.firstOrdinal(), run.count()));
-        bodies.add(messages);
-        bytes += messages.remaining();
-    }
-
-    private void finishCommand() {
-        LiveRun queue = queueOf;
-        if (queue == null || moves.isEmpty()) {
-            return;
-        }
-        ByteBuffer messages = ByteBuffer.allocate(bytes);
-        bodies.forEach(messages::put);
-        commands.add(new RelocateCommand(queue.queueId(), List.copyOf(moves), messages.flip())
-                .forGroup(queue.tenantId(), queue.groupId()));
-        moves.clear();
-        bodies.clear();
-        bytes = 0;
+        MessageRange range = new MessageRange(run.index(), run.firstOrdinal(), run.count());
+        byte[] bytes = new byte[messages.remaining()];
+        messages.get(bytes);
+        draft.moves.add(range);
+        draft.bodies.writeBytes(bytes);
+        copiesByPlace.put(range.place(), new Copy(range.place() + range.count(), draft));
     }
 
     /** The entry; null where it was released since the machine was asked. */

@@ -157,7 +157,9 @@ public final class Relocator {
     }
 
     private Future<?> move(List<LiveRun> runs) {
-        return context.executeBlocking(() -> new RelocationReader(log.reader(), limits.maxCommandBytes()).read(runs))
+        return context.executeBlocking(
+                        () -> new RelocationReader(log.reader(), limits.maxCommandBytes(), machine.machineVersion())
+                                .read(runs))
                 .compose(this::append);
     }
 

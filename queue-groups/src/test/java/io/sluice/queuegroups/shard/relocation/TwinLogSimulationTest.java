@@ -133,7 +133,7 @@ class TwinLogSimulationTest {
     private void compact() throws IOException {
         for (SparseSegment sparse : log.sparseSegments()) {
             for (ShardCommand command :
-                    new RelocationReader(log, 256 << 10).read(live(sparse.firstIndex(), sparse.lastIndex()))) {
+                    new RelocationReader(log, 256 << 10, 3).read(live(sparse.firstIndex(), sparse.lastIndex()))) {
                 if (losesRelocated) {
                     machine.apply(log.status().lastIndex() + 1, entry(command));
                     return;

@@ -1,0 +1,99 @@
+package io.sluice.queuegroups.machine.queue;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.queuegroups.machine.store.Ledger;
+import io.sluice.queuegroups.machine.store.PendingReleases;
+import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.store.RunDeque;
+import io.sluice.queuegroups.machine.subscription.Subscription;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.function.Consumer;
+
+/**
+ * Hands a queue over to an empty successor with the same id, for a change of form to or from {@code state}.
+ *
+ * <p>The machine cannot read the keys of stored messages. So they go into an outbox, and the leader logs them again.
+ * Use it once.
+ */
+final class Succession {
+
+    private final Ledger ledger;
+    private final List<RunDeque> ordered = new ArrayList<>();
+    private final RunDeque unordered = new RunDeque();
+
+    Succession(Ledger ledger) {
+        this.ledger = ledger;
+    }
+
+    /**
+     * Ends the old queue, and tells its consumers to subscribe again.
+     *
+     * @param closing told of each subscription before its consumers are closed
+     * @return its messages, the oldest first, still pinned
+     */
+    RunDeque handOver(Queue old, Queue successor, Consumer<Subscription> closing, PendingReleases releases) {
+        successor.holdings().copyCounters(old.holdings());
+        if (old.named() instanceof TopicQueue from && successor.named() instanceof TopicQueue to) {
+            to.copySubscriptions(from);
+        }
+        // A state queue has the same or a newer value for each one that is out.
+        if (!old.definition().isState()) {
+            ordered.add(unsettled(old));
+        }
+        old.drainTo(ordered::add, unordered::append);
+        String why = "queue " + old.definition().name() + " has form "
+                + successor.definition().form() + " now; subscribe again";
+        for (Subscription subscription : old.subscriptions()) {
+            closing.accept(subscription);
+            subscription.close(ErrorCode.UNAVAILABLE, why);
+        }
+        old.leave(releases);
+        RunDeque all = merged();
+        all.append(unordered);
+        return all;
+    }
+
+    private RunDeque unsettled(Queue queue) {
+        List<Run> runs = new ArrayList<>();
+        queue.subscriptions().forEach(subscription -> subscription.forEachRun(runs::add));
+        runs.sort(Comparator.comparingLong(Run::position));
+        runs.forEach(ledger::hold);
+        RunDeque sorted = new RunDeque();
+        runs.forEach(sorted::add);
+        return sorted;
+    }
+
+    /** By position, and each position once. The rest of the last line is taken without decoding it. */
+    private RunDeque merged() {
+        PriorityQueue<RunDeque> lines = new PriorityQueue<>(Comparator.comparingLong(Succession::firstPosition));
+        ordered.stream().filter(line -> !line.isEmpty()).forEach(lines::add);
+        RunDeque all = new RunDeque();
+        long end = 0;
+        while (!lines.isEmpty()) {
+            RunDeque line = lines.remove();
+            long repeated = end - firstPosition(line);
+            if (repeated > 0) {
+                ledger.release(line.take((int) Math.min(Integer.MAX_VALUE, repeated)));
+            } else if (lines.isEmpty() && line != ordered.get(0)) {
+                // Not so the unsettled ones, of which several subscriptions may have the same.
+                all.append(line);
+            } else {
+                Run run = line.take(Integer.MAX_VALUE);
+                all.add(run);
+                end = run.endPosition();
+            }
+            if (!line.isEmpty()) {
+                lines.add(line);
+            }
+        }
+        return all;
+    }
+
+    private static long firstPosition(RunDeque line) {
+        return Objects.requireNonNull(line.peek()).position();
+    }
+}
