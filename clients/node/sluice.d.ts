@@ -149,6 +149,16 @@ export interface RequestOptions extends PublishOptions {
   timeoutMs?: number;
 }
 
+export interface Transaction {
+  /** Messages whose handlers are still running. Their queues must be in one shard. */
+  ack?: Message[];
+  /** Messages for any queues of the tenant, each as `group/queue`. */
+  publish?: (Omit<PublishOptions, "overRate" | "mandatory"> & {
+    queue: string;
+    body: string | ArrayBuffer | ArrayBufferView;
+  })[];
+}
+
 export interface Client {
   /**
    * Publishes a message to `group/queue`. The promise is fulfilled with the message's number once it is on disk.
@@ -165,6 +175,11 @@ export interface Client {
   reply(request: Pick<Message, "headers">, body: Body, options?: Pick<PublishOptions, "key" | "headers">): void;
   /** What a confirm means in a group that this client has published to or consumed. */
   durability(group: string): "memory" | "disk" | "majority" | "unknown";
+  /**
+   * Acks and publishes all, or nothing. Fulfilled once that is on disk. If it fails, the messages to ack come again:
+   * as released after `CONFLICT`, as failed after any other error.
+   */
+  transaction(transaction: Transaction): Promise<number>;
   /** Fulfilled once nothing waits to be sent: await it in a loop that may be faster than the server. */
   ready(): Promise<void>;
   /**

@@ -27,6 +27,8 @@ const MAX_BODY_BYTES = 64 * 1024 * 1024;
 
 const utf8 = new TextEncoder();
 const doNothing = () => {};
+/** Message → what a transaction needs to ack it. */
+const deliveries = new WeakMap();
 
 /** Something that Sluice refused, or that failed. `code` is one of the codes in docs/PROTOCOL.md. */
 export class SluiceError extends Error {
@@ -62,7 +64,8 @@ class Client {
     }
     Object.assign(this, { tenant, key, name, WebSocket });
     this.urls = [url].flat().map(webSocketUrl);
-    this.producerName = producer || `js-${Date.now().toString(36)}-${Math.random().toString(36).slice(2)}`;
+    // With the prefix "tx.", the permission to consume in a group is enough to commit transactions there.
+    this.producerName = producer || `tx.js-${Date.now().toString(36)}-${Math.random().toString(36).slice(2)}`;
     this.forgetProducer = !producer;
     this.maxInFlight = rest.maxInFlight ?? 1_000;
     this.onError = rest.onError ?? report;
@@ -86,6 +89,33 @@ class Client {
 
   /** Publishes a message. Fulfilled once it is on disk. */
   async publish(queue, body, options = {}) {
+    this.needs({ mandatory: options.mandatory });
+    return this.producerOf(queue).publish({ ...options, op: "publish", queue, ...bodyFields(body) });
+  }
+
+  /** Acks and publishes all, or nothing. Fulfilled once that is on disk. */
+  async transaction({ ack = [], publish = [] }) {
+    const acked = ack.map((message) => deliveries.get(message));
+    if (acked.some((delivery) => delivery?.client !== this)) {
+      throw new TypeError("ack must list messages that this client gave to a handler");
+    }
+    const outcome = this.commit(ack[0]?.queue ?? publish[0]?.queue, acked, publish);
+    acked.forEach((delivery) => delivery.claim(outcome));
+    return outcome;
+  }
+
+  async commit(home, acked, messages) {
+    if (acked.length + messages.length === 0) {
+      throw new SluiceError("BAD_FRAME", "the transaction is empty: ack or publish a message in it");
+    } else if (acked.some((delivery) => delivery.isSettled())) {
+      throw new SluiceError("CONFLICT", "nothing was stored: a message to ack was settled before");
+    }
+    const publish = messages.map(({ body, ...options }) => ({ ...options, ...bodyFields(body) }));
+    const producer = this.producerOf(home);
+    return producer.publish({ op: "transaction", group: producer.group, settle: acked, publish });
+  }
+
+  producerOf(queue) {
     if (this.ended) {
       throw this.ended;
     }
@@ -93,11 +123,10 @@ class Client {
     if (!group || !name || more !== undefined) {
       throw new SluiceError("BAD_FRAME", `queue must be GROUP/QUEUE, not ${JSON.stringify(queue)}`);
     }
-    this.needs({ mandatory: options.mandatory });
     if (!this.producers.has(group)) {
       this.producers.set(group, new Producer(this, group));
     }
-    return this.producers.get(group).publish({ ...options, queue, ...bodyFields(body) });
+    return this.producers.get(group);
   }
 
   /** Refuses those of the options that are set, if the server would ignore them. */
@@ -567,7 +596,7 @@ class Producer {
 
   text({ fields }, seq) {
     const id = `publish ${this.group} ${seq}`;
-    return JSON.stringify({ ...fields, op: "publish", id, producer: this.client.producerName, seq });
+    return JSON.stringify({ ...fields, id, producer: this.client.producerName, seq });
   }
 
   isFlushed() {
@@ -833,6 +862,22 @@ class Consumer {
       }
       settled = true;
     });
+    let committed;
+    deliveries.set(message, {
+      client: this.client,
+      isSettled: () => settled,
+      // Called for each transmission, since a consumer has another handle on each connection.
+      toJSON: () => ({ consumer: (generation === this.generation && this.handle) || 0, tags: [fields.tag] }),
+      claim: (outcome) => {
+        if (!settled) {
+          settled = true;
+          committed = outcome.catch(({ code }) => {
+            settled = false;
+            code === "CONFLICT" ? message.release() : message.nack();
+          });
+        }
+      },
+    });
     this.running++;
     if (key !== undefined) {
       this.busyKeys.add(key);
@@ -843,6 +888,9 @@ class Consumer {
     } catch (error) {
       message.nack();
       this.client.onError(error);
+    }
+    if (committed) {
+      await committed;
     }
     this.running--;
     this.busyKeys.delete(key);

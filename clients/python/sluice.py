@@ -19,6 +19,7 @@ import random
 import secrets
 import time
 from collections import deque
+from collections.abc import Sequence
 from collections.abc import Callable
 from datetime import datetime
 from types import SimpleNamespace
@@ -107,7 +108,8 @@ class Client:
         self._tenant = tenant
         self._key = key
         self._name = name
-        self._producer_name = producer or f"py-{secrets.token_hex(12)}"
+        # With the prefix "tx.", the permission to consume in a group is enough to commit transactions there.
+        self._producer_name = producer or f"tx.py-{secrets.token_hex(12)}"
         self._forget_producer = not producer
         self._max_in_flight = max_in_flight
         self._on_error = on_error or (lambda error: log.error("%s", error, exc_info=_trace(error)))
@@ -169,6 +171,32 @@ class Client:
         fields = {option: value for option, value in options.items() if value is not None}
         fields["queue"] = queue
         fields.update(_body_fields(body))
+        return self._produce(group, fields)
+
+    def transaction(self, *, ack: Sequence[Message] = (), publish: Sequence[dict] = ()) -> asyncio.Future:
+        """Acks and publishes all, or nothing. The future is done once that is on disk.
+
+        If it fails, the messages to ack come again: as released after CONFLICT, as failed after any other error.
+
+        :param ack: messages whose handlers are still running; their queues must be in one shard
+        :param publish: each with queue and body, and if wanted key, headers, ttl_ms, delay_ms and priority
+        """
+        if not ack and not publish:
+            raise SluiceError("BAD_FRAME", "the transaction is empty: ack or publish a message in it")
+        if any(message._consumer._client is not self for message in ack):
+            raise ValueError("ack must list messages that this client gave to a handler")
+        results = [_result_fields(**result) for result in publish]
+        group = (ack[0].queue if ack else results[0]["queue"]).partition("/")[0]
+        if any(message._settled for message in ack):
+            done = self._loop.create_future()
+            done.set_exception(SluiceError("CONFLICT", "nothing was stored: a message to ack was settled before"))
+        else:
+            done = self._produce(group, {"op": "transaction", "group": group, "settle": [*ack], "publish": results})
+        for message in ack:
+            message._claim(done)
+        return asyncio.shield(done)
+
+    def _produce(self, group: str, fields: dict) -> asyncio.Future:
         done = self._loop.create_future()
         if self._ended:
             done.set_exception(self._ended)
@@ -703,7 +731,10 @@ class _Producer:
 
     def text(self, item, sequence):
         numbers = {"producer": self.client._producer_name, "seq": sequence}
-        return json.dumps({**item.fields, "op": "publish", "id": f"publish {self.group} {sequence}", **numbers})
+        if "settle" in item.fields:
+            # A consumer has another handle on each connection.
+            numbers["settle"] = [message._settlement() for message in item.fields["settle"]]
+        return json.dumps({"op": "publish", **item.fields, "id": f"publish {self.group} {sequence}", **numbers})
 
     def is_flushed(self):
         return not self.again and not self.waiting
@@ -991,6 +1022,8 @@ class Consumer:
             message.nack()
             self._client._on_error(error)
         finally:
+            if message._commit and not message._commit.done():
+                await asyncio.wait([message._commit])
             self._running -= 1
             self._busy_keys.discard(message.key)
             self._pump()
@@ -1089,6 +1122,7 @@ class Message:
         self._generation = consumer._generation
         self._tag = fields["tag"]
         self._settled = False
+        self._commit: asyncio.Future | None = None
 
     @property
     def text(self) -> str:
@@ -1119,6 +1153,22 @@ class Message:
     def release(self) -> None:
         """It was not processed, and comes again without counting as failed."""
         self._decide("release")
+
+    def _settlement(self) -> dict:
+        current = self._generation == self._consumer._generation
+        return {"consumer": (current and self._consumer._handle) or 0, "tags": [self._tag]}
+
+    def _claim(self, commit: asyncio.Future) -> None:
+        """A transaction decides about it."""
+        if not self._settled:
+            self._settled = True
+            self._commit = commit
+            commit.add_done_callback(self._committed)
+
+    def _committed(self, commit: asyncio.Future) -> None:
+        if error := commit.exception():
+            self._settled = False
+            self._decide("release" if error.code == "CONFLICT" else "requeue")
 
     def _decide(self, *decision):
         # Handlers that are plain functions run in threads of their own.
@@ -1155,6 +1205,13 @@ def _body_fields(body: str | bytes) -> dict[str, str]:
     if isinstance(body, (bytes, bytearray, memoryview)):
         return {"bodyBase64": base64.b64encode(body).decode()}
     raise TypeError("the body of a message must be str or bytes: use json.dumps for objects")
+
+
+def _result_fields(queue: str, body: str | bytes, **options: object) -> dict:
+    names = {"key": "key", "headers": "headers", "ttl_ms": "ttlMs", "delay_ms": "delayMs", "priority": "priority"}
+    if unknown := options.keys() - names.keys():
+        raise TypeError(f"a message of a transaction has no {min(unknown)}: it may have {', '.join(names)}")
+    return {"queue": queue, **_body_fields(body), **{names[name]: value for name, value in options.items()}}
 
 
 def _backoff_s(failures, error):

@@ -5,6 +5,7 @@ import io.sluice.client.PublisherOptions;
 import io.sluice.client.SluiceClient;
 import io.sluice.client.Transaction;
 import io.sluice.protocol.Message;
+import io.sluice.protocol.frame.OpenProducer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -87,6 +89,12 @@ final class PublishMessagesCommand implements Callable<Integer> {
     @Option(names = "--mandatory", description = "fail if no subscription of the topic wants a message")
     private boolean mandatory;
 
+    @Option(
+            names = "--ack-group",
+            paramLabel = "GROUP",
+            description = "queue group of the messages of --ack; needed if it is in another shard")
+    private @Nullable String ackGroup;
+
     @Spec
     private CommandSpec spec;
 
@@ -96,17 +104,22 @@ final class PublishMessagesCommand implements Callable<Integer> {
         if (skip < 0 || ttlMs < 0 || delayMs != null && delayMs < 0) {
             throw new ParameterException(spec.commandLine(), "--skip, --ttl-ms, --delay-ms: must be 0 or more");
         }
+        if (ackGroup != null && receipts.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "--ack-group: needs --ack");
+        }
         PrintWriter err = spec.commandLine().getErr();
         ConnectionNotes notes = new ConnectionNotes(err);
         CountDownLatch ended = new CountDownLatch(1);
         try (SluiceClient client = connection.connect(notes);
-                Publisher publisher = client.publisher(parts[0], OPTIONS.withMandatory(mandatory))) {
+                Publisher publisher = ackGroup != null
+                        ? committer(client, ackGroup)
+                        : client.publisher(parts[0], OPTIONS.withMandatory(mandatory))) {
             if (messages.isEmpty() && StandardOutput.kindOf(Path.of("/dev/fd/0")) == StandardOutput.Kind.TERMINAL) {
                 err.println("publishing each line that you type; Ctrl-D ends");
                 err.flush();
             }
             if (!receipts.isEmpty()) {
-                return publishAndAck(client, publisher.transaction(), parts[1]);
+                return publishAndAck(client, publisher.transaction(), ackGroup == null ? parts[1] : address);
             }
             Publishing publishing = new Publishing(publisher, parts[1], skip);
             Runtime.getRuntime().addShutdownHook(new Thread(() -> interrupt(publishing, ended)));
@@ -115,6 +128,11 @@ final class PublishMessagesCommand implements Callable<Integer> {
         } finally {
             ended.countDown();
         }
+    }
+
+    /** Under this name, the permission to consume in the group is enough. */
+    private static Publisher committer(SluiceClient client, String group) {
+        return client.publisher(group, OPTIONS.withProducerName(OpenProducer.TRANSACTION_PREFIX + UUID.randomUUID()));
     }
 
     private int publishAndAck(SluiceClient client, Transaction transaction, String queue) throws IOException {

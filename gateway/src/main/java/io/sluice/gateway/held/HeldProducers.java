@@ -6,7 +6,6 @@ import io.sluice.gateway.spi.HeldPublishers;
 import io.sluice.gateway.spi.Inflow;
 import io.sluice.gateway.spi.Timers;
 import io.sluice.gateway.spi.Turn;
-import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.frame.Confirm;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Frame;
@@ -81,8 +80,7 @@ public final class HeldProducers implements HeldPublishers {
     }
 
     @Override
-    public void publish(QueueAddress queue, String producerName, HeldPublish publish) {
-        Producer producer = new Producer(queue.group(), producerName);
+    public void publish(Producer producer, HeldPublish publish) {
         HeldPublisher publisher = publishers.get(producer);
         if (publisher == null) {
             open(new Opening(producer, new HeldPublisher(this, connection, answers), null, false), publish);

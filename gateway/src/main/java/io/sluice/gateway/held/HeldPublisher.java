@@ -127,6 +127,18 @@ final class HeldPublisher {
         sent += publish.cost();
         unconfirmed.put(sequence, publish);
         int flags = (publish.reject() ? Publish.REJECT_OVER_RATE : 0) | (publish.mandatory() ? Publish.MANDATORY : 0);
+        HeldPublish.Parts parts = publish.transaction();
+        if (parts != null) {
+            connection.accept(new Publish(
+                    handle,
+                    flags | Publish.TRANSACTION,
+                    sequence,
+                    parts.sections(),
+                    publish.receipts(),
+                    publish.message(),
+                    parts.settlements()));
+            return;
+        }
         Publish.Section section = new Publish.Section(publish.queue(), 1, publish.bytes());
         connection.accept(
                 new Publish(handle, flags, sequence, List.of(section), publish.receipts(), publish.message()));

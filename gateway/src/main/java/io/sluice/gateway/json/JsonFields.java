@@ -12,6 +12,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the fields of one request; the first that is wrong is remembered, and later reads answer their default. */
@@ -198,6 +199,24 @@ final class JsonFields {
             }
         }
         return Arrays.stream(numbers).sorted().distinct().toArray();
+    }
+
+    /** Reads each object of an array that may be missing. A problem names the element. */
+    void forEach(String field, int most, Consumer<JsonFields> reader) {
+        Object value = has(field) ? object.getValue(field) : new JsonArray();
+        if (!(value instanceof JsonArray values) || values.size() > most) {
+            fail(field + " must be an array of at most " + most + " objects");
+            return;
+        }
+        for (int i = 0; i < values.size() && problem == null; i++) {
+            if (values.getValue(i) instanceof JsonObject element) {
+                JsonFields inner = new JsonFields(element);
+                reader.accept(inner);
+                check(inner.problem == null ? null : field + "[" + i + "]: " + inner.problem);
+            } else {
+                fail(field + "[" + i + "] must be an object");
+            }
+        }
     }
 
     /** An array of bytes in Base64 each. */

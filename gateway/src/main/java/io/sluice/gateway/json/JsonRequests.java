@@ -117,6 +117,7 @@ final class JsonRequests implements WireReceiver {
             case "openProducer" -> openProducer(fields);
             case "closeProducer" -> closeProducer(fields);
             case "publish" -> publish(fields);
+            case "transaction" -> transaction(fields);
             case "subscribe" -> subscribe(fields);
             case "resumeConsumer" -> resumeConsumer(fields);
             case "ack" -> settle(fields, () -> ack(fields));
@@ -130,7 +131,8 @@ final class JsonRequests implements WireReceiver {
             case "heartbeat" -> heartbeat(fields);
             case "close" -> connection.accept(new Close());
             default ->
-                fields.fail("there is no such op; there are connect, openProducer, publish, closeProducer, subscribe,"
+                fields.fail("there is no such op; there are connect, openProducer, publish, transaction,"
+                        + " closeProducer, subscribe,"
                         + " resumeConsumer, ack, nack, unsubscribe, receive, cancelReceive, settleReceipts, heartbeat"
                         + ", openReplies, reply and close");
         }
@@ -197,8 +199,21 @@ final class JsonRequests implements WireReceiver {
     }
 
     private void publish(JsonFields fields) {
-        Object id = fields.id();
-        Message message = new Message(
+        Message message = message(fields);
+        QueueAddress queue = address(fields);
+        fields.check(MessageWriter.problem(message));
+        if (fields.problem() == null && queue != null) {
+            submit(fields, queue.group(), queue.queue(), MessageWriter.toBuffer(message), null);
+        }
+    }
+
+    private void transaction(JsonFields fields) {
+        JsonTransactions transaction = new JsonTransactions(fields);
+        submit(fields, name(fields, "group"), "", transaction.messages(), transaction.parts());
+    }
+
+    static Message message(JsonFields fields) {
+        return new Message(
                 fields.body(),
                 fields.string("key", ""),
                 fields.strings("headers"),
@@ -206,6 +221,11 @@ final class JsonRequests implements WireReceiver {
                 fields.number("delayMs", Message.QUEUE_DELAY, 0, MessageValidator.MAX_DURATION_MS),
                 (int) fields.number("priority", Message.NO_PRIORITY, 0, 9),
                 Message.NOT_COMPRESSED);
+    }
+
+    private void submit(
+            JsonFields fields, String group, String queue, ByteBuffer bytes, HeldPublish.@Nullable Parts transaction) {
+        Object id = fields.id();
         String producer = fields.string("producer", "");
         long sequence = fields.number("seq", 0, 1, Long.MAX_VALUE / 2);
         if (producer.isEmpty() != (sequence == 0)) {
@@ -220,13 +240,10 @@ final class JsonRequests implements WireReceiver {
         }
         List<byte[]> acks = fields.has("ack") ? fields.arrayOfBytes("ack", SettleReceipts.MAX_RECEIPTS) : List.of();
         boolean mandatory = fields.flag("mandatory", false);
-        QueueAddress queue = address(fields);
-        fields.check(MessageWriter.problem(message));
-        if (fields.problem() == null && queue != null) {
-            ByteBuffer bytes = MessageWriter.toBuffer(message);
-            HeldPublish publish =
-                    new HeldPublish(id, queue.queue(), sequence, overRate.equals("reject"), acks, bytes, mandatory);
-            publishers.publish(queue, producer, publish);
+        if (fields.problem() == null) {
+            HeldPublish publish = new HeldPublish(
+                    id, queue, sequence, overRate.equals("reject"), acks, bytes, mandatory, transaction);
+            publishers.publish(new Producer(group, producer), publish);
         }
     }
 
@@ -320,7 +337,7 @@ final class JsonRequests implements WireReceiver {
         return (int) fields.required("consumer", 1, Integer.MAX_VALUE);
     }
 
-    private static Ranges tags(JsonFields fields) {
+    static Ranges tags(JsonFields fields) {
         long[] tags = fields.numbers("tags");
         LongArrayList bounds = new LongArrayList();
         for (long tag : tags) {

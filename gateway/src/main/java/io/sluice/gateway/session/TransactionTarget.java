@@ -50,6 +50,9 @@ final class TransactionTarget {
                 && publish.settlements().isEmpty()) {
             return Refusal.of(ErrorCode.BAD_FRAME, "the transaction is empty: ack or publish a message in it");
         }
+        if (publish.mandatory()) {
+            return Refusal.of(ErrorCode.FORBIDDEN, "this transaction cannot be mandatory: commit it without that flag");
+        }
         return refusal(publish.settlements());
     }
 

@@ -1,6 +1,8 @@
 package io.sluice.gateway.spi;
 
+import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.PublishCredit;
+import io.sluice.protocol.frame.TagSettlement;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param receipts of pulled messages that are acked with it
  * @param message in wire form
  * @param mandatory whether it is rejected if no subscription wants it
+ * @param transaction if set, {@code message} has the messages of all its sections, and {@code queue} is not used
  */
 public record HeldPublish(
         @Nullable Object id,
@@ -23,8 +26,12 @@ public record HeldPublish(
         boolean reject,
         List<byte[]> receipts,
         ByteBuffer message,
-        boolean mandatory) {
+        boolean mandatory,
+        @Nullable Parts transaction) {
     private static final int OVERHEAD_BYTES = 128;
+
+    /** What a {@link Publish#TRANSACTION} has beyond a publish. */
+    public record Parts(List<Publish.Section> sections, List<TagSettlement> settlements) {}
 
     /** One that is not mandatory. */
     public HeldPublish(
@@ -34,7 +41,7 @@ public record HeldPublish(
             boolean reject,
             List<byte[]> receipts,
             ByteBuffer message) {
-        this(id, queue, sequence, reject, receipts, message, false);
+        this(id, queue, sequence, reject, receipts, message, false, null);
     }
 
     /** One that acks nothing. */
@@ -48,13 +55,14 @@ public record HeldPublish(
 
     /** What it takes while it waits. */
     public int heldBytes() {
-        return OVERHEAD_BYTES
+        int parts = transaction == null ? 0 : transaction.sections.size() + transaction.settlements.size();
+        return OVERHEAD_BYTES * (1 + parts)
                 + bytes()
                 + receipts.stream().mapToInt(each -> each.length).sum();
     }
 
     /** What it uses of the publish credit. */
     public long cost() {
-        return PublishCredit.cost(bytes(), 1);
+        return PublishCredit.cost(bytes(), transaction == null ? 1 : Math.max(1, transaction.sections.size()));
     }
 }

@@ -51,7 +51,12 @@ public interface HeldPublishers {
     }
 
     /** @param producerName empty for none */
-    void publish(QueueAddress queue, String producerName, HeldPublish publish);
+    default void publish(QueueAddress queue, String producerName, HeldPublish publish) {
+        publish(new Producer(queue.group(), producerName), publish);
+    }
+
+    /** The same by its producer, for a transaction, which has no queue of its own. */
+    void publish(Producer producer, HeldPublish publish);
 
     /**
      * Opens a producer, again if need be: then the client learns where its sequences stand. Returns what is wrong, or
