@@ -159,7 +159,8 @@ final class QueueCommand extends CommandGroup {
                                 TableColumn.age("OLDEST", "oldestAgeMs"),
                                 TableColumn.of("MISSED", "missed"),
                                 TableColumn.of("DURABLE", "durable"),
-                                TableColumn.of("PAUSED", "paused")));
+                                TableColumn.of("PAUSED", "paused"),
+                                TableColumn.of("OFFSET", "offset")));
     }
 
     /** Part of a queue that is shown. */

@@ -2446,6 +2446,12 @@ components:
         blockedKeys:
           type: integer
           description: Keys whose later messages wait for one of these.
+        firstOffset:
+          type: integer
+          description: Of a stream, the offset of its oldest message.
+        nextOffset:
+          type: integer
+          description: Of a stream, the offset that its next message gets.
         outdated:
           type: integer
           description: Of a state queue, values that its subscriptions skipped since a newer one had come.
@@ -2894,6 +2900,9 @@ components:
         missed:
           type: integer
           description: Messages that were dropped before it got them, or expired before a redelivery, since it exists.
+        offset:
+          type: integer
+          description: In a stream, the lowest offset that it has not acked.
     SubscriptionDeleted:
       type: object
       required: [queue, subscription, deleted]

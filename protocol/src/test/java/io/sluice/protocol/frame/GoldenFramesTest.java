@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.sluice.protocol.FormatVersion;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +33,11 @@ class GoldenFramesTest {
                 written.add(type + " " + ByteBufUtil.hexDump(bytes));
             }
         }
+        for (Frame frame : withOffsets()) {
+            ByteBuf bytes = Unpooled.buffer();
+            FrameEncoder.encode(frame, bytes);
+            written.add(frame.type() + " " + ByteBufUtil.hexDump(bytes));
+        }
         List<String> unpinned =
                 written.stream().filter(line -> !golden.contains(line)).toList();
         assertThat(unpinned)
@@ -48,5 +54,12 @@ class GoldenFramesTest {
             }
         }
         return lines;
+    }
+
+    private static List<Frame> withOffsets() {
+        ByteBuffer message = ByteBuffer.allocate(10).putInt(0, 6);
+        return List.of(
+                new Deliver(1, 2, 1, 3, 4, 5, null, message, 6),
+                new Received(1, List.of(new Received.Item(new byte[] {2}, 3, 4, 5, null, message, 6))));
     }
 }

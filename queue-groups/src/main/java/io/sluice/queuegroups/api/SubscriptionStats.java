@@ -13,6 +13,7 @@ package io.sluice.queuegroups.api;
  * @param unacked messages that its consumers have
  * @param missed messages that were dropped before it got them, or expired while they waited for redelivery, since it
  *     exists
+ * @param offset in a stream the lowest that it has not acked; else 0
  */
 public record SubscriptionStats(
         String name,
@@ -24,11 +25,32 @@ public record SubscriptionStats(
         long lagBytes,
         long oldestAgeMs,
         long unacked,
-        long missed) {
+        long missed,
+        long offset) {
+    /** Of a queue that is no stream. */
+    public SubscriptionStats(
+            String name,
+            String filter,
+            boolean durable,
+            boolean paused,
+            int consumers,
+            long lag,
+            long lagBytes,
+            long oldestAgeMs,
+            long unacked,
+            long missed) {
+        this(name, filter, durable, paused, consumers, lag, lagBytes, oldestAgeMs, unacked, missed, 0);
+    }
 
     /** The figures so much later, if nothing happened. */
     public SubscriptionStats after(long ms) {
         long ageMs = lag + unacked == 0 ? 0 : oldestAgeMs + ms;
-        return new SubscriptionStats(name, filter, durable, paused, consumers, lag, lagBytes, ageMs, unacked, missed);
+        return new SubscriptionStats(
+                name, filter, durable, paused, consumers, lag, lagBytes, ageMs, unacked, missed, offset);
+    }
+
+    public SubscriptionStats at(long newOffset) {
+        return new SubscriptionStats(
+                name, filter, durable, paused, consumers, lag, lagBytes, oldestAgeMs, unacked, missed, newOffset);
     }
 }

@@ -65,7 +65,7 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
         List<ShardEvent> events = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             int length = in.i32();
-            ShardEvent event = readEvent(new Reader(source, in.at));
+            ShardEvent event = readEvent(new Reader(source, in.at), in.at + length);
             if (event != null) {
                 events.add(event);
             }
@@ -119,7 +119,7 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
         }
     }
 
-    private static @Nullable ShardEvent readEvent(Reader in) {
+    private static @Nullable ShardEvent readEvent(Reader in, int end) {
         int kind = in.u8();
         long sender = in.u64();
         return switch (kind) {
@@ -136,7 +136,8 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
                         in.u64(),
                         in.u64(),
                         deadLetter(in),
-                        ByteBuffer.wrap(in.bytes(in.i32())));
+                        ByteBuffer.wrap(in.bytes(in.i32())),
+                        in.at + Long.BYTES <= end ? in.u64() : 0);
             case 3 -> new Settled(sender, in.i32(), in.u64());
             case 4 -> new Rejected(sender, in.u64(), in.u64(), ErrorCode.ofWire(in.u8()), in.text());
             case 5 -> new ProducerOpened(sender, in.i32(), in.u64());
@@ -194,6 +195,9 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
         byte[] bytes = new byte[e.messages().remaining()];
         e.messages().duplicate().get(bytes);
         out.appendInt(bytes.length).appendBytes(bytes);
+        if (e.firstOffset() != 0) {
+            out.appendLong(e.firstOffset());
+        }
     }
 
     private static void refusal(Buffer out, ErrorCode code, String message) {

@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * Figures of subscriptions between nodes: {@code u8 version, u32 count}, then of each what the record has, in order; a
- * string has its length before it, as u16, and the booleans share a byte.
+ * string has its length before it, as u16, and the booleans share a byte. The offsets of a stream follow the list.
  */
 final class SubscriptionsWire implements LocalCodec.WireForm<SubscriptionList> {
     private static final byte VERSION = 1;
@@ -28,6 +28,9 @@ final class SubscriptionsWire implements LocalCodec.WireForm<SubscriptionList> {
                     .appendInt(stats.consumers());
             target.appendLong(stats.lag()).appendLong(stats.lagBytes()).appendLong(stats.oldestAgeMs());
             target.appendLong(stats.unacked()).appendLong(stats.missed());
+        }
+        if (list.subscriptions().stream().anyMatch(stats -> stats.offset() != 0)) {
+            list.subscriptions().forEach(stats -> target.appendLong(stats.offset()));
         }
     }
 
@@ -56,6 +59,10 @@ final class SubscriptionsWire implements LocalCodec.WireForm<SubscriptionList> {
                     source.getLong(numbersAt + 29),
                     source.getLong(numbersAt + 37)));
             at = numbersAt + NUMBERS_BYTES;
+        }
+        for (int i = 0; i < subscriptions.size() && at + Long.BYTES <= source.length(); i++) {
+            subscriptions.set(i, subscriptions.get(i).at(source.getLong(at)));
+            at += Long.BYTES;
         }
         return new SubscriptionList(subscriptions);
     }

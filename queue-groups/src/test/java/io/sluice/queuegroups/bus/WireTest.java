@@ -170,6 +170,17 @@ class WireTest {
     }
 
     @Test
+    void offsetsOfAStreamArriveAsTheyWereSent() {
+        SubscriptionList found =
+                new SubscriptionList(List.of(new SubscriptionStats("name", "#", true, false, 4, 5, 6, 7, 8, 9, 10)));
+        assertThat(roundTrip(new SubscriptionsWire(), found)).isEqualTo(found);
+        ShardEvent delivered =
+                new ShardEvent.Delivered(1, 2, 3, 4, 5, 6, 7, 8, 9, null, ByteBuffer.wrap(new byte[] {8, 9}), 10);
+        EventBatch sent = new EventBatch(ORIGIN, 3, 4, 3, Sharing.UNKNOWN, List.of(delivered));
+        assertThat(roundTrip(new EventWire(), sent)).isEqualTo(sent);
+    }
+
+    @Test
     void movesArriveAsTheyWereSent() {
         ShardAsk move = new ShardAsk.Move(new MoveOrder(1, 2, 3, 4));
         assertThat(roundTrip(new AskWire(), move)).isEqualTo(move);

@@ -25,6 +25,8 @@ class PlantedMachineFaultsTest {
     @TempDir
     Path folder;
 
+    private Class<?> simulation = MachineSimulationTest.class;
+
     @Test
     void findsNothingWithoutAFault() throws Exception {
         simulate(1);
@@ -33,6 +35,18 @@ class PlantedMachineFaultsTest {
     @Test
     void findsAFloorThatIsOneTooHigh() throws Exception {
         finds("store/Line", "end : places.firstLongKey()", "end : Math.min(end, places.firstLongKey() + 1)");
+    }
+
+    @Test
+    void findsAStreamWhoseFloorIsOneTooHigh() throws Exception {
+        simulation = StreamSimulation.class;
+        finds("queue/TopicLine", "roomMessages() < 0", "roomMessages() <= 0");
+    }
+
+    @Test
+    void findsASeekThatPassesTheMessagesOfItsTime() throws Exception {
+        simulation = StreamSimulation.class;
+        finds("store/Line", "enteredMs(run) < timeMs", "enteredMs(run) <= timeMs");
     }
 
     @Test
@@ -118,7 +132,7 @@ class PlantedMachineFaultsTest {
         ClassLoader before = thread.getContextClassLoader();
         try (URLClassLoader own = new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
             thread.setContextClassLoader(own);
-            Method run = own.loadClass(MachineSimulationTest.class.getName()).getDeclaredMethod("run", long.class);
+            Method run = own.loadClass(simulation.getName()).getDeclaredMethod("run", long.class);
             run.setAccessible(true);
             for (long seed = 1; seed <= seeds; seed++) {
                 run.invoke(null, seed);

@@ -4,6 +4,7 @@ import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.StartPosition;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.DeleteGroupCommand;
@@ -11,6 +12,7 @@ import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.api.command.RestoreCountersCommand;
 import io.sluice.queuegroups.api.command.RestoreMessagesCommand;
 import io.sluice.queuegroups.api.command.RestoreProducerCommand;
+import io.sluice.queuegroups.api.command.SeekCommand;
 import io.sluice.queuegroups.api.command.SortLanesCommand;
 import io.sluice.queuegroups.api.command.StateHashCommand;
 import io.sluice.queuegroups.machine.context.MachineLimits;
@@ -73,6 +75,11 @@ record RecordedLogs(Map<String, String> fields, List<List<Step>> logs) {
         h.apply(Harness.publish(1, h.openProducer(1), 1, false, TOPIC, Harness.plain(1, 1)));
         h.apply(h.machine.fanOuts().get(0));
         h.apply(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
+        h.queue(TOPIC, QueueOptions.DEFAULT.with(Map.of("form", "stream", "defaultSubscription", "all")));
+        h.apply(Harness.publish(2, h.openProducer(2), 1, false, TOPIC, Harness.plain(2, 3)));
+        h.apply(new SeekCommand(TOPIC, "all", StartPosition.offset(3)).forGroup(Harness.TENANT, Harness.GROUP));
+        h.queue(TOPIC, QueueOptions.DEFAULT.with(QueueOption.DEFAULT_SUBSCRIPTION, "all"));
+        h.queue(TOPIC, QueueOptions.DEFAULT.with(Map.of("form", "stream", "defaultSubscription", "all")));
         h.queue(RESTORED, QueueOptions.DEFAULT);
         RestoreMessagesCommand.State ready = RestoreMessagesCommand.State.READY;
         h.apply(Stream.of(

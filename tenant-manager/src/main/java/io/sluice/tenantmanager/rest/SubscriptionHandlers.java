@@ -51,7 +51,7 @@ final class SubscriptionHandlers {
     }
 
     private static JsonObject view(SubscriptionStats subscription) {
-        return new JsonObject()
+        JsonObject view = new JsonObject()
                 .put("name", subscription.name())
                 .put("filter", subscription.filter())
                 .put("durable", subscription.durable())
@@ -62,6 +62,7 @@ final class SubscriptionHandlers {
                 .put("oldestAgeMs", subscription.oldestAgeMs())
                 .put("unacked", subscription.unacked())
                 .put("missed", subscription.missed());
+        return subscription.offset() == 0 ? view : view.put("offset", subscription.offset());
     }
 
     void patch(Request request) {

@@ -153,6 +153,23 @@ class ConsoleIT {
     }
 
     @Test
+    void aSubscriptionOfAStreamIsMoved(LocalCluster cluster, Tenant shop) throws Exception {
+        shop.createQueue("orders/history", "{\"form\": \"stream\", \"defaultSubscription\": \"audit\"}");
+        try (var client = shop.connect();
+                var orders = client.publisher("orders")) {
+            orders.publish("history", Message.of("paid")).get(30, TimeUnit.SECONDS);
+            var audit = client.receiver("orders/history");
+            assertThat(audit.receive(1, 0).get(0).receipt().ack().get()).isTrue();
+            signInAsOperator(cluster.node(0));
+            browser.go("tenant/" + shop.name() + "/queues/orders/history");
+            browser.click("Seek…");
+            browser.sees("Move audit?");
+            browser.agree();
+            assertThat(audit.receive(1, 20_000).get(0).offset()).isEqualTo(1);
+        }
+    }
+
+    @Test
     void aSubscriptionOfATopicIsSeenToFallBehindAndPurged(LocalCluster cluster, Tenant shop) throws Exception {
         shop.createQueue("orders/news", "{\"form\": \"topic\", \"subscriptions\": {\"billing\": \"orders.#\"}}");
         try (var client = shop.connect();

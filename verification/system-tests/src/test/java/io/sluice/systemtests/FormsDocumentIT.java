@@ -7,6 +7,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,11 +19,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs the examples of docs/QUEUES.md. A text block is what the last command of the block before it prints. */
+/** Runs the examples of these pages. A text block is what the last command of the block before it prints. */
 @Tag("long")
 @Timeout(180)
 class FormsDocumentIT {
-    private static final Path DOCUMENT = Path.of("..", "..", "docs", "QUEUES.md");
+    private static final List<String> PAGES = List.of("QUEUES.md", "STREAMS.md");
     private static final Pattern EXAMPLE = Pattern.compile("```sh\n(.*?)```\n(?:```text\n(.*?)```)?", Pattern.DOTALL);
 
     @TempDir
@@ -41,7 +42,13 @@ class FormsDocumentIT {
     }
 
     private static Stream<String> sections() throws IOException {
-        return Stream.of(Files.readString(DOCUMENT).split("\n## ")).skip(1);
+        Stream.Builder<String> sections = Stream.builder();
+        for (String page : PAGES) {
+            Stream.of(Files.readString(Path.of("..", "..", "docs", page)).split("\n## "))
+                    .skip(1)
+                    .forEach(sections);
+        }
+        return sections.build();
     }
 
     @ParameterizedTest

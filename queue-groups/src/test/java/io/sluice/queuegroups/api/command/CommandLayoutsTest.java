@@ -10,6 +10,7 @@ import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.Golden;
 import io.sluice.queuegroups.api.CommandType;
@@ -96,6 +97,7 @@ class CommandLayoutsTest {
     static Stream<Payload> ofVersionThree() {
         Stream.Builder<Payload> samples = Stream.builder();
         samples.add(new SortLanesCommand(1, 2, 3, List.of(4, -5)));
+        samples.add(new SeekCommand(1, "audit", StartPosition.offset(2)));
         return samples.build();
     }
 
