@@ -7,6 +7,7 @@ set -euo pipefail
 RELEASES='
 0 2b4fd87a226ffd3ceed525098af2175a79fd9071
 1 5ef4200215dd4f269f6fa99eb6f4ef6f4040d7e0
+2 e70756416472cad4d5cdaf0376b8644a563d7525
 '
 ROOT=$(cd "$(dirname "$0")/.." && pwd -P)
 

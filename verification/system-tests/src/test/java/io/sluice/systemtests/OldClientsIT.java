@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The Java, Node.js and Python clients of the release of format 1, against a node of this build. */
+/** The Java, Node.js and Python clients of an earlier release, against a node of this build. */
 @Tag("long")
 @Timeout(180)
 class OldClientsIT {
@@ -34,7 +34,7 @@ class OldClientsIT {
 
     @BeforeAll
     static void build() throws Exception {
-        release = OldRelease.ofFormat(1);
+        release = OldRelease.ofFormat(Integer.getInteger("sluice.old.format", 1));
     }
 
     private static String onboard(String tenant, JsonObject limits) throws IOException {

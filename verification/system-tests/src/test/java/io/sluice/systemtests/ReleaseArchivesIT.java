@@ -62,6 +62,8 @@ class ReleaseArchivesIT {
                     nodes.kill(node);
                 }
                 Files.delete(nodes.node(node).logFile());
+                // Random bytes that hold disk space back. A node makes them again.
+                Files.deleteIfExists(nodes.node(node).data().resolve("held-space"));
             }
             assertThat(snapshots(data)).isEqualTo(snapshots);
             Files.writeString(

@@ -36,10 +36,20 @@ class ReleaseDataIT {
     static final int SNAPSHOT_LOG_BYTES = 1 << 20;
 
     private static final Map<String, String> SHA_256 = Map.of(
-            "0.1.zip", "3c09e67e579835661ea5396b11a8c5b145bb3f68417584473faa79592e75a2ba",
-            "format-1-node-killed.zip", "8f5e5cb59bb3de3fb4a5a39eeb6d8b5993339905b5f544d301f03a234d4ca7df",
-            "format-1-node-stopped.zip", "7cd1fb18fd310ca086a91f9b6c80fef7cb01964f664df29f90e1be2e2fb36d19",
-            "format-1-cluster.zip", "4578710cbc027c7d7c0819266ceaebf4665f02f329b108c6eefe580382f028e5");
+            "0.1.zip",
+            "3c09e67e579835661ea5396b11a8c5b145bb3f68417584473faa79592e75a2ba",
+            "format-1-node-killed.zip",
+            "8f5e5cb59bb3de3fb4a5a39eeb6d8b5993339905b5f544d301f03a234d4ca7df",
+            "format-1-node-stopped.zip",
+            "7cd1fb18fd310ca086a91f9b6c80fef7cb01964f664df29f90e1be2e2fb36d19",
+            "format-1-cluster.zip",
+            "4578710cbc027c7d7c0819266ceaebf4665f02f329b108c6eefe580382f028e5",
+            "format-2-cluster.zip",
+            "dc0842e41c7a55cb4ba5cc4987f5d655cb6229121a11ee65befd910d1e995466",
+            "format-2-node-killed.zip",
+            "dd036b49ad124cc0608d364766b7dba17e2b4b7424cfb3b4b70e6e3248784029",
+            "format-2-node-stopped.zip",
+            "8d72415fd9d7a3a86fb1932ea29d784d4e06fd8a0037b85d199c27dddc8b5206");
 
     /** The delayed message in {@code 0.1.zip} is not due before this time. */
     private static final Instant FIRST_ARCHIVE_DUE = Instant.parse("2036-12-21T00:00:00Z");
@@ -71,7 +81,13 @@ class ReleaseDataIT {
 
     @Tag("long")
     @ParameterizedTest
-    @CsvSource({"format-1-node-stopped.zip, 1", "format-1-cluster.zip, 3"})
+    @CsvSource({
+        "format-1-node-stopped.zip, 1",
+        "format-1-cluster.zip, 3",
+        "format-2-node-killed.zip, 1",
+        "format-2-node-stopped.zip, 1",
+        "format-2-cluster.zip, 3"
+    })
     void findsEverything(String archive, int nodeCount) throws Exception {
         Path data = unpack(archive);
         Files.setPosixFilePermissions(data.resolve("cluster.secret"), PosixFilePermissions.fromString("rw-------"));

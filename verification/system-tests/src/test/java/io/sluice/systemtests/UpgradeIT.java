@@ -31,11 +31,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Upgrades real nodes from the release of format 1 to this build. */
+/** Upgrades real nodes from an earlier release to this build. */
 @Tag("long")
 @Timeout(900)
 class UpgradeIT {
-    private static final int OLD_FORMAT = 1;
+    private static final int OLD_FORMAT = Integer.getInteger("sluice.old.format", 1);
     private static final String TENANT = "upgraded";
     private static final String[] FLAGS = TestNode.smallLog("--log-catch-up-log-bytes", "4MB");
     private static final int FILLERS_PER_MB = 5;
@@ -89,7 +89,7 @@ class UpgradeIT {
             nodes.node(0).admin("POST", "/v1/version/raise", "");
             awaitNewestVersion(nodes.node(0));
             assertThat(nodes.stop(0)).isZero();
-            assertThatThrownBy(() -> nodes.start(0)).hasMessageContaining("this release reads format " + OLD_FORMAT);
+            assertThatThrownBy(() -> nodes.start(0)).hasMessageFindingMatch("reads format(s up to)? " + OLD_FORMAT);
 
             nodes.start(0, OldRelease::present);
             before.checkWithoutTaking(nodes.node(0));
