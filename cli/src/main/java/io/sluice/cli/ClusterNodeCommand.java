@@ -69,6 +69,21 @@ final class ClusterNodeCommand extends CommandGroup {
         admin.done(added, name + " takes groups");
     }
 
+    @Command(
+            name = "shard-role",
+            description = "Set which new groups a data shard takes. Its groups stay.",
+            mixinStandardHelpOptions = true)
+    void shardRole(
+            @Mixin AdminOptions admin,
+            @Parameters(paramLabel = "NUMBER") int shard,
+            @Parameters(paramLabel = "ROLE", description = "general: any; keep: those with streams; spare: none")
+                    String role,
+            @Option(names = "--dry-run", description = ChangeOptions.DRY_RUN) boolean dryRun) {
+        JsonNode body =
+                JsonNodeFactory.instance.objectNode().put("shard", shard).put("role", role);
+        admin.printer().print(admin.api().post("/v1/cluster/roles?dryRun=" + dryRun, body));
+    }
+
     private static boolean isChanging(AdminApi api, String log) {
         for (JsonNode each : api.get("/v1/cluster").path("changing")) {
             if (each.asText().equals(log)) {

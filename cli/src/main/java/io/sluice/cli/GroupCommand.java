@@ -25,7 +25,7 @@ final class GroupCommand extends CommandGroup {
             @Option(names = "--storage", description = "disk, as at first, or memory; it can change under load")
                     @Nullable
                     String storage,
-            @Option(names = "--dry-run", description = "tell what would change, change nothing") boolean dryRun) {
+            @Option(names = "--dry-run", description = ChangeOptions.DRY_RUN) boolean dryRun) {
         ObjectNode body = JsonNodeFactory.instance.objectNode();
         if (form != null) {
             body.put("form", form);
@@ -72,16 +72,17 @@ final class GroupCommand extends CommandGroup {
                             paramLabel = GROUP + " SHARD",
                             hideParamSyntax = true,
                             description = "the group, and the number of the shard that it goes to")
-                    List<String> words) {
+                    List<String> words,
+            @Option(names = "--dry-run", description = ChangeOptions.DRY_RUN) boolean dryRun) {
         int last = words.size() - 1;
         TenantItem group = admin.item(words.subList(0, last));
-        admin.printer().print(move(admin, group, shard(words.get(last))));
+        admin.printer().print(move(admin, group, shard(words.get(last)), dryRun));
     }
 
-    static JsonNode move(AdminOptions admin, TenantItem group, int shard) {
+    static JsonNode move(AdminOptions admin, TenantItem group, int shard, boolean dryRun) {
         return admin.api()
                 .post(
-                        path(group) + "/move",
+                        path(group) + "/move?dryRun=" + dryRun,
                         JsonNodeFactory.instance.objectNode().put("shard", shard));
     }
 

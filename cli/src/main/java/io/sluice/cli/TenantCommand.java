@@ -28,6 +28,7 @@ import picocli.CommandLine.Parameters;
         name = "tenant",
         description = "Onboard and manage tenants.",
         mixinStandardHelpOptions = true,
+        subcommands = PlaceCommand.class,
         subcommandsRepeatable = false)
 final class TenantCommand extends CommandGroup {
     static final String REPLACE = "take away the limits that are not named; without it they stay";
@@ -40,8 +41,8 @@ final class TenantCommand extends CommandGroup {
             @Parameters(paramLabel = "TENANT") String tenant,
             @Mixin TenantDefinition definition,
             @Option(names = "--replace", description = REPLACE) boolean replace,
-            @Option(names = "--dry-run", description = "tell what would change, change nothing") boolean dryRun) {
-        String path = AdminApi.path("tenants", tenant) + "?replace=" + replace + "&dryRun=" + dryRun;
+            @Mixin ChangeOptions change) {
+        String path = AdminApi.path("tenants", tenant) + change.query() + "&replace=" + replace;
         admin.onboarded(tenant, admin.api().put(path, definition.toJson()));
     }
 
@@ -104,7 +105,7 @@ final class TenantCommand extends CommandGroup {
         int target = shard != null ? shard : mostFrequent(shards.values());
         shards.values().removeIf(each -> each == target);
         for (String group : shards.keySet()) {
-            JsonNode answer = GroupCommand.move(admin, new TenantItem(tenant, group), target);
+            JsonNode answer = GroupCommand.move(admin, new TenantItem(tenant, group), target, false);
             admin.done(answer, group + " goes to shard " + target);
         }
     }
@@ -152,7 +153,7 @@ final class TenantCommand extends CommandGroup {
         @Option(
                 names = "--queue",
                 paramLabel = "GROUP/QUEUE[:OPTION=VALUE,...]",
-                description = "a work queue, for example jobs/mail:delayMs=5000; its group is made with it")
+                description = "a queue, for example jobs/mail:delayMs=5000; its group is made with it")
         private List<String> queues = List.of();
 
         @Option(
@@ -192,7 +193,6 @@ final class TenantCommand extends CommandGroup {
                                 group -> body.withArray("groups")
                                         .addObject()
                                         .put("name", group)
-                                        .put("form", "work")
                                         .putArray("queues"))
                         .addObject()
                         .put("name", parts[1]);

@@ -49,6 +49,7 @@ public final class ConsoleFiles {
             "pages/onboarding.js",
             "pages/placement.js",
             "pages/plans.js",
+            "pages/redeploy.js",
             "pages/secret.js",
             "pages/subscriptions.js",
             "pages/tenant.js",

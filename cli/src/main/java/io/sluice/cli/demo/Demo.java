@@ -68,6 +68,7 @@ public final class Demo {
             DemoLatencies.Summary alone = watch(steady, null);
             say("4. noisy floods beside it, without any limit");
             flood(noisy, steady, alone);
+            redeploy(acme, steady);
             boolean whole = steady.settle();
             check("acme: " + steady.counts(), whole);
         }
@@ -109,6 +110,26 @@ public final class Demo {
             check("noisy's backlog holds every message that was confirmed to it: " + held, held == flood.confirmed());
         }
         noisy.purge();
+    }
+
+    private void redeploy(DemoTenant acme, SteadyTraffic steady) throws IOException, InterruptedException {
+        say("6. acme's work queue becomes a stream, while its producer and its consumer go on");
+        steady.latencies().take();
+        acme.change("", "{\"form\":\"stream\"}");
+        watch(steady, null);
+        long first = acme.figure("firstOffset");
+        int count = (int) (acme.figure("nextOffset") - first);
+        check(
+                "a second consumer replays the " + count + " messages since then",
+                count > 0 && acme.replays(first, count));
+        String back = "{\"form\":\"work\",\"maxMessages\":0}";
+        say("   a dry run of the way back says:");
+        for (JsonNode each : acme.change("?dryRun=true", back).path("consequences")) {
+            say("     " + each.path("what").asText());
+        }
+        check(
+                "with force it is a work queue again",
+                acme.change("?force=true", back).path("form").asText().equals("work"));
     }
 
     /** Prints acme's latency each second. */

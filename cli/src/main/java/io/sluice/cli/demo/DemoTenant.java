@@ -4,9 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sluice.client.ClientListener;
 import io.sluice.client.ClientOptions;
+import io.sluice.client.ConsumerOptions;
 import io.sluice.client.SluiceClient;
 import io.sluice.local.LocalNode;
+import io.sluice.protocol.StartPosition;
 import java.io.IOException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /** A tenant of the demonstration with one key for everything. */
 record DemoTenant(String name, String key, LocalNode node) {
@@ -45,16 +49,42 @@ record DemoTenant(String name, String key, LocalNode node) {
                 .build());
     }
 
-    /** Depth of its queue, as the admin interface shows it. */
     long depth() throws IOException {
+        return figure("depth");
+    }
+
+    /** A figure of its queue, as the admin interface shows it. */
+    long figure(String figure) throws IOException {
         return JSON.readTree(node.admin("GET", "/v1/tenants/" + name + "/groups/orders/queues/created", ""))
-                .path("depth")
+                .path(figure)
                 .asLong();
     }
 
     /** Deletes what a queue holds. */
     void purge() throws IOException {
         node.admin("POST", "/v1/tenants/" + name + "/groups/orders/queues/created/purge", "");
+    }
+
+    /** Changes options of its queue. */
+    JsonNode change(String query, String options) throws IOException {
+        return JSON.readTree(
+                node.admin("PATCH", "/v1/tenants/" + name + "/groups/orders/queues/created" + query, options));
+    }
+
+    /** Whether a new consumer gets so many messages from the beginning of its stream, the first at that offset. */
+    boolean replays(long firstOffset, int count) throws InterruptedException {
+        CountDownLatch missing = new CountDownLatch(count);
+        try (SluiceClient client = connect()) {
+            client.consumer(
+                    GROUP + "/" + QUEUE,
+                    ConsumerOptions.DEFAULT.withStart(StartPosition.EARLIEST).withAutoAck(true),
+                    delivery -> {
+                        if (delivery.offset() < firstOffset + count) {
+                            missing.countDown();
+                        }
+                    });
+            return missing.await(20, TimeUnit.SECONDS);
+        }
     }
 
     void limit(String limits) throws IOException {

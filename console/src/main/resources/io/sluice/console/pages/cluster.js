@@ -5,6 +5,7 @@ import { call } from "../api.js";
 import { bytes, count, duration, percent } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
+import { redeploy } from "./redeploy.js";
 
 export function cluster() {
   return html`<div class="title"><h1>Cluster</h1></div>
@@ -53,13 +54,24 @@ function remove(node) {
 function shards({ nodes: all, shards: logs }) {
   const columns = [
     ["Shard", (shard) => shard.name],
+    ["Role", shardRole],
     ...all.map((node) => [node.id, (shard) => replica(shard, node)]),
     ["Busy", ({ busy }) => (busy === null ? "–" : percent(busy)), "number"],
     ["On disk", (shard) => bytes(shard.diskBytes), "number"],
   ];
-  return html`${ui.table(columns, logs)}
+  return html`${ui.trouble("role")} ${ui.table(columns, logs)}
     <p class="faint">● leads, ○ votes, ◌ follows without a vote.
       A shard is busy while new messages have to wait for earlier writes.</p>`;
+}
+
+function shardRole({ name, role: now, tenant }) {
+  if (!now) return nothing;
+  if (tenant) return html`dedicated to <a href="#tenant/${tenant}/shards">${tenant}</a>`;
+  const change = (role) => ui.act("role", () => redeploy(
+    { title: `Give ${name} the role ${role}?`, action: "Change" },
+    "POST", "cluster/roles", { shard: Number(name.match(/\d+$/)), role }));
+  return html`${now} ${["general", "keep", "spare"].filter((role) => role !== now).map((role) => html`
+    <button class="quiet" @click=${change(role)}>To ${role}…</button>`)}`;
 }
 
 function replica(shard, { id: node, alive }) {

@@ -6,6 +6,7 @@ import { bytes, count, time } from "../format.js";
 import { use } from "../store.js";
 import * as ui from "../ui.js";
 import { deadLetters } from "./dead-letters.js";
+import { queueForm } from "./redeploy.js";
 import { subscriptions } from "./subscriptions.js";
 
 const STATES = [["ready", "Waiting"], ["delayed", "Delayed"], ["unacked", "With consumers"]];
@@ -24,6 +25,7 @@ export function messages(data, group, queue, query) {
   const dead = deadLetters(data, group, queue);
   return html`
     <h2><a href="#tenant/${tenant}/queues">Queues</a> › ${group}/${queue}</h2>
+    ${queueForm(tenant, group, definition)}
     ${subscriptions(tenant, group, definition)}
     <nav class="tabs" aria-label="Messages">
       ${STATES.map(([key, text]) => html`

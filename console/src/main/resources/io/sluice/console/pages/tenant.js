@@ -121,6 +121,7 @@ function queues({ tenant: name, groups }) {
   const list = use(`tenants/${name}/queues`, 3_000, () => all(`tenants/${name}/queues`, "queues"));
   const columns = [
     ["Queue", (queue) => html`<a href="#tenant/${name}/queues/${queue.queue}">${queue.queue}</a>`],
+    ["Form", (queue) => queue.form, "wide"],
     ["In/s", (queue) => count(queue.inPerSecond), "number wide"],
     ["Out/s", (queue) => count(queue.outPerSecond), "number wide"],
     ["Waiting", (queue) => count(queue.depth), "number"],

@@ -51,6 +51,11 @@ public sealed interface ControlResult {
 
     /** One difference; values as text, empty where there was or will be nothing. */
     record Change(String op, String what, String from, String to) {
+        /** With the name of a group, these two say that it moves. */
+        public static final String SHARD_OF = "shard of group ";
+
+        public static final String STORAGE_OF = "storage of group ";
+
         static Change create(String what) {
             return new Change("create", what, "", "");
         }

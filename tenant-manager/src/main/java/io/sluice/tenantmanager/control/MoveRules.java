@@ -30,7 +30,7 @@ final class MoveRules {
             pending.tenant = tenant;
             pending.moveGroup(tenant, group, GroupStorage.of(group.shard()).in(move.shard()));
             pending.changes.add(Change.update(
-                    "shard of group " + group.name(),
+                    Change.SHARD_OF + group.name(),
                     String.valueOf(ShardNumbers.home(group.shard())),
                     String.valueOf(move.shard())));
         }
@@ -93,7 +93,7 @@ final class MoveRules {
         PlacementSteps.calledOff(pending, task, callOff.reason());
         pending.tasks.add(task.then(pending.nextId(), ShardTask.Kind.FORGET_IMPORT, task.toShard()));
         pending.changes.add(Change.update(
-                "shard of group " + task.group(),
+                Change.SHARD_OF + task.group(),
                 String.valueOf(task.toShard()),
                 task.shard() + ": " + callOff.reason()));
         return null;

@@ -51,7 +51,7 @@ final class PlacementRules {
                             ShardRole.KEEP,
                             pending.state().cluster().usableShards()));
             // Tenants see this change, so it names no shard.
-            pending.changes.add(Change.update("shard of group " + after.name(), "general", "keep"));
+            pending.changes.add(Change.update(Change.SHARD_OF + after.name(), "general", "keep"));
         }
     }
 
@@ -74,7 +74,7 @@ final class PlacementRules {
             targets.put(group.name(), target);
             if (target != now) {
                 pending.changes.add(
-                        Change.update("shard of group " + group.name(), String.valueOf(now), String.valueOf(target)));
+                        Change.update(Change.SHARD_OF + group.name(), String.valueOf(now), String.valueOf(target)));
             }
         }
         pending.placements = pending.placements.with(tenant.name(), PlacementTask.of(targets, pending.timeMs()));

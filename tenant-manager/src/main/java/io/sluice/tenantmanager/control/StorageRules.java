@@ -44,7 +44,7 @@ final class StorageRules {
                     field + "storage", "group '" + group.name() + "' is being moved: try again when that has ended");
         }
         pending.moveGroup(tenant, group, wanted.in(group.shard()));
-        pending.changes.add(Change.update("storage of group " + group.name(), planned.label(), wanted.label()));
+        pending.changes.add(Change.update(Change.STORAGE_OF + group.name(), planned.label(), wanted.label()));
         return null;
     }
 

@@ -83,7 +83,8 @@ public final class AdminRoutes {
         handlers.put("seekSubscription", subscriptions::seek);
         addRedrives(handlers, new RedriveHandlers(control.state(), new Redrives(requests, shards)));
         handlers.put("listAllQueues", new QueueList(control.state(), admission, shards)::list);
-        addOperator(handlers, operator, new NodeHandlers(control.state(), changes, cluster));
+        NodeHandlers nodes = new NodeHandlers(control.state(), changes, cluster);
+        addOperator(handlers, operator, nodes, new PlacementHandlers(control.state(), changes, nodes));
         VersionHandlers versions = new VersionHandlers(control.state(), changes, figures.versions());
         handlers.put("getVersion", versions::show);
         handlers.put("raiseVersion", versions::raise);
@@ -179,7 +180,10 @@ public final class AdminRoutes {
     }
 
     private static void addOperator(
-            Map<String, Consumer<Request>> handlers, OperatorHandlers operator, NodeHandlers nodes) {
+            Map<String, Consumer<Request>> handlers,
+            OperatorHandlers operator,
+            NodeHandlers nodes,
+            PlacementHandlers placements) {
         handlers.put("listPlans", operator::listPlans);
         handlers.put("getPlan", operator::getPlan);
         handlers.put("putPlan", operator::putPlan);
@@ -188,6 +192,9 @@ public final class AdminRoutes {
         handlers.put("addNode", nodes::add);
         handlers.put("addShard", nodes::addShard);
         handlers.put("removeNode", nodes::remove);
+        handlers.put("getPlacement", placements::get);
+        handlers.put("putPlacement", placements::put);
+        handlers.put("setShardRole", placements::setRole);
         handlers.put("listAudit", operator::audit);
     }
 

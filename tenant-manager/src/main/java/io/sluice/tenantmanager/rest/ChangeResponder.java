@@ -5,6 +5,8 @@ import io.sluice.tenantmanager.control.ControlResult;
 import io.sluice.tenantmanager.control.ControlResult.Done;
 import io.sluice.tenantmanager.control.ControlResult.Refused;
 import io.sluice.tenantmanager.service.ChangeRequests;
+import io.sluice.tenantmanager.service.Consequence;
+import io.sluice.tenantmanager.service.Forecast;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.function.Function;
@@ -80,7 +82,8 @@ final class ChangeResponder {
         });
     }
 
-    private static void preview(Request request, ControlResult result) {
+    private static void preview(Request request, Forecast forecast) {
+        ControlResult result = forecast.result();
         if (result instanceof Refused refused) {
             request.refuse(Problem.of(refused));
         } else if (result instanceof Done done) {
@@ -89,7 +92,15 @@ final class ChangeResponder {
                     new JsonObject()
                             .put("dryRun", true)
                             .put("created", done.created())
-                            .put("changes", Views.changes(done.changes())));
+                            .put("changes", Views.changes(done.changes()))
+                            .put(
+                                    "consequences",
+                                    Views.array(
+                                            forecast.consequences(),
+                                            each -> new JsonObject()
+                                                    .put("what", each.what())
+                                                    .put("drops", each.drops())))
+                            .put("needsForce", forecast.consequences().stream().anyMatch(Consequence::drops)));
         }
     }
 

@@ -47,7 +47,8 @@ final class NodeHandlers {
     void addShard(Request request) {
         int shard = request.body().getInteger("shard");
         ClusterMap map = state.cluster();
-        String obstacle = map.isFormed() && shard == map.replicas().size() ? obstacleToShard(map) : "";
+        String obstacle =
+                map.isFormed() && shard == map.replicas().size() ? obstacleToShard(map, map.nextHolders()) : "";
         if (obstacle.isEmpty()) {
             changes.run(request, new NodeCommand.AddShard(shard), done -> view());
         } else {
@@ -56,8 +57,7 @@ final class NodeHandlers {
     }
 
     /** Why the nodes cannot take one more shard now, or empty. */
-    private String obstacleToShard(ClusterMap map) {
-        List<String> holders = map.nextHolders();
+    String obstacleToShard(ClusterMap map, List<String> holders) {
         if (holders.stream().filter(alive()::contains).count() <= holders.size() / 2) {
             return "the shard would be held by " + holders + ", of which no majority answers: start those nodes first";
         }

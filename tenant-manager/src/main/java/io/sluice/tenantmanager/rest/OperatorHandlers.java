@@ -1,13 +1,17 @@
 package io.sluice.tenantmanager.rest;
 
+import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.control.ControlCommand;
 import io.sluice.tenantmanager.control.ControlState;
+import io.sluice.tenantmanager.control.PlacementTask;
+import io.sluice.tenantmanager.control.Placements;
 import io.sluice.tenantmanager.control.Plan;
 import io.sluice.tenantmanager.control.ShardTask;
 import io.sluice.tenantmanager.directory.KeyMaterial;
 import io.sluice.tenantmanager.spi.ClusterView;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.Map;
 
 /** Plans, the cluster, the audit log, and what is still on its way to the data shards. */
 final class OperatorHandlers {
@@ -49,6 +53,16 @@ final class OperatorHandlers {
         int limit = request.intParameter("limit", 100);
         JsonArray items = new JsonArray();
         int count = 0;
+        for (Map.Entry<String, PlacementTask> each : state.placements().tasks().entrySet()) {
+            if ((tenant == null || each.getKey().equals(tenant)) && count++ < limit) {
+                PlacementTask task = each.getValue();
+                items.add(new JsonObject()
+                        .put("tenant", each.getKey())
+                        .put("what", task.describe())
+                        .put("shard", task.nextShard())
+                        .put("since", Views.time(task.sinceMs())));
+            }
+        }
         for (ShardTask task : state.tasks().values()) {
             if (tenant == null || task.tenant().equals(tenant)) {
                 count++;
@@ -83,7 +97,14 @@ final class OperatorHandlers {
 
     private JsonObject shardWithLoad(ClusterView.Shard shard) {
         ClusterView.Load load = cluster.load(shard.leader());
-        return shard(shard).put("busy", load == null ? null : load.busy().get(shard.name()));
+        JsonObject view = shard(shard);
+        for (int number = 0; number < state.cluster().replicas().size(); number++) {
+            if (ClusterMap.log(number).equals(shard.name())) {
+                Placements.Assignment use = state.placements().of(number);
+                view.put("role", use.role().label()).put("tenant", use.tenant());
+            }
+        }
+        return view.put("busy", load == null ? null : load.busy().get(shard.name()));
     }
 
     static JsonObject node(ClusterView.Node node) {

@@ -94,7 +94,9 @@ final class QueueList {
     }
 
     private static JsonObject row(Place place, Map<Long, Report> figures) {
-        JsonObject row = new JsonObject().put("queue", place.address());
+        JsonObject row = new JsonObject()
+                .put("queue", place.address())
+                .put("form", place.queue().form().label());
         Report stats = figures.get(place.queue().id());
         if (stats == null) {
             return row.put("status", place.queue().ready() ? "unavailable" : "pending");

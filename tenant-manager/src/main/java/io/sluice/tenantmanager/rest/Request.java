@@ -18,7 +18,7 @@ record Request(RoutingContext ctx) {
     }
 
     Requester requester() {
-        return new Requester(caller().tenant(), remoteAddress());
+        return new Requester(caller().tenant(), remoteAddress(), isTrue("force"));
     }
 
     /** A path parameter; the schema made sure of it. */

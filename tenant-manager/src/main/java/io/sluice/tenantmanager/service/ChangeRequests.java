@@ -6,14 +6,16 @@ import io.sluice.tenantmanager.control.ControlResult.Done;
 import io.sluice.tenantmanager.control.ControlResult.Reason;
 import io.sluice.tenantmanager.control.ControlResult.Refused;
 import io.sluice.tenantmanager.control.GroupRecord;
+import io.sluice.tenantmanager.control.PlacementCommand;
 import io.sluice.tenantmanager.control.QueueRecord;
 import io.sluice.tenantmanager.control.TenantRecord;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * Changes that the operator or a tenant's key asks for, over whatever protocol: checked, logged, and waited for until
@@ -26,25 +28,30 @@ public final class ChangeRequests {
     private final ControlService control;
     private final DataShards shards;
     private final DeclaredFilters filters;
+    private final Consequences consequences;
 
     public ChangeRequests(ControlService control, DataShards shards) {
         this.control = control;
         this.shards = shards;
         this.filters = new DeclaredFilters(control, shards);
+        this.consequences = new Consequences(control, shards);
     }
 
     /** @param inForce whether all data shards have confirmed it, and the other nodes know it */
     public record Outcome(ControlResult result, boolean inForce) {}
 
     /** What the command would do now; changes nothing. */
-    public Future<ControlResult> preview(ControlCommand command, Requester requester) {
-        return unlessRefused(command, requester, () -> Future.succeededFuture(control.preview(command)));
+    public Future<Forecast> preview(ControlCommand command, Requester requester) {
+        return refusal(command, requester)
+                .compose(refused -> refused.isPresent()
+                        ? Future.succeededFuture(new Forecast(refused.get(), List.of()))
+                        : consequences.forecast(command, requester));
     }
 
     /** Fails as {@link ControlService#propose} does. @param waitMs longest wait for data shards */
     public Future<Outcome> perform(ControlCommand command, Requester requester, long waitMs) {
         return propose(command, requester).compose(result -> {
-            if (!(result instanceof Done done)) {
+            if (!(result instanceof Done done) || isPlacing(command)) {
                 return Future.succeededFuture(new Outcome(result, false));
             }
             Future<Boolean> settled =
@@ -54,18 +61,24 @@ public final class ChangeRequests {
         });
     }
 
-    private Future<ControlResult> propose(ControlCommand command, Requester requester) {
-        return unlessRefused(command, requester, () -> control.propose(command, requester.who(), requester.from()));
+    /** A placement moves many groups, so no request waits for its end. */
+    private boolean isPlacing(ControlCommand command) {
+        return command instanceof PlacementCommand.PlaceTenant place
+                && control.state().placements().tasks().containsKey(place.tenant());
     }
 
-    private Future<ControlResult> unlessRefused(
-            ControlCommand command, Requester requester, Supplier<Future<ControlResult>> then) {
+    private Future<ControlResult> propose(ControlCommand command, Requester requester) {
+        return refusal(command, requester)
+                .compose(refused ->
+                        refused.isPresent() ? Future.succeededFuture(refused) : consequences.check(command, requester))
+                .compose(refused -> refused.isPresent()
+                        ? Future.succeededFuture(refused.get())
+                        : control.propose(command, requester.who(), requester.from()));
+    }
+
+    private Future<Optional<Refused>> refusal(ControlCommand command, Requester requester) {
         Refused refused = requester.refuse(command);
-        if (refused != null) {
-            return Future.succeededFuture(refused);
-        }
-        return filters.check(command, requester)
-                .compose(conflict -> conflict.isPresent() ? Future.succeededFuture(conflict.get()) : then.get());
+        return refused != null ? Future.succeededFuture(Optional.of(refused)) : filters.check(command, requester);
     }
 
     /** Drops the messages of a queue. @param anew see {@link DataShards#purgeQueue} */

@@ -15,8 +15,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param key null for the operator, who may do everything
  * @param from remote address
+ * @param force whether a change of form may drop messages
  */
-public record Requester(@Nullable Principal key, String from) {
+public record Requester(@Nullable Principal key, String from, boolean force) {
+
+    public Requester(@Nullable Principal key, String from) {
+        this(key, from, false);
+    }
     /** As the audit log names it. */
     public String who() {
         return key == null ? "admin" : AuditRecord.KEY + key.keyName();

@@ -1,0 +1,20 @@
+package io.sluice.cli;
+
+import picocli.CommandLine.Option;
+
+/** The options of commands that can change the form of a queue. */
+final class ChangeOptions {
+
+    static final String DRY_RUN = "tell what would change, change nothing";
+
+    @Option(names = "--dry-run", description = DRY_RUN)
+    private boolean dryRun;
+
+    @Option(names = "--force", description = "change the form of a queue even if that drops messages")
+    private boolean force;
+
+    /** Names force only if it is set, since older nodes refuse it. */
+    String query() {
+        return "?dryRun=" + dryRun + (force ? "&force=true" : "");
+    }
+}

@@ -1,0 +1,149 @@
+package io.sluice.tenantmanager.service;
+
+import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.KeyFilter;
+import io.sluice.protocol.OverflowPolicy;
+import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.queuegroups.api.QueueDetails;
+import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.api.SubscriptionStats;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Works out what a change of form does to one queue, from its present figures. Pure; use it once. */
+final class FormConsequences {
+
+    /** Only so many subscriptions are named. */
+    private static final int MOST_NAMED = 5;
+
+    private final String address;
+    private final QueueOptions before;
+    private final QueueOptions after;
+    private final QueueStats stats;
+    private final long held;
+    private final List<SubscriptionStats> subscriptions;
+    private final List<Consequence> found = new ArrayList<>();
+
+    /** @param subscriptions the named ones; if some are missing, the result errs towards a loss */
+    FormConsequences(
+            String address,
+            QueueOptions before,
+            QueueOptions after,
+            QueueDetails details,
+            List<SubscriptionStats> subscriptions) {
+        this.address = address;
+        this.before = before;
+        this.after = after;
+        this.stats = details.stats();
+        this.subscriptions = subscriptions;
+        Map<String, Long> figures = details.figures();
+        this.held = switch (before.get(QueueOption.FORM)) {
+            case STREAM -> figures.getOrDefault("nextOffset", 0L) - figures.getOrDefault("firstOffset", 0L);
+            case STATE -> stats.ready();
+            case WORK, TOPIC -> stats.ready() + stats.delayed() + stats.unacked();
+        };
+    }
+
+    List<Consequence> list() {
+        GroupForm from = before.get(QueueOption.FORM);
+        GroupForm to = after.get(QueueOption.FORM);
+        boolean inPlace = from != GroupForm.STATE && to != GroupForm.STATE;
+        add(
+                false,
+                "changes from " + from + " to " + to + " with " + several(held, "message") + " and "
+                        + several(stats.consumers(), "consumer"));
+        if (!inPlace) {
+            add(false, "consumers subscribe again, and may get a message a second time");
+        }
+        if (from == GroupForm.WORK) {
+            add(false, "consumers that name no subscription share the durable subscription '" + standard() + "'");
+        }
+        if (to == GroupForm.WORK) {
+            deletedSubscriptions();
+        }
+        if (to == GroupForm.STATE) {
+            // Also if it is empty at this moment: its producers may fill it before the change arrives.
+            add(stats.accepted() > 0, "messages without a key, and all but the newest of each key, are dropped");
+            add(false, "publishes without a key are rejected, and subscriptions with a selector are deleted");
+        } else if (from == GroupForm.STREAM) {
+            releasedHistory(to);
+        } else if (from == GroupForm.STATE && to == GroupForm.TOPIC) {
+            unroutedValues();
+        }
+        bounds(to);
+        return found;
+    }
+
+    private void deletedSubscriptions() {
+        List<SubscriptionStats> others = subscriptions.stream()
+                .filter(each -> !each.name().equals(standard()))
+                .toList();
+        if (others.size() == subscriptions.size() && !others.isEmpty()) {
+            add(false, "found no subscription '" + standard() + "' to keep: check defaultSubscription");
+        }
+        others.stream()
+                .limit(MOST_NAMED)
+                .forEach(each -> add(
+                        true,
+                        "subscription '" + each.name() + "' is deleted with "
+                                + several(each.lag() + each.unacked(), "message")));
+        if (others.size() > MOST_NAMED) {
+            add(true, "further subscriptions are deleted, at least " + (others.size() - MOST_NAMED));
+        }
+        long unnamed = stats.consumers()
+                - subscriptions.stream().mapToLong(SubscriptionStats::consumers).sum();
+        if (unnamed > 0) {
+            add(true, "the private subscriptions of " + several(unnamed, "consumer") + " are deleted");
+        }
+    }
+
+    private void releasedHistory(GroupForm to) {
+        long kept = subscriptions.stream()
+                .filter(each -> to != GroupForm.WORK || each.name().equals(standard()))
+                .mapToLong(each -> each.lag() + each.unacked())
+                .max()
+                .orElse(0);
+        if (held > kept) {
+            add(true, "its history of about " + several(held - kept, "message") + " is dropped");
+        }
+    }
+
+    private void unroutedValues() {
+        boolean taken = subscriptions.stream()
+                .anyMatch(each -> each.durable() && each.filter().equals(KeyFilter.ALL));
+        if (held > 0 && !taken) {
+            add(true, "values that no durable subscription matches are dropped");
+        }
+    }
+
+    private void bounds(GroupForm to) {
+        if (after.get(QueueOption.OVERFLOW) == OverflowPolicy.DROP_OLDEST) {
+            exceeds(QueueOption.MAX_MESSAGES, held);
+            exceeds(QueueOption.MAX_BYTES, stats.bytes());
+            if (before.get(QueueOption.OVERFLOW) != OverflowPolicy.DROP_OLDEST) {
+                add(false, "once it is full, it drops its oldest messages, also unread ones");
+            }
+        }
+        exceeds(to == GroupForm.STREAM ? QueueOption.MAX_AGE_MS : QueueOption.TTL_MS, stats.oldestAgeMs());
+    }
+
+    private void exceeds(QueueOption<Long> bound, long now) {
+        if (after.get(bound) > 0 && now > after.get(bound)) {
+            add(true, "its oldest messages are dropped, since " + now + " is over " + bound + "=" + after.get(bound));
+        }
+    }
+
+    private String standard() {
+        return after.get(QueueOption.DEFAULT_SUBSCRIPTION);
+    }
+
+    private void add(boolean drops, String what) {
+        found.add(new Consequence(address + ": " + what, drops));
+    }
+
+    static String several(long count, String noun) {
+        return count + " " + noun + (count == 1 ? "" : "s");
+    }
+}
