@@ -48,7 +48,8 @@ final class QueueCommand extends CommandGroup {
                             paramLabel = "NAME=TEXT",
                             description = "a text of your own that is kept with the queue; NAME=none removes it")
                     @Nullable
-                    Map<String, String> labels) {
+                    Map<String, String> labels,
+            @Mixin ChangeOptions change) {
         ObjectNode body = KeyValues.toJson(options == null ? new LinkedHashMap<>() : options);
         if (subscriptions != null) {
             subscriptions.forEach(body.putObject("subscriptions")::put);
@@ -57,7 +58,7 @@ final class QueueCommand extends CommandGroup {
             ObjectNode all = body.putObject("labels");
             labels.forEach((name, text) -> all.put(name, text.equals("none") ? null : text));
         }
-        admin.printer().print(admin.api().put(path(admin.queue(queue)), body));
+        admin.printer().print(admin.api().put(path(admin.queue(queue)) + change.query(), body));
     }
 
     /** Columns of numbers. */
@@ -118,7 +119,8 @@ final class QueueCommand extends CommandGroup {
                                 TableColumn.of("FAILING", "failing"),
                                 TableColumn.of("DEAD", "deadLettered"),
                                 TableColumn.of("BYTES", "bytes"),
-                                TableColumn.of("STATUS", "status")));
+                                TableColumn.of("STATUS", "status"),
+                                TableColumn.of("FORM", "form")));
     }
 
     @Command(
