@@ -116,7 +116,7 @@ class StreamsIT {
                 node.local()
                         .admin(
                                 "PATCH",
-                                TestNode.path("forms", QUEUE),
+                                TestNode.path("forms", QUEUE) + "?force=true",
                                 JsonObject.of("form", form).encode());
                 assertThat(receipt.ack().get()).as(form).isTrue();
             }

@@ -257,7 +257,7 @@ final class Admin {
                 .orElse(-1);
     }
 
-    /** Sets a limit that throttles no client, and creates a queue. */
+    /** Sets a limit that throttles no client, creates a queue, and turns the topic into a stream or back. */
     void change(String tenant, int number) throws IOException {
         JsonObject limits = new JsonObject().put("publish.messagesPerSecond", 1_000_000 + number);
         call(
@@ -265,10 +265,28 @@ final class Admin {
                 "/v1/tenants/" + tenant,
                 new JsonObject().put("limits", limits).encode());
         call("PUT", "/v1/tenants/" + tenant + "/groups/" + PLAIN + "/queues/made-" + number % 50, "{}");
+        reform(tenant, isStream(tenant) ? "topic" : "stream");
+    }
+
+    private boolean isStream(String tenant) throws IOException {
+        return call("GET", path(tenant, TOPIC) + "/queues/" + QUEUE, "")
+                .getString("form")
+                .equals("stream");
+    }
+
+    private void reform(String tenant, String form) throws IOException {
+        call(
+                "PATCH",
+                path(tenant, TOPIC) + "/queues/" + QUEUE + "?force=true",
+                JsonObject.of("form", form).encode());
     }
 
     /** Messages that the queues of a tenant hold, checked out or not. */
     long held(String tenant) throws IOException {
+        if (isStream(tenant)) {
+            // As a topic it releases what was acked.
+            reform(tenant, "topic");
+        }
         long held = 0;
         for (String address : List.of(
                 PLAIN + "/queues/" + QUEUE,
