@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets threads of the message path get a core before the background work of their node (docs/adr/0067). It needs no
+ * Lets threads of the message path get a core before the background work of their node (docs/adr/0066). It needs no
  * privileges, and the node's share of the machine stays the same. A new thread inherits from the one that starts it.
  */
 final class ThreadPriorities {

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Vert.x reports a connection only after its TLS handshake, and an HTTP connection at its first request. That is too
  * late to count connections that never get there. A connection that is reset closes without an error, see
- * {@link BrokenConnections}. Its event loops are {@link FairEventLoop}s.
+ * {@link BrokenConnections}.
  */
 public final class ClientTransport implements Transport {
     private static final Logger LOG = LoggerFactory.getLogger(ClientTransport.class);

@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.InternetProtocolFamily;
@@ -31,7 +32,7 @@ final class ObservedTransport implements Transport {
 
     @Override
     public EventLoopGroup eventLoopGroup(int type, int count, ThreadFactory threads, int ioRatio) {
-        return loops(count, threads);
+        return actual.eventLoopGroup(type, count, threads, ioRatio);
     }
 
     @Override
@@ -42,10 +43,6 @@ final class ObservedTransport implements Transport {
     @Override
     public ChannelFactory<? extends ServerChannel> serverChannelFactory(boolean domainSocket) {
         return with(BrokenConnections::ignoreAccepted, actual.serverChannelFactory(domainSocket));
-    }
-
-    private EventLoopGroup loops(int count, ThreadFactory threads) {
-        return FairEventLoop.group(count, threads, actual.ioHandlerFactory());
     }
 
     private static <C extends Channel> ChannelFactory<C> with(Consumer<Channel> first, ChannelFactory<C> factory) {
@@ -61,7 +58,7 @@ final class ObservedTransport implements Transport {
         Context listener = Vertx.currentContext();
         NewClients clients = listener == null ? null : listener.get(NewClients.class);
         if (clients != null) {
-            clients.observe(server, threads -> loops(1, threads), epoll);
+            clients.observe(server, threads -> new MultiThreadIoEventLoopGroup(1, threads, ioHandlerFactory()), epoll);
         }
         actual.configure(config, domainSocket, server);
     }

@@ -84,14 +84,10 @@ final class PeerOrder implements AutoCloseable {
         }
     }
 
-    private static @Nullable Node replica(AppendEntriesRequest request) {
-        return replica(request.getGroupId(), request.getPeerId());
-    }
-
     /** Null unless it is open on this node. */
-    static @Nullable Node replica(String group, String peer) {
+    private static @Nullable Node replica(AppendEntriesRequest request) {
         PeerId id = new PeerId();
-        return id.parse(peer) ? NodeManager.getInstance().get(group, id) : null;
+        return id.parse(request.getPeerId()) ? NodeManager.getInstance().get(request.getGroupId(), id) : null;
     }
 
     private static ExecutorService thread() {

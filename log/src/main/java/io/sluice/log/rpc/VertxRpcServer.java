@@ -9,7 +9,6 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
-import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.ConnectionClosedEventListener;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
@@ -209,8 +208,6 @@ public final class VertxRpcServer implements RpcServer {
         Executor own = processor.executor() == null ? fallback : processor.executor();
         if (message instanceof AppendEntriesRequest append) {
             order.run(append, own, serve, () -> context.sendResponse(busy()));
-        } else if (message instanceof RequestVoteRequest vote) {
-            own.execute(() -> PreVotes.serve(vote, own, serve));
         } else if (message instanceof InstallSnapshotRequest) {
             installs.execute(serve);
         } else {

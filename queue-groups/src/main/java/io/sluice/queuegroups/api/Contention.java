@@ -81,12 +81,6 @@ public final class Contention {
         return level() >= 1;
     }
 
-    /** Whether it is high, and a light tenant other than this one would notice. */
-    public boolean delaysOthersThan(long tenantId) {
-        Seen other = light.tenantId == tenantId ? lightBefore : light;
-        return nowNs() - other.atNs < RECENT_NS && isHigh();
-    }
-
     /** A turn of an event loop, or the work for a log entry, took so long. */
     public void stepTook(long durationNs) {
         if (durationNs >= SLOW_STEP_NS) {

@@ -1,16 +1,11 @@
 package io.sluice.queuegroups.shard.dispatch;
 
-import io.sluice.queuegroups.api.Contention;
 import it.unimi.dsi.fastutil.objects.ObjectLinkedOpenHashSet;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
  * Bounds the bodies that are on their way to one gateway loop for one tenant. The event bus has no back-pressure: they
  * would pile up in memory, ahead of the confirms and deliveries of other tenants.
- *
- * <p>The event loops of the shard and of the gateway may each handle a whole window in one turn. So it is smaller under
- * {@link Contention}.
  *
  * <p><em>Invariants:</em> a full window has asked for a receipt, or waits for a read; both end, so it opens again.
  * <em>Confined to:</em> one event loop.
@@ -18,8 +13,6 @@ import java.util.function.Consumer;
 final class DeliveryWindow {
     /** The last delivery may exceed it, and so may one of each group for an entry that was being read. */
     static final int BYTES = 1 << 20;
-
-    static final int CONTENDED_BYTES = 128 << 10;
 
     /** Entries that are read from disk at a time. */
     static final int MOST_READS = 4;
@@ -29,28 +22,21 @@ final class DeliveryWindow {
     /** What a delivery costs beside its messages. */
     private static final int DELIVERY_BYTES = 128;
 
-    private final BooleanSupplier contended;
     private final Consumer<Runnable> receipts;
     private final ObjectLinkedOpenHashSet<Runnable> awaitRoom = new ObjectLinkedOpenHashSet<>(0);
     private final ObjectLinkedOpenHashSet<Runnable> awaitRead = new ObjectLinkedOpenHashSet<>(0);
-    /** Changes only with a delivery, which asks for a receipt if the window is then full. */
-    private int sizeBytes = BYTES;
 
     private long untakenBytes;
     private long unaskedBytes;
     private int readCount;
 
-    /**
-     * @param contended whether other tenants wait for the node's cores
-     * @param receipts runs a task when the gateway has taken all that was sent so far, or does not answer
-     */
-    DeliveryWindow(BooleanSupplier contended, Consumer<Runnable> receipts) {
-        this.contended = contended;
+    /** @param receipts runs a task when the gateway has taken all that was sent so far, or does not answer */
+    DeliveryWindow(Consumer<Runnable> receipts) {
         this.receipts = receipts;
     }
 
     boolean maySend() {
-        return untakenBytes < sizeBytes;
+        return untakenBytes < BYTES;
     }
 
     boolean mayRead() {
@@ -63,10 +49,9 @@ final class DeliveryWindow {
     }
 
     void sent(int bodyBytes) {
-        sizeBytes = contended.getAsBoolean() ? CONTENDED_BYTES : BYTES;
         untakenBytes += DELIVERY_BYTES + bodyBytes;
         unaskedBytes += DELIVERY_BYTES + bodyBytes;
-        if (unaskedBytes >= sizeBytes / RECEIPTS_PER_WINDOW) {
+        if (unaskedBytes >= BYTES / RECEIPTS_PER_WINDOW) {
             long askedBytes = unaskedBytes;
             unaskedBytes = 0;
             receipts.accept(() -> {

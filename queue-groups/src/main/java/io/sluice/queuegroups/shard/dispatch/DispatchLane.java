@@ -58,8 +58,7 @@ public final class DispatchLane {
         }
         return windows.computeIfAbsent(
                 new WindowKey(origin, tenantId),
-                key -> new DeliveryWindow(
-                        () -> contention.delaysOthersThan(key.tenantId), taken -> outbox.whenTaken(key.origin, taken)));
+                key -> new DeliveryWindow(taken -> outbox.whenTaken(key.origin, taken)));
     }
 
     /** The verticle has mail and was not in the ring; {@code context} is its context, on this lane's loop. */

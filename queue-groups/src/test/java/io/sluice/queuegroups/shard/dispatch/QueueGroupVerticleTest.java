@@ -158,31 +158,6 @@ class QueueGroupVerticleTest {
     }
 
     @Test
-    void underContentionTheWindowIsSmaller() throws Exception {
-        contention.requested(99);
-        contention.stepTook(8 * Contention.SLOW_STEP_NS);
-        disk.messageBytes = DeliveryWindow.CONTENDED_BYTES / 20;
-        postToMany(40, consumer -> 9);
-        post(new ShardEvent.Confirmed(1, 1, 1));
-        assertThat(tags(2)).containsExactly(1L, 2L);
-        assertThat(next()).isInstanceOf(ShardEvent.Confirmed.class);
-        for (long tag = 3; tag <= 40; tag++) {
-            assertThat(takeNext().firstTag()).isEqualTo(tag);
-        }
-    }
-
-    @Test
-    void contentionThatNoOtherTenantNoticesLeavesTheWindowAsItIs() throws Exception {
-        contention.requested(group.tenantId());
-        contention.stepTook(8 * Contention.SLOW_STEP_NS);
-        disk.messageBytes = LARGE_BYTES;
-        postToMany(40, consumer -> 9);
-        post(new ShardEvent.Confirmed(1, 1, 1));
-        assertThat(tags(4)).containsExactly(1L, 2L, 3L, 4L);
-        assertThat(next()).isInstanceOf(ShardEvent.Confirmed.class);
-    }
-
-    @Test
     void bodiesAreNotReadForAGatewayThatTakesNothing() throws Exception {
         disk.messageBytes = LARGE_BYTES;
         disk.cold(LongStream.rangeClosed(1, 40).toArray());
