@@ -19,8 +19,7 @@ import random
 import secrets
 import time
 from collections import deque
-from collections.abc import Sequence
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from datetime import datetime
 from types import SimpleNamespace
 from urllib.parse import urlsplit, urlunsplit

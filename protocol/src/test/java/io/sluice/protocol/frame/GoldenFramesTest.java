@@ -38,6 +38,7 @@ class GoldenFramesTest {
             FrameEncoder.encode(frame, bytes);
             written.add(frame.type() + " " + ByteBufUtil.hexDump(bytes));
         }
+        written.add(transaction());
         List<String> unpinned =
                 written.stream().filter(line -> !golden.contains(line)).toList();
         assertThat(unpinned)
@@ -61,5 +62,15 @@ class GoldenFramesTest {
         return List.of(
                 new Deliver(1, 2, 1, 3, 4, 5, null, message, 6),
                 new Received(1, List.of(new Received.Item(new byte[] {2}, 3, 4, 5, null, message, 6))));
+    }
+
+    private static String transaction() {
+        List<TagSettlement> settlements =
+                List.of(TagSettlement.ack(3, 4, 5), new TagSettlement(6, Nack.Outcome.REQUEUE, -1, 7, 8));
+        ByteBuf bytes = Unpooled.buffer();
+        FrameEncoder.encode(
+                new Publish(1, Publish.TRANSACTION, 2, List.of(), List.of(), ByteBuffer.allocate(0), settlements),
+                bytes);
+        return FrameType.PUBLISH + " " + ByteBufUtil.hexDump(bytes);
     }
 }

@@ -8,6 +8,9 @@ import io.sluice.protocol.StartPosition;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.DeleteGroupCommand;
+import io.sluice.queuegroups.api.command.ForwardCommand;
+import io.sluice.queuegroups.api.command.ForwardedCommand;
+import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.api.command.RestoreCountersCommand;
 import io.sluice.queuegroups.api.command.RestoreMessagesCommand;
@@ -15,6 +18,7 @@ import io.sluice.queuegroups.api.command.RestoreProducerCommand;
 import io.sluice.queuegroups.api.command.SeekCommand;
 import io.sluice.queuegroups.api.command.SortLanesCommand;
 import io.sluice.queuegroups.api.command.StateHashCommand;
+import io.sluice.queuegroups.api.command.TransactionParts;
 import io.sluice.queuegroups.machine.context.MachineLimits;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -93,6 +97,7 @@ record RecordedLogs(Map<String, String> fields, List<List<Step>> logs) {
         long controlIndex =
                 Harness.only(h.tick(1), Effect.LanesWanted.class).get(0).controlIndex();
         h.apply(new SortLanesCommand(RESTORED, controlIndex, 1, List.of(7)).forGroup(Harness.TENANT, Harness.GROUP));
+        transactAndForward(h);
         h.apply(
                 new StateHashCommand(StateHashCommand.FORM, 0, 0).forShard(),
                 new DeleteGroupCommand(h.nextControlIndex()).forGroup(Harness.TENANT, Harness.GROUP));
@@ -206,5 +211,24 @@ record RecordedLogs(Map<String, String> fields, List<List<Step>> logs) {
 
     private static ByteBuffer bytes(DataInputStream in) throws IOException {
         return ByteBuffer.wrap(in.readNBytes(in.readInt()));
+    }
+
+    /** Leaves one message in an outbox. */
+    private static void transactAndForward(Harness h) {
+        ByteBuffer two = Messages.encode(Harness.plain(1, 2));
+        List<PublishCommand.Section> sections = List.of(new PublishCommand.Section(900, 2, two.remaining(), 0));
+        h.apply(new PublishCommand(
+                        h.openProducer(90),
+                        1,
+                        true,
+                        sections,
+                        List.of(),
+                        two,
+                        new TransactionParts(List.of(9L), List.of()))
+                .from(Harness.TENANT, Harness.GROUP, Harness.ORIGIN, 90));
+        long position = h.machine.outbox(h.machine.outboxes().get(0), 1).firstPosition();
+        h.apply(
+                new ForwardedCommand(900, position + 1).forGroup(Harness.TENANT, Harness.GROUP),
+                new ForwardCommand(RESTORED, 9, 5, 2, two).forGroup(Harness.TENANT, Harness.GROUP));
     }
 }

@@ -24,6 +24,7 @@ import picocli.CommandLine.Spec;
             ConsoleBench.class,
             SqsBench.class,
             WorkBench.class,
+            TransactionBench.class,
             FormsBench.class,
             RoundTripBench.class,
             LimitsBench.class,

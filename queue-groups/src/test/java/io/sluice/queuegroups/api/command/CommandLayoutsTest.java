@@ -98,6 +98,13 @@ class CommandLayoutsTest {
         Stream.Builder<Payload> samples = Stream.builder();
         samples.add(new SortLanesCommand(1, 2, 3, List.of(4, -5)));
         samples.add(new SeekCommand(1, "audit", StartPosition.offset(2)));
+        var parts = new TransactionParts(
+                List.of(4L), List.of(new TransactionParts.Pushed(5, 6, 7, new Settlement(Outcome.ACK, 0, 8, 9))));
+        samples.add(new PublishCommand(
+                1, 2, true, List.of(new PublishCommand.Section(3, 1, 9, 0)), List.of(), bytes(9), parts));
+        samples.add(new ForwardCommand(1, 2, 3, 4, bytes(5)));
+        samples.add(new ForwardedCommand(1, 2));
+        samples.add(new RelocateCommand(1, List.of(new MessageRange(2, 3, 4)), bytes(5), List.of(6L)));
         return samples.build();
     }
 
