@@ -187,6 +187,20 @@ class ConsoleIT {
     }
 
     @Test
+    void aChangeOfFormShowsWhatItDropsBeforeItIsForced(LocalCluster cluster, Tenant shop) throws Exception {
+        shop.createQueue("orders/news", "{\"form\": \"topic\", \"subscriptions\": {\"audit\": \"#\"}}");
+        signInAsOperator(cluster.node(0));
+        browser.go("tenant/" + shop.name() + "/queues/orders/news");
+        browser.click("Form: topic");
+        browser.type("defaultSubscription", "main");
+        browser.click("Change form…");
+        browser.sees("subscription 'audit' is deleted");
+        browser.press("orders/news");
+        browser.agree();
+        browser.sees("Form: work");
+    }
+
+    @Test
     void aKeyForClientsThatSignIsMadeAndRevokedWithTheOneThatMadeIt(LocalCluster cluster, Tenant shop)
             throws Exception {
         LocalNode node = cluster.node(0);
@@ -361,6 +375,11 @@ class ConsoleIT {
             browser.sees("Move hats/orders to shard 1?");
             browser.agree();
             browser.sees("to shard 0");
+
+            browser.click("Dedicate a shard…");
+            browser.sees("general → dedicated to hats");
+            browser.agree();
+            browser.sees("dedicated shard 0 on");
         }
 
         @Test
