@@ -106,7 +106,11 @@ class FrameCodecTest {
 
     @Test
     void skipsFieldsThatANewerPeerAddedAtTheEnd() {
-        for (Frame frame : new SampleFrames(11).all()) {
+        // A newer peer writes its fields behind all of ours, so it leaves none of them out.
+        List<Frame> frames = new ArrayList<>(new SampleFrames(11).all());
+        frames.removeIf(frame -> frame instanceof Receive || frame instanceof Unsubscribe);
+        frames.addAll(SampleFrames.withOptions());
+        for (Frame frame : frames) {
             ByteBuf bytes = encode(frame);
             bytes.writeBytes(new byte[] {1, 2, 3}).setInt(0, bytes.getInt(0) + 3);
             assertSame(decode(senderOf(frame), bytes).frames(), frame);

@@ -39,6 +39,11 @@ class GoldenFramesTest {
             written.add(frame.type() + " " + ByteBufUtil.hexDump(bytes));
         }
         written.add(transaction());
+        for (Frame frame : SampleFrames.withOptions()) {
+            ByteBuf bytes = Unpooled.buffer();
+            FrameEncoder.encode(frame, bytes);
+            written.add(frame.type() + " " + ByteBufUtil.hexDump(bytes));
+        }
         List<String> unpinned =
                 written.stream().filter(line -> !golden.contains(line)).toList();
         assertThat(unpinned)

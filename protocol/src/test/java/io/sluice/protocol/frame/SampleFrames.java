@@ -7,6 +7,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.QueueBounds;
+import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -133,8 +134,21 @@ final class SampleFrames {
         return Ranges.ofBounds(bounds);
     }
 
+    /** Frames about subscriptions, with the fields at their end that may be left out. */
+    static List<Frame> withOptions() {
+        SubscriptionSpec spec = new SubscriptionSpec("s", "a.#", false)
+                .withWhere("a = '\\'\nOR b")
+                .withStart(StartPosition.time(1_500))
+                .withExpireAfterMs(7);
+        return List.of(
+                new Subscribe(1, 2, 3, "g/q", spec.withExclusive(true)),
+                new Receive(1, 2, 3, 4, 5, "g/q", spec),
+                new Unsubscribe(1, true));
+    }
+
     private ErrorCode code() {
-        return ErrorCode.values()[random.nextInt(ErrorCode.values().length)];
+        // Those of format version 1: a further code must not change the pinned samples.
+        return ErrorCode.values()[random.nextInt(ErrorCode.CONFLICT.ordinal() + 1)];
     }
 
     private int u31() {
