@@ -106,6 +106,10 @@ public final class QueueOption<T> {
     public static final QueueOption<String> ORDER_BY =
             new QueueOption<>(V3, 24, "orderBy", String.class, "", Function.identity());
 
+    /** Selectors of the {@link #SUBSCRIPTIONS} that have one, by name. */
+    public static final QueueOption<TextMap> SELECTORS =
+            new QueueOption<>(V3, 26, "selectors", TextMap.class, TextMap.EMPTY, TextMap::parse);
+
     /** Every option, by ascending tag. */
     public static final List<QueueOption<?>> ALL = List.of(
             MAX_MESSAGES,
@@ -131,7 +135,8 @@ public final class QueueOption<T> {
             PAUSED,
             MAX_AGE_MS,
             DEFAULT_SUBSCRIPTION,
-            ORDER_BY);
+            ORDER_BY,
+            SELECTORS);
 
     private final int since;
     private final int tag;

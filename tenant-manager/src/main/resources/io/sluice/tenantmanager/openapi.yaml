@@ -1737,6 +1737,8 @@ components:
             type: string
             minLength: 1
             maxLength: 255
+        selectors:
+          $ref: "#/components/schemas/Selectors"
         dedupeHeader:
           $ref: "#/components/schemas/DedupeHeader"
         dedupeWindowMs:
@@ -1805,6 +1807,16 @@ components:
       type: integer
       minimum: 1
       maximum: 604800000
+    Selectors:
+      description: >-
+        Of a topic or stream: the selector of each declared subscription that has one, by its name. An example is
+        `region = 'eu' AND total > 100`. The selector of a subscription cannot change.
+      type: object
+      maxProperties: 100
+      additionalProperties:
+        type: string
+        minLength: 1
+        maxLength: 4096
     DedupeScope:
       description: Whether a repeat is looked for in the whole queue, or only among messages with its key.
       type: string
@@ -1893,6 +1905,8 @@ components:
             type: string
             minLength: 1
             maxLength: 255
+        selectors:
+          $ref: "#/components/schemas/Selectors"
         dedupeHeader:
           $ref: "#/components/schemas/DedupeHeader"
         dedupeWindowMs:
@@ -2384,6 +2398,8 @@ components:
           type: object
           additionalProperties:
             type: string
+        selectors:
+          $ref: "#/components/schemas/Selectors"
         dedupeHeader:
           type: string
         dedupeWindowMs:
@@ -2877,6 +2893,9 @@ components:
         name:
           $ref: "#/components/schemas/Name"
         filter:
+          type: string
+        where:
+          description: Its selector, empty for none.
           type: string
         durable:
           type: boolean

@@ -50,11 +50,6 @@ final class MachinePurityTest {
     }
 
     @Test
-    void machineParsesNoXml() {
-        Ours.obey(noMachine().should().dependOnClassesThat().haveSimpleName("XmlMatcher"));
-    }
-
-    @Test
     void machineHasNoClock() {
         Ours.obey(noMachine()
                 .should()

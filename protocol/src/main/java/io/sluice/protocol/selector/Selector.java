@@ -24,6 +24,7 @@ public final class Selector {
     private final List<XpathTerm> paths;
     private final String encoded;
     private final int tokenCount;
+    private final boolean textEquality;
 
     /** A header or the key, read as a number or as a text. */
     public record Field(String name, boolean numeric) {}
@@ -41,6 +42,7 @@ public final class Selector {
         StringBuilder tree = new StringBuilder();
         conjuncts.forEach(term -> term.encode(tree));
         this.encoded = tree.toString();
+        this.textEquality = conditions.size() == 1 && equalities().stream().anyMatch(only -> !only.field.numeric);
     }
 
     /** @throws IllegalArgumentException that names the mistake, its place and the remedy */
@@ -78,7 +80,7 @@ public final class Selector {
         return text.isEmpty();
     }
 
-    /** Whether it has an XPATH, which {@link XmlMatcher} evaluates. */
+    /** Whether it has an XPATH, which only a shard's leader evaluates. */
     public boolean readsBody() {
         return !paths.isEmpty();
     }
@@ -102,6 +104,11 @@ public final class Selector {
         return found;
     }
 
+    /** Whether its only condition on headers is {@code field = 'text'}. */
+    public boolean isTextEquality() {
+        return textEquality;
+    }
+
     private static void addEquality(SelectorTerm field, SelectorTerm literal, List<Equality> found) {
         if (field.op() == SelectorTerm.Op.FIELD && literal.op() == SelectorTerm.Op.TEXT) {
             found.add(new Equality(new Field(field.bytes(), false), literal.bytes()));
@@ -114,7 +121,8 @@ public final class Selector {
         return conditions;
     }
 
-    List<XpathTerm> paths() {
+    /** Its XPATH conditions, which must all hold. */
+    public List<XpathTerm> paths() {
         return paths;
     }
 

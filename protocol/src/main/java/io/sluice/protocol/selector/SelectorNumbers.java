@@ -4,13 +4,13 @@ import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Numbers in selectors: exact while they are whole and fit a long, else finite doubles. Null stands for unknown. */
-final class SelectorNumbers {
-    static final int MAX_CHARS = 40;
+public final class SelectorNumbers {
+    public static final int MAX_CHARS = 40;
 
     private SelectorNumbers() {}
 
     /** Reads a decimal number with an optional sign, fraction and exponent. */
-    static @Nullable Number parse(String text) {
+    public static @Nullable Number parse(String text) {
         int start = afterSign(text, 0);
         if (text.length() > MAX_CHARS || start == text.length() || end(text, start) != text.length()) {
             return null;

@@ -7,8 +7,8 @@ import java.util.List;
  *
  * @param text a step's name or {@code *}, a literal, or a comparison's operator
  */
-record XpathTerm(Op op, String text, List<XpathTerm> operands) {
-    enum Op {
+public record XpathTerm(Op op, String text, List<XpathTerm> operands) {
+    public enum Op {
         OR,
         AND,
         NOT,
@@ -31,7 +31,7 @@ record XpathTerm(Op op, String text, List<XpathTerm> operands) {
         return new XpathTerm(op, text, List.of(operands));
     }
 
-    XpathTerm operand(int index) {
+    public XpathTerm operand(int index) {
         return operands.get(index);
     }
 

@@ -14,6 +14,7 @@ package io.sluice.queuegroups.api;
  * @param missed messages that were dropped before it got them, or expired while they waited for redelivery, since it
  *     exists
  * @param offset in a stream the lowest that it has not acked; else 0
+ * @param where its selector, empty for none
  */
 public record SubscriptionStats(
         String name,
@@ -26,7 +27,8 @@ public record SubscriptionStats(
         long oldestAgeMs,
         long unacked,
         long missed,
-        long offset) {
+        long offset,
+        String where) {
     /** Of a queue that is no stream. */
     public SubscriptionStats(
             String name,
@@ -39,18 +41,45 @@ public record SubscriptionStats(
             long oldestAgeMs,
             long unacked,
             long missed) {
-        this(name, filter, durable, paused, consumers, lag, lagBytes, oldestAgeMs, unacked, missed, 0);
+        this(name, filter, durable, paused, consumers, lag, lagBytes, oldestAgeMs, unacked, missed, 0, "");
     }
 
     /** The figures so much later, if nothing happened. */
     public SubscriptionStats after(long ms) {
         long ageMs = lag + unacked == 0 ? 0 : oldestAgeMs + ms;
         return new SubscriptionStats(
-                name, filter, durable, paused, consumers, lag, lagBytes, ageMs, unacked, missed, offset);
+                name, filter, durable, paused, consumers, lag, lagBytes, ageMs, unacked, missed, offset, where);
     }
 
     public SubscriptionStats at(long newOffset) {
         return new SubscriptionStats(
-                name, filter, durable, paused, consumers, lag, lagBytes, oldestAgeMs, unacked, missed, newOffset);
+                name,
+                filter,
+                durable,
+                paused,
+                consumers,
+                lag,
+                lagBytes,
+                oldestAgeMs,
+                unacked,
+                missed,
+                newOffset,
+                where);
+    }
+
+    public SubscriptionStats withWhere(String selector) {
+        return new SubscriptionStats(
+                name,
+                filter,
+                durable,
+                paused,
+                consumers,
+                lag,
+                lagBytes,
+                oldestAgeMs,
+                unacked,
+                missed,
+                offset,
+                selector);
     }
 }

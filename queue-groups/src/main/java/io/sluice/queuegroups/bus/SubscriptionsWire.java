@@ -9,12 +9,14 @@ import java.util.List;
 
 /**
  * Figures of subscriptions between nodes: {@code u8 version, u32 count}, then of each what the record has, in order; a
- * string has its length before it, as u16, and the booleans share a byte. The offsets of a stream follow the list.
+ * string has its length before it, as u16, and the booleans share a byte. A selector is there only if a bit of that
+ * byte says so. The offsets of a stream follow the list.
  */
 final class SubscriptionsWire implements LocalCodec.WireForm<SubscriptionList> {
     private static final byte VERSION = 1;
     private static final int DURABLE = 1;
     private static final int PAUSED = 2;
+    private static final int WHERE = 4;
     /** Of one subscription, without its strings. */
     private static final int NUMBERS_BYTES = 45;
 
@@ -24,10 +26,15 @@ final class SubscriptionsWire implements LocalCodec.WireForm<SubscriptionList> {
         for (SubscriptionStats stats : list.subscriptions()) {
             text(target, stats.name());
             text(target, stats.filter());
-            target.appendByte((byte) ((stats.durable() ? DURABLE : 0) | (stats.paused() ? PAUSED : 0)))
+            target.appendByte((byte) ((stats.durable() ? DURABLE : 0)
+                            | (stats.paused() ? PAUSED : 0)
+                            | (stats.where().isEmpty() ? 0 : WHERE)))
                     .appendInt(stats.consumers());
             target.appendLong(stats.lag()).appendLong(stats.lagBytes()).appendLong(stats.oldestAgeMs());
             target.appendLong(stats.unacked()).appendLong(stats.missed());
+            if (!stats.where().isEmpty()) {
+                text(target, stats.where());
+            }
         }
         if (list.subscriptions().stream().anyMatch(stats -> stats.offset() != 0)) {
             list.subscriptions().forEach(stats -> target.appendLong(stats.offset()));
@@ -47,6 +54,9 @@ final class SubscriptionsWire implements LocalCodec.WireForm<SubscriptionList> {
         for (int left = source.getInt(position + 1); left > 0; left--) {
             int filterAt = at + 2 + source.getUnsignedShort(at);
             int numbersAt = filterAt + 2 + source.getUnsignedShort(filterAt);
+            int whereAt = numbersAt + NUMBERS_BYTES;
+            int end =
+                    (source.getByte(numbersAt) & WHERE) == 0 ? whereAt : whereAt + 2 + source.getUnsignedShort(whereAt);
             subscriptions.add(new SubscriptionStats(
                     source.getString(at + 2, filterAt),
                     source.getString(filterAt + 2, numbersAt),
@@ -57,8 +67,10 @@ final class SubscriptionsWire implements LocalCodec.WireForm<SubscriptionList> {
                     source.getLong(numbersAt + 13),
                     source.getLong(numbersAt + 21),
                     source.getLong(numbersAt + 29),
-                    source.getLong(numbersAt + 37)));
-            at = numbersAt + NUMBERS_BYTES;
+                    source.getLong(numbersAt + 37),
+                    0,
+                    end == whereAt ? "" : source.getString(whereAt + 2, end)));
+            at = end;
         }
         for (int i = 0; i < subscriptions.size() && at + Long.BYTES <= source.length(); i++) {
             subscriptions.set(i, subscriptions.get(i).at(source.getLong(at)));

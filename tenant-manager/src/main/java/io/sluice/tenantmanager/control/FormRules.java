@@ -61,6 +61,7 @@ final class FormRules {
         }
         return to == GroupForm.WORK
                 ? options.with(QueueOption.SUBSCRIPTIONS, TextMap.EMPTY)
+                        .with(QueueOption.SELECTORS, TextMap.EMPTY)
                         .with(QueueOption.OVERFLOW, OverflowPolicy.REJECT)
                 : options;
     }

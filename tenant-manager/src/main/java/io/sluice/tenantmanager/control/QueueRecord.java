@@ -3,6 +3,7 @@ package io.sluice.tenantmanager.control;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.selector.Selector;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -33,6 +34,11 @@ public record QueueRecord(
     /** Their filters by name. */
     public SortedMap<String, String> declaredSubscriptions() {
         return options.get(QueueOption.SUBSCRIPTIONS).entries();
+    }
+
+    /** Of a declared subscription. */
+    public Selector selector(String subscription) {
+        return Selector.parse(options.get(QueueOption.SELECTORS).entries().getOrDefault(subscription, ""));
     }
 
     QueueRecord asReady() {

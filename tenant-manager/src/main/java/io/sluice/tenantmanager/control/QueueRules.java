@@ -88,6 +88,7 @@ final class QueueRules {
         refused = refused == null ? StateRules.check(options, name, field) : refused;
         refused = refused == null ? OrderRules.check(group, queue, before, field) : refused;
         refused = refused == null ? checkSubscriptions(queue, before, name, field) : refused;
+        refused = refused == null ? SelectorRules.check(queue, before, name, field) : refused;
         refused = refused == null ? checkDeadLetters(group, queue, field) : refused;
         if (refused != null) {
             return refused;

@@ -54,6 +54,7 @@ final class SubscriptionHandlers {
         JsonObject view = new JsonObject()
                 .put("name", subscription.name())
                 .put("filter", subscription.filter())
+                .put("where", subscription.where())
                 .put("durable", subscription.durable())
                 .put("paused", subscription.paused())
                 .put("consumers", subscription.consumers())

@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.service;
 
 import io.sluice.protocol.KeyFilter;
 import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.selector.Selector;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.tenantmanager.control.ControlCommand;
 import io.sluice.tenantmanager.control.ControlResult.Done;
@@ -53,7 +54,11 @@ final class DeclaredFilters {
                         .declaredSubscriptions()
                         .forEach((name, filter) -> {
                             if (!queue.declaredSubscriptions().containsKey(name)) {
-                                added.add(new Declared(group, queue, name, filter.isEmpty() ? KeyFilter.ALL : filter));
+                                added.add(new Declared(
+                                        group,
+                                        changed.getOrDefault(queue.name(), queue),
+                                        name,
+                                        filter.isEmpty() ? KeyFilter.ALL : filter));
                             }
                         });
             }
@@ -91,7 +96,9 @@ final class DeclaredFilters {
         }
 
         boolean differsFrom(SubscriptionStats found) {
-            return found.name().equals(name) && !found.filter().equals(filter);
+            return found.name().equals(name)
+                    && !(found.filter().equals(filter)
+                            && Selector.parse(found.where()).equals(queue.selector(name)));
         }
 
         Refused refusal(SubscriptionStats found) {
@@ -100,6 +107,9 @@ final class DeclaredFilters {
                     "subscriptions",
                     "subscription '" + name + "' of queue " + group.name() + "/" + queue.name()
                             + " exists with the filter '" + found.filter()
+                            + (found.where().isEmpty() && queue.selector(name).isAll()
+                                    ? ""
+                                    : "' and the selector '" + found.where())
                             + "', which cannot change: delete it first, or take another name");
         }
     }

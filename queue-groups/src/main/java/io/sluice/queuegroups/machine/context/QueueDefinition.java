@@ -8,6 +8,7 @@ import io.sluice.protocol.QueueBounds;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.selector.Selector;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.machine.state.StateReader;
@@ -68,6 +69,10 @@ public record QueueDefinition(
                 || options.get(QueueOption.REDELIVERY_DELAY_MS) < 0
                 || options.get(QueueOption.MAX_REDELIVERY_DELAY_MS) < 0
                 || maxDeliveries() < 1;
+        if (options.get(QueueOption.SELECTORS).entries().values().stream()
+                .anyMatch(where -> Selector.problem(where) != null)) {
+            throw new MalformedCommandException("a selector of queue " + queueId + " cannot be parsed");
+        }
         if (negative) {
             throw new MalformedCommandException("a bound of queue " + queueId + " is negative");
         }

@@ -2,8 +2,10 @@ package io.sluice.queuegroups.machine.group;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.queue.RoutingBudget;
 
 /** Gathers what became of a producer's sequences, in order, and tells it as few ranges. */
 final class Outcomes {
@@ -13,6 +15,7 @@ final class Outcomes {
     private final Producer producer;
     private long confirmFrom;
     private long next;
+    private long postponedCount;
     private int gatheredCount;
     private ErrorCode gatheredCode = ErrorCode.INTERNAL;
     private String gatheredMessage = "";
@@ -62,10 +65,38 @@ final class Outcomes {
         }
     }
 
+    /** Selectors have no steps for a transaction of so many sequences: never, or not in this entry. */
+    void overBudget(long count, RoutingBudget budget) {
+        if (budget.isZero()) {
+            postpone(count);
+        } else {
+            reject(
+                    count,
+                    ErrorCode.QUOTA_EXCEEDED,
+                    "nothing was stored: selectors need more than " + RoutingBudget.MOST_STEPS
+                            + " steps for these messages; send fewer at once");
+        }
+    }
+
+    /** The last sequences of the command are not used up, and must be sent again. */
+    void postpone(long count) {
+        postponedCount = count;
+    }
+
     void finish() {
         rejectGathered();
         flush();
         producer.used(next - 1, context.nowMs());
+        if (postponedCount > 0) {
+            context.emit(
+                    client,
+                    new ShardEvent.Rejected(
+                            client.sender(),
+                            next,
+                            next + postponedCount - 1,
+                            ErrorCode.UNAVAILABLE,
+                            PublishCommand.SEND_THE_REST));
+        }
     }
 
     private void flush() {

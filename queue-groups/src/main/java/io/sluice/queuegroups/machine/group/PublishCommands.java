@@ -19,6 +19,7 @@ import io.sluice.queuegroups.machine.queue.MessageScanner;
 import io.sluice.queuegroups.machine.queue.NewRun;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
+import io.sluice.queuegroups.machine.queue.RoutingBudget;
 import io.sluice.queuegroups.machine.queue.Unwanted;
 import io.sluice.queuegroups.machine.queue.WorkBacklog;
 import java.nio.ByteBuffer;
@@ -66,11 +67,16 @@ final class PublishCommands {
         repeat(client, producer, first, first + known - 1);
         if (first + known <= last) {
             Outcomes outcomes = new Outcomes(context, producers, client, producer, first + known);
-            if (publish.atomic() && context.shard().version() >= 2) {
+            RoutingBudget budget = new RoutingBudget(context, publish.atomic());
+            int postponed = select(parts, command.entry(), budget);
+            if (publish.atomic() && postponed > 0) {
+                outcomes.overBudget(last - first + 1 - known, budget);
+            } else if (publish.atomic() && context.shard().version() >= 2) {
                 transact(client, acks, parts, command, outcomes);
             } else if (!publish.atomic() || canDoAll(acks, parts, command.entry(), outcomes)) {
                 ack(client, acks);
                 take(parts, command, outcomes);
+                outcomes.postpone(postponed);
             }
             outcomes.finish();
         }
@@ -192,6 +198,28 @@ final class PublishCommands {
             }
         }
         return parts;
+    }
+
+    /** Evaluates selectors, and removes the messages at the end that the budget does not reach. Returns their number. */
+    private int select(List<Part> parts, ByteBuffer entry, RoutingBudget budget) {
+        int removed = 0;
+        for (int i = 0; i < parts.size() && removed == 0; i++) {
+            Queue queue = parts.get(i).queue();
+            List<NewRun> allowed = queue == null
+                    ? List.of()
+                    : budget.select(queues, queue, parts.get(i).newRuns(), entry);
+            if (budget.isExceeded()) {
+                List<Part> rest = parts.subList(i, parts.size());
+                int count = (int) NewRun.messages(allowed);
+                removed = rest.stream().mapToInt(Part::count).sum() - count;
+                rest.clear();
+                if (count > 0) {
+                    parts.add(new Part(queue, count, allowed));
+                }
+            }
+        }
+        budget.charge();
+        return removed;
     }
 
     /** Checks everything, summed over all parts, before anything changes. */

@@ -17,6 +17,7 @@ import io.sluice.queuegroups.machine.queue.MessageScanner;
 import io.sluice.queuegroups.machine.queue.NewRun;
 import io.sluice.queuegroups.machine.queue.Outboxes;
 import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.queue.RoutingBudget;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -88,7 +89,7 @@ public final class ShardTransaction {
     private void commit(MessageScanner scanner, Outcomes outcomes) {
         PulledAcks pulled = PulledAcks.of(publish.acks(), groups::get);
         PushedSettlements pushed = new PushedSettlements(command.origin(), parts.settlements(), groups);
-        if (!isHeld(pulled, pushed, outcomes) || !route(scanner, outcomes) || !fits(outcomes)) {
+        if (!isHeld(pulled, pushed, outcomes) || !route(scanner, outcomes) || !select(outcomes) || !fits(outcomes)) {
             return;
         }
         int acked = pulled.apply();
@@ -139,6 +140,16 @@ public final class ShardTransaction {
             }
         }
         return true;
+    }
+
+    private boolean select(Outcomes outcomes) {
+        RoutingBudget budget = new RoutingBudget(home.context(), true);
+        local.values().forEach(messages -> messages.select(budget));
+        budget.charge();
+        if (budget.isExceeded()) {
+            outcomes.overBudget(1, budget);
+        }
+        return !budget.isExceeded();
     }
 
     private boolean fits(Outcomes outcomes) {

@@ -48,6 +48,11 @@ public final class AtomicMessages {
                 .addAll(queues.deduplication().fresh(queue, newRuns, entry));
     }
 
+    /** Evaluates selectors, as far as the budget goes. */
+    public void select(RoutingBudget budget) {
+        all.forEach((queue, newRuns) -> budget.select(queues, queue, newRuns, entry));
+    }
+
     /** Ids that the tenant must remember for these messages. */
     public long newIdCount() {
         return fresh.entrySet().stream()

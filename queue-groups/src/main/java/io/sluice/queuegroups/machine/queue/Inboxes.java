@@ -2,6 +2,7 @@ package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.command.ForwardCommand;
+import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
@@ -20,13 +21,15 @@ public final class Inboxes {
 
     private static final int ANY_FLAGS = 0xFFFF;
 
+    private final GroupContext context;
     private final Queues queues;
     private final StateMap<Inbox> inboxes = new StateMap<>();
 
     /** @param nextPositions by the id of the sending group */
     private record Inbox(long queueId, TreeMap<Long, Long> nextPositions) {}
 
-    Inboxes(Queues queues) {
+    Inboxes(GroupContext context, Queues queues) {
+        this.context = context;
         this.queues = queues;
     }
 
@@ -65,7 +68,10 @@ public final class Inboxes {
     private int offer(Queue queue, List<NewRun> newRuns, ByteBuffer entry, ToIntFunction<List<NewRun>> taker) {
         queues.touch(queue);
         if (!queue.definition().isState()) {
-            return taker.applyAsInt(newRuns);
+            RoutingBudget budget = new RoutingBudget(context, false);
+            List<NewRun> allowed = budget.select(queues, queue, newRuns, entry);
+            budget.charge();
+            return allowed.isEmpty() ? 0 : taker.applyAsInt(allowed);
         }
         int count = 0;
         for (NewRun single : NewRun.singles(newRuns, entry)) {

@@ -79,6 +79,11 @@ public interface Queue {
         return null;
     }
 
+    /** Evaluates selectors ahead of {@link #offer}. @return the first of the messages, as far as the budget goes */
+    default List<NewRun> select(List<NewRun> newRuns, ByteBuffer entry, RoutingBudget budget) {
+        return newRuns;
+    }
+
     /** Takes the messages that fit, in order, up to the first that does not. @return how many it took */
     int offer(List<NewRun> newRuns, ByteBuffer entry);
 

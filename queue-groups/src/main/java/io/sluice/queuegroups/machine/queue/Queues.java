@@ -38,10 +38,11 @@ public final class Queues implements DeadLetters {
 
     private final Deduplication deduplication;
     private final Outboxes outboxes;
-    private final Inboxes inboxes = new Inboxes(this);
+    private final Inboxes inboxes;
 
     public Queues(GroupContext context) {
         this.context = context;
+        this.inboxes = new Inboxes(context, this);
         this.deduplication = new Deduplication(context);
         this.outboxes = new Outboxes(context);
     }

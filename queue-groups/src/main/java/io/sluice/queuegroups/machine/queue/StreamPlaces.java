@@ -21,7 +21,7 @@ final class StreamPlaces {
         }
         if (line == null || !line.retains()) {
             return "this subscription is filtered at publish, so it cannot start at or seek to '" + to
-                    + "': use one without a filter";
+                    + "': delete it and make it again";
         }
         return offset(line.ready, to) <= line.ready.end()
                 ? null

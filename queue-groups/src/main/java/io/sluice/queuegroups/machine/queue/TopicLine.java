@@ -1,6 +1,5 @@
 package io.sluice.queuegroups.machine.queue;
 
-import io.sluice.protocol.KeyFilter;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.machine.context.GroupContext;
@@ -37,6 +36,7 @@ final class TopicLine {
 
     final long id;
     final String filter;
+    final LineMatch match;
     final Line ready;
     /** Subscriptions that have read all of it, and whose consumers may have credit. */
     final ObjectLinkedOpenHashSet<TopicSubscription> idle = new ObjectLinkedOpenHashSet<>(2);
@@ -47,9 +47,10 @@ final class TopicLine {
     private final Function<TopicLine, List<LineReader>> readers;
     private DelayedRuns delayed;
 
-    private TopicLine(long id, String filter, Shared shared, Line ready, DelayedRuns delayed) {
+    private TopicLine(long id, LineMatch match, Shared shared, Line ready, DelayedRuns delayed) {
         this.id = id;
-        this.filter = filter;
+        this.filter = match.filter();
+        this.match = match;
         this.context = shared.context();
         this.holdings = shared.holdings();
         this.positions = shared.positions();
@@ -58,10 +59,10 @@ final class TopicLine {
         this.delayed = delayed;
     }
 
-    TopicLine(long id, String filter, Shared shared) {
+    TopicLine(long id, LineMatch match, Shared shared) {
         this(
                 id,
-                filter,
+                match,
                 shared,
                 new Line(shared.context().ledger(), shared.positions().next()),
                 new DelayedRuns());
@@ -80,7 +81,7 @@ final class TopicLine {
 
     /** Whether it is the line of a stream, which keeps messages whether or not they were read. */
     boolean retains() {
-        return definition().isStream() && filter.equals(KeyFilter.ALL);
+        return definition().isStream() && match.isAll();
     }
 
     boolean takesMessages() {
@@ -330,17 +331,17 @@ final class TopicLine {
 
     void write(StateWriter out) {
         out.varint(id);
-        out.string(filter);
+        match.write(out);
         ready.write(out);
         delayed.write(out);
     }
 
     static TopicLine read(StateReader in, Shared shared) {
         long id = in.varint();
-        String filter = in.string();
+        LineMatch match = LineMatch.read(in);
         Line ready = Line.read(in, shared.context().ledger());
         DelayedRuns delayed = DelayedRuns.read(in);
         delayed.buckets().forEach(bucket -> bucket.forEach(shared.context().ledger()::hold));
-        return new TopicLine(id, filter, shared, ready, delayed);
+        return new TopicLine(id, match, shared, ready, delayed);
     }
 }

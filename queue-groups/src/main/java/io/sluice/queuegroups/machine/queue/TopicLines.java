@@ -1,24 +1,31 @@
 package io.sluice.queuegroups.machine.queue;
 
-import io.sluice.protocol.KeyFilter;
 import io.sluice.protocol.MessageFormat;
+import io.sluice.queuegroups.machine.state.Check;
+import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
-import it.unimi.dsi.fastutil.longs.Long2ObjectLinkedOpenHashMap;
+import it.unimi.dsi.fastutil.ints.Int2ObjectLinkedOpenHashMap;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The lines of a topic, one for each distinct filter of its subscriptions, and which of them a message goes to. */
+/** The lines of a topic, one for each distinct filter and selector, and which of them a message goes to. */
 final class TopicLines {
     private final TopicLine.Shared shared;
-    private final Map<String, TopicLine> byFilter = new TreeMap<>();
-    private final Long2ObjectLinkedOpenHashMap<TopicLine> byId = new Long2ObjectLinkedOpenHashMap<>(2);
+    private final Map<LineMatch, TopicLine> byFilter = new TreeMap<>(LineMatch.ORDER);
+    private final StateMap<TopicLine> byId = new StateMap<>();
     private final FilterIndex<TopicLine> index = new FilterIndex<>();
+    private final SelectorIndex selectors = new SelectorIndex();
+
+    /** What {@link #select} found for the command being applied, by the offsets of its messages. Not state. */
+    private @Nullable Int2ObjectLinkedOpenHashMap<List<TopicLine>> selected;
 
     TopicLines(TopicLine.Shared shared) {
         this.shared = shared;
@@ -37,12 +44,29 @@ final class TopicLines {
     }
 
     Collection<TopicLine> all() {
+        byId.all();
+        return view();
+    }
+
+    /** For those who only look. */
+    Collection<TopicLine> view() {
         return byFilter.values();
     }
 
     @Nullable
-    TopicLine find(String filter) {
-        return byFilter.get(filter);
+    TopicLine find(LineMatch match) {
+        TopicLine found = byFilter.get(match);
+        return found == null ? null : changing(found);
+    }
+
+    /** Must be called before a line changes that was reached through a subscription. */
+    TopicLine changing(TopicLine line) {
+        byId.beforeChange(line.id);
+        return line;
+    }
+
+    boolean hasRoomFor(LineMatch match) {
+        return match.selector().isAll() || byFilter.containsKey(match) || selectors.hasRoomFor(match.selector());
     }
 
     TopicLine get(long id) {
@@ -50,27 +74,66 @@ final class TopicLines {
     }
 
     /** @param id of the new one */
-    TopicLine open(String filter, long id) {
-        return add(new TopicLine(id, filter, shared));
+    TopicLine open(LineMatch match, long id) {
+        LineMatch indexed = new LineMatch(match.filter(), match.selector(), selectors.choose(match.selector()));
+        return add(new TopicLine(id, indexed, shared));
     }
 
     private TopicLine add(TopicLine line) {
-        byFilter.put(line.filter, line);
+        byFilter.put(line.match, line);
         byId.put(line.id, line);
-        index.put(line.filter, line);
+        if (line.match.selector().isAll()) {
+            index.put(line.filter, line);
+        } else {
+            selectors.add(line);
+        }
         return line;
     }
 
     void remove(TopicLine line) {
-        byFilter.remove(line.filter);
+        byFilter.remove(line.match);
         byId.remove(line.id);
-        index.put(line.filter, null);
+        if (line.match.selector().isAll()) {
+            index.put(line.filter, null);
+        } else {
+            selectors.remove(line);
+        }
+    }
+
+    /** See {@link Queue#select}. */
+    List<NewRun> select(List<NewRun> newRuns, ByteBuffer entry, RoutingBudget budget) {
+        if (selectors.isEmpty()) {
+            return newRuns;
+        }
+        Int2ObjectLinkedOpenHashMap<List<TopicLine>> found =
+                selected == null ? new Int2ObjectLinkedOpenHashMap<>() : selected;
+        selected = found;
+        List<NewRun> allowed = new ArrayList<>(newRuns.size());
+        for (NewRun newRun : newRuns) {
+            int count = 0;
+            for (int at = newRun.offset(); count < newRun.run().count() && budget.allowsMore(); count++) {
+                SelectorIndex.Matches matches =
+                        selectors.match(entry, at, shared.context().nowMs());
+                budget.spend(matches);
+                found.put(at, matches.lines);
+                at += MessageFormat.sizeBytes(entry, at);
+            }
+            if (count > 0) {
+                allowed.add(newRun.part(entry, count, true));
+            }
+        }
+        return allowed;
+    }
+
+    /** At the end of a command. */
+    void forgetSelected() {
+        selected = null;
     }
 
     /** Divides messages where those that follow go to other lines. */
     List<Routed> route(List<NewRun> newRuns, ByteBuffer entry) {
         List<Routed> routed = new ArrayList<>(newRuns.size());
-        boolean byKey = byFilter.keySet().stream().anyMatch(filter -> !filter.equals(KeyFilter.ALL));
+        boolean byKey = byFilter.size() > 1 || !byFilter.isEmpty() && !byFilter.containsKey(LineMatch.ALL);
         for (NewRun newRun : newRuns) {
             if (byKey) {
                 route(newRun, entry, routed);
@@ -107,18 +170,45 @@ final class TopicLines {
         boolean hasKey = (MessageFormat.flags(entry, message) & MessageFormat.HAS_KEY) != 0 && key <= end;
         int keyEnd = hasKey ? Math.min(end, key + (entry.getShort(key - 2) & 0xFFFF)) : key;
         index.match(entry, key, keyEnd, found);
+        if (!selectors.isEmpty()) {
+            List<TopicLine> known = selected == null ? null : selected.get(message);
+            found.addAll(
+                    known == null
+                            ? selectors.match(entry, message, shared.context().nowMs()).lines
+                            : known);
+        }
         return subscribed(found);
     }
 
     /** A line outlives its last subscription while it has delayed messages. It neither takes nor refuses new ones. */
-    private static List<TopicLine> subscribed(List<TopicLine> lines) {
+    private List<TopicLine> subscribed(List<TopicLine> lines) {
+        lines.forEach(this::changing);
         lines.removeIf(line -> !line.takesMessages());
         return lines;
     }
 
     void write(StateWriter out) {
-        out.varint(byFilter.size());
-        byFilter.values().forEach(line -> line.write(out));
+        if (out.version() < 3) {
+            out.varint(byFilter.size());
+        }
+        writeEach(out, TopicLine::write);
+    }
+
+    /** From format version 3 on: their number, then each by id, in steps. Before: each by filter, at once. */
+    void writeEach(StateWriter out, BiConsumer<TopicLine, StateWriter> encoder) {
+        if (out.version() >= 3) {
+            byId.write(out, encoder);
+        } else {
+            view().forEach(line -> encoder.accept(line, out));
+        }
+    }
+
+    /** Reads what {@link #writeEach} wrote about lines that exist. */
+    void readEach(StateReader in, Consumer<TopicLine> decoder) {
+        if (in.version() >= 3) {
+            Check.same(byId.size(), in.count(), "lines of a topic");
+        }
+        (in.version() >= 3 ? byId.all() : view()).forEach(decoder);
     }
 
     void read(StateReader in) {

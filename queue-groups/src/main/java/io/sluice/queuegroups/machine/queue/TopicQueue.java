@@ -214,6 +214,11 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
     }
 
     @Override
+    public List<NewRun> select(List<NewRun> newRuns, ByteBuffer entry, RoutingBudget budget) {
+        return lines.select(newRuns, entry, budget);
+    }
+
+    @Override
     public boolean canTake(List<NewRun> newRuns, ByteBuffer entry) {
         Map<TopicLine, long[]> sums = new LinkedHashMap<>();
         for (Routed routed : lines.route(newRuns, entry)) {
@@ -313,6 +318,7 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
 
     @Override
     public void dispatch() {
+        lines.forgetSelected();
         int left = context.shard().fanOut();
         while (left > 0 && subscriptions.anyWaiting()) {
             left -= Math.max(1, serve(subscriptions.nextWaiting(), left));
@@ -328,7 +334,7 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
     }
 
     private void trim(TopicLine line) {
-        line.trim();
+        lines.changing(line).trim();
         settle(line);
     }
 
@@ -382,13 +388,13 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
 
     @Override
     public long heapBytes() {
-        return lines.all().stream().mapToLong(TopicLine::heapBytes).sum();
+        return lines.view().stream().mapToLong(TopicLine::heapBytes).sum();
     }
 
     @Override
     public long heldMessages() {
         return shared.messages()
-                + lines.all().stream().mapToLong(TopicLine::messages).sum();
+                + lines.view().stream().mapToLong(TopicLine::messages).sum();
     }
 
     @Override
@@ -398,7 +404,7 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
 
     @Override
     public QueueStats stats() {
-        return TopicFigures.of(holdings, context.nowMs(), shared.bytes(), lines.all(), subscriptions());
+        return TopicFigures.of(holdings, context.nowMs(), shared.bytes(), lines.view(), subscriptions());
     }
 
     @Override

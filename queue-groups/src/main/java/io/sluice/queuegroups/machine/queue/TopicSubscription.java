@@ -1,9 +1,11 @@
 package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.ConsumerMode;
+import io.sluice.protocol.KeyFilter;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.StartPosition;
+import io.sluice.protocol.selector.Selector;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.machine.context.GroupContext;
@@ -42,10 +44,15 @@ final class TopicSubscription implements RedriveTarget {
     private static final int DURABLE = 1;
     private static final int PAUSED = 2;
     private static final int ACTIVE = 4;
+    private static final int SCREENED = 64;
+    private static final int HEAP_BYTES_OF_ONE = 1_024;
     private static final int EXPIRES = 32;
 
     final String name;
     final TopicLine line;
+
+    /** What it wants of the line, if it was made in a stream; null if it wants what the line takes. */
+    private final @Nullable LineMatch screened;
 
     private final long id;
     private final Shared shared;
@@ -77,6 +84,7 @@ final class TopicSubscription implements RedriveTarget {
         this.shared = shared;
         this.name = options.name();
         this.line = options.line();
+        this.screened = options.screened();
         Consumer<Run> taker = run -> active().holdings.restore(run);
         this.reader = reader.apply(taker);
         this.cursor = shared.cursors() == null ? null : shared.cursors().open(id, line.filter);
@@ -95,7 +103,7 @@ final class TopicSubscription implements RedriveTarget {
     }
 
     /** @param name empty where it has none */
-    record Options(String name, TopicLine line) {}
+    record Options(String name, TopicLine line, @Nullable LineMatch screened) {}
 
     /**
      * What all subscriptions of a topic have in common.
@@ -123,6 +131,15 @@ final class TopicSubscription implements RedriveTarget {
 
     long id() {
         return id;
+    }
+
+    LineMatch match() {
+        return screened == null ? line.match : screened;
+    }
+
+    /** For how many it counts in the tenant's bound. */
+    int weight() {
+        return 1 + match().selector().heapBytes() / HEAP_BYTES_OF_ONE;
     }
 
     boolean isDurable() {
@@ -219,6 +236,9 @@ final class TopicSubscription implements RedriveTarget {
                     holdings, new Subscription(id, shared.context(), holdings, unread(), shared.deadLetters()));
             active.consumers.dispatcher().pauseAlone(paused);
             shared.activeIds().add(id);
+            if (screened != null || line.match.selector().readsBody()) {
+                active.consumers.screening().screenBy(match().filter(), match().selector());
+            }
         }
         return active;
     }
@@ -304,18 +324,23 @@ final class TopicSubscription implements RedriveTarget {
         Subscription consumers = active == null ? null : active.consumers;
         long oldestMs = Math.min(unread().oldestMs(), consumers == null ? Run.NEVER : consumers.oldestMs());
         return new SubscriptionStats(
-                name,
-                line.filter,
-                durable,
-                paused,
-                consumers == null ? 0 : consumers.subscribers().size(),
-                unread().messages()
-                        + (consumers == null ? 0 : consumers.redeliveries().messages()),
-                unread().bytes()
-                        + (consumers == null ? 0 : consumers.redeliveries().bytes()),
-                oldestMs == Run.NEVER ? 0 : shared.context().nowMs() - oldestMs,
-                consumers == null ? 0 : consumers.unacked(),
-                unread().missed() + expired());
+                        name,
+                        match().filter(),
+                        durable,
+                        paused,
+                        consumers == null ? 0 : consumers.subscribers().size(),
+                        unread().messages()
+                                + (consumers == null
+                                        ? 0
+                                        : consumers.redeliveries().messages()),
+                        unread().bytes()
+                                + (consumers == null
+                                        ? 0
+                                        : consumers.redeliveries().bytes()),
+                        oldestMs == Run.NEVER ? 0 : shared.context().nowMs() - oldestMs,
+                        consumers == null ? 0 : consumers.unacked(),
+                        unread().missed() + expired())
+                .withWhere(match().selector().text());
     }
 
     /** Drops everything that no consumer has. */
@@ -354,6 +379,7 @@ final class TopicSubscription implements RedriveTarget {
     Handover handOver(long nextPosition, long nextId, PendingReleases releases) {
         Active leaving = active();
         pause(false);
+        leaving.consumers.screening().screenBy(KeyFilter.ALL, Selector.ALL);
         leaving.consumers.forEachRun(shared.runs()::handOver);
         leaving.holdings.leaveTopic();
         active = null;
@@ -384,9 +410,13 @@ final class TopicSubscription implements RedriveTarget {
         out.string(name);
         out.varint((durable ? DURABLE : 0)
                 | (paused ? PAUSED : 0)
+                | (screened != null ? SCREENED : 0)
                 | (expireAfterMs > 0 ? EXPIRES : 0)
                 | (active != null ? ACTIVE : 0));
         out.varint(line.id);
+        if (screened != null) {
+            screened.write(out);
+        }
         reader.write(out);
         out.string(owner);
         out.varint(expired());
@@ -403,7 +433,8 @@ final class TopicSubscription implements RedriveTarget {
         long id = in.varint();
         String name = in.string();
         long flags = in.varint();
-        Options options = new Options(name, lines.get(in.varint()));
+        Options options =
+                new Options(name, lines.get(in.varint()), (flags & SCREENED) == 0 ? null : LineMatch.read(in));
         TopicSubscription subscription =
                 new TopicSubscription(id, options, shared, taker -> LineReader.read(in, options.line().ready, taker));
         subscription.durable = (flags & DURABLE) != 0;

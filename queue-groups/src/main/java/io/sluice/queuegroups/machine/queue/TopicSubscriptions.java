@@ -1,7 +1,7 @@
 package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.KeyFilter;
+import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.machine.queue.TopicSubscription.Options;
@@ -44,6 +44,8 @@ final class TopicSubscriptions {
     /** Of subscriptions and lines. */
     private long nextId = 1;
 
+    private int weight;
+
     /** @param due gets when subscriptions have something to do, those excepted that are waiting */
     TopicSubscriptions(Shared shared, TopicLines lines, DueTimes due) {
         this.shared = shared;
@@ -55,8 +57,9 @@ final class TopicSubscriptions {
         return byId.all();
     }
 
+    /** As they count in the tenant's bound. */
     int size() {
-        return byId.size();
+        return weight;
     }
 
     /** Those that are not dormant, by id. */
@@ -87,7 +90,7 @@ final class TopicSubscriptions {
         StartPosition start = spec.start();
         boolean atEnd = start.equals(StartPosition.DEFAULT) || start.equals(StartPosition.LATEST);
         boolean moves = spec.seek() || known == null && !atEnd;
-        if (moves && !canSeek(known == null ? lineOf(spec) : known.line, start, refuse)) {
+        if (moves && !canSeek(known == null ? lines.find(LineMatch.ALL) : known.line, start, refuse)) {
             return null;
         }
         TopicSubscription joined = enter(spec, keyName, refuse);
@@ -95,10 +98,6 @@ final class TopicSubscriptions {
             joined.seek(start);
         }
         return joined;
-    }
-
-    private @Nullable TopicLine lineOf(SubscriptionSpec spec) {
-        return lines.find(spec.filter().isEmpty() ? KeyFilter.ALL : spec.filter());
     }
 
     private boolean canSeek(@Nullable TopicLine line, StartPosition to, BiConsumer<ErrorCode, String> refuse) {
@@ -121,8 +120,12 @@ final class TopicSubscriptions {
 
     /** The line of all messages, which is opened if need be. */
     TopicLine wholeLine() {
-        TopicLine line = lineOf(SubscriptionSpec.NONE);
-        return line == null ? lines.open(KeyFilter.ALL, nextId++) : line;
+        return line(LineMatch.ALL);
+    }
+
+    private TopicLine line(LineMatch match) {
+        TopicLine line = lines.find(match);
+        return line == null ? lines.open(match, nextId++) : line;
     }
 
     /** The subscription of a work queue becomes the first one here. */
@@ -131,7 +134,7 @@ final class TopicSubscriptions {
         TopicLine line = wholeLine();
         line.ready.inherit(from.ready());
         line.exchangeDelayed(from.delayed());
-        add(new TopicSubscription(from.subscription().id(), new Options(name, line), shared))
+        add(new TopicSubscription(from.subscription().id(), new Options(name, line, null), shared))
                 .inherit(from);
     }
 
@@ -142,6 +145,7 @@ final class TopicSubscriptions {
             staying = open(SubscriptionSpec.NONE.withName(name));
             staying.seek(StartPosition.EARLIEST);
         }
+        lines.changing(staying.line);
         return staying.handOver(nextPosition, nextId, releases);
     }
 
@@ -154,11 +158,11 @@ final class TopicSubscriptions {
                     "subscription " + spec.name() + " belongs to another key: take another name, or delete it");
             return null;
         }
-        if (known != null && !spec.filter().isEmpty() && !spec.filter().equals(known.line.filter)) {
+        String difference = known == null ? null : known.match().difference(spec);
+        if (difference != null) {
             refuse.accept(
                     ErrorCode.ALREADY_EXISTS,
-                    "subscription " + spec.name() + " has the filter \"" + known.line.filter
-                            + "\": delete it, or take another name");
+                    "subscription " + spec.name() + " has " + difference + ": delete it, or take another name");
             return null;
         }
         if (known != null) {
@@ -168,6 +172,11 @@ final class TopicSubscriptions {
             }
             return joins ? use(known, spec) : null;
         }
+        return create(spec, keyName, refuse);
+    }
+
+    private @Nullable TopicSubscription create(
+            SubscriptionSpec spec, String keyName, BiConsumer<ErrorCode, String> refuse) {
         String problem = spec.problem();
         int most = shared.context().limits().maxSubscriptionsPerTenant();
         if (problem != null) {
@@ -177,6 +186,11 @@ final class TopicSubscriptions {
                     ErrorCode.QUOTA_EXCEEDED,
                     "the tenant has the " + most
                             + " subscriptions that it may have (groups.maxSubscriptionsPerTenant)");
+        } else if (!shared.topic().definition().isStream() && !lines.hasRoomFor(LineMatch.of(spec))) {
+            refuse.accept(
+                    ErrorCode.QUOTA_EXCEEDED,
+                    "the topic has " + SelectorIndex.MOST_UNINDEXED + " selectors that are not indexed: delete one,"
+                            + " or add an equality that few others share, as in customer = 'c17' AND ...");
         } else {
             TopicSubscription opened = open(spec);
             if (spec.durable()) {
@@ -234,25 +248,34 @@ final class TopicSubscriptions {
 
     /** There must be such a subscription, whether or not it has consumers; one that exists keeps its filter. */
     void declare(String name, String filter) {
+        String where = shared.topic()
+                .definition()
+                .options()
+                .get(QueueOption.SELECTORS)
+                .entries()
+                .getOrDefault(name, "");
         TopicSubscription known = find(name);
-        (known == null ? open(new SubscriptionSpec(name, filter, true)) : known).keepForAll();
+        (known == null ? open(new SubscriptionSpec(name, filter, true).withWhere(where)) : known).keepForAll();
         if (known != null) {
             noteExpiry(known);
         }
     }
 
     private TopicSubscription open(SubscriptionSpec spec) {
-        String filter = spec.filter().isEmpty() ? KeyFilter.ALL : spec.filter();
-        TopicLine line = lines.find(filter);
-        line = line == null ? lines.open(filter, nextId++) : line;
-        return add(new TopicSubscription(nextId++, new Options(spec.name(), line), shared));
+        LineMatch match = LineMatch.of(spec);
+        boolean screened = shared.topic().definition().isStream() && !match.isAll();
+        TopicLine line = screened ? wholeLine() : line(match);
+        return add(new TopicSubscription(nextId++, new Options(spec.name(), line, screened ? match : null), shared));
     }
 
     /** Makes the durable ones of another queue here, without their messages, as far as a state queue can have them. */
     void copy(TopicSubscriptions from) {
         for (TopicSubscription old : from.all()) {
-            if (old.isDurable() && (shared.cursors() == null || size() < StateCursors.MOST)) {
-                TopicSubscription copy = open(new SubscriptionSpec(old.name, old.line.filter, true));
+            if (old.isDurable()
+                    && old.match().selector().isAll()
+                    && (shared.cursors() == null || size() < StateCursors.MOST)) {
+                TopicSubscription copy =
+                        open(new SubscriptionSpec(old.name, old.match().filter(), true));
                 copy.copySettings(old);
                 noteExpiry(copy);
             }
@@ -265,7 +288,8 @@ final class TopicSubscriptions {
         if (!subscription.name.isEmpty()) {
             byName.put(subscription.name, subscription);
         }
-        shared.context().ledger().subscribe(1);
+        shared.context().ledger().subscribe(subscription.weight());
+        weight += subscription.weight();
         return subscription;
     }
 
@@ -277,20 +301,21 @@ final class TopicSubscriptions {
         byId.remove(subscription.id());
         byName.remove(subscription.name);
         waiting.remove(subscription);
-        subscription.line.idle.remove(subscription);
-        shared.context().ledger().subscribe(-1);
+        lines.changing(subscription.line).idle.remove(subscription);
+        shared.context().ledger().subscribe(-subscription.weight());
+        weight -= subscription.weight();
     }
 
     /** The topic goes. Dormant subscriptions hold nothing, so they are only counted. */
     void leave() {
         active().forEach(this::remove);
-        shared.context().ledger().subscribe(-byId.size());
+        shared.context().ledger().subscribe(-weight);
     }
 
     /** Its consumers, their credit or its messages changed. */
     void touch(TopicSubscription subscription) {
         if (!subscription.isDormant()) {
-            subscription.line.idle.remove(subscription);
+            lines.changing(subscription.line).idle.remove(subscription);
             subscription.subscription().waitForTurn();
             enqueue(subscription);
         }
@@ -312,7 +337,7 @@ final class TopicSubscriptions {
         }
         due.set(subscription.id(), subscription.subscription().nextDueMs());
         if (subscription.subscription().dispatcher().isAsked()) {
-            subscription.line.idle.add(subscription);
+            lines.changing(subscription.line).idle.add(subscription);
         } else {
             subscription.restIfUnused();
         }
@@ -371,7 +396,7 @@ final class TopicSubscriptions {
         out.varint(nextId);
         byId.write(out, TopicSubscription::write);
         writeIds(waiting, out);
-        lines.all().forEach(line -> writeIds(line.idle, out));
+        lines.writeEach(out, (line, to) -> writeIds(line.idle, to));
     }
 
     private static void writeIds(Collection<TopicSubscription> subscriptions, StateWriter out) {
@@ -389,7 +414,7 @@ final class TopicSubscriptions {
                 due.set(subscription.id(), subscription.subscription().nextDueMs()));
         readIds(in, waiting);
         waiting.forEach(subscription -> due.set(subscription.id(), DueTimes.NEVER));
-        lines.all().forEach(line -> readIds(in, line.idle));
+        lines.readEach(in, line -> readIds(in, line.idle));
     }
 
     private void readIds(StateReader in, Collection<TopicSubscription> into) {

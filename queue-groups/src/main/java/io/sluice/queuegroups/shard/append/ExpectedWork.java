@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.shard.append;
 
+import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SettleReceiptsCommand;
@@ -10,6 +11,8 @@ import it.unimi.dsi.fastutil.longs.Long2IntOpenHashMap;
  * runs, in which time megabytes of publishes could be applied. How many it will be is known only afterwards, so each
  * counts as much as the largest that its tenant sent lately. A SETTLE counts less where it names fewer messages: each
  * leaves, and makes room for another.
+ *
+ * <p>In the same way, a PUBLISH counts the steps that selectors lately took for one of its tenant.
  *
  * <p><em>Confined to:</em> the shard's context.
  */
@@ -24,10 +27,17 @@ final class ExpectedWork {
     private static final int FADING = 16;
 
     private static final int MOST_RUNS = 1 << 16;
+    private static final int STEPS_PER_BYTE = 2;
+    private static final int ROUTING_FADING = 64;
 
     private final Long2IntOpenHashMap runs = new Long2IntOpenHashMap();
 
+    private final Long2IntOpenHashMap routingBytes = new Long2IntOpenHashMap();
+
     int bytes(ShardCommand command) {
+        if (command.type() == CommandType.PUBLISH) {
+            return routingBytes.get(command.tenantId());
+        }
         if (!command.type().movesMessages()) {
             return 0;
         }
@@ -48,6 +58,19 @@ final class ExpectedWork {
             runs.remove(tenantId);
         } else {
             runs.put(tenantId, now);
+        }
+    }
+
+    /** An entry was applied in which selectors took so many steps for one PUBLISH of the tenant. */
+    void routed(long tenantId, long mostSteps) {
+        routingBytes.mergeInt(tenantId, (int) (mostSteps / STEPS_PER_BYTE), Math::max);
+    }
+
+    /** The command was charged. A tenant whose publishes meet no more selectors soon pays for none. */
+    void taken(ShardCommand command) {
+        int before = command.type() == CommandType.PUBLISH ? routingBytes.remove(command.tenantId()) : 0;
+        if (before >= ROUTING_FADING) {
+            routingBytes.put(command.tenantId(), before - before / ROUTING_FADING);
         }
     }
 }

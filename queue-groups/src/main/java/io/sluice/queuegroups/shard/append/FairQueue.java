@@ -170,6 +170,11 @@ public final class FairQueue {
         work.applied(tenantId, mostRuns);
     }
 
+    /** See {@link ExpectedWork#routed}. */
+    public void routed(long tenantId, long mostSteps) {
+        work.routed(tenantId, mostSteps);
+    }
+
     HeavyTenants heavy() {
         return heavy;
     }
@@ -229,6 +234,7 @@ public final class FairQueue {
         lane.deficit -= cost;
         lane.bytes -= first.command().costBytes();
         heavy.served(lane.tenantId, 1, entryBytes(first.command()));
+        work.taken(first.command());
         counted(first.command(), -1);
         if (lane.commands.isEmpty()) {
             if (pendingBytes >= quantumBytes && isLightBesideHeavy(lane)) {

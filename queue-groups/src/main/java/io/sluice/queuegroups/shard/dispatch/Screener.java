@@ -2,7 +2,6 @@ package io.sluice.queuegroups.shard.dispatch;
 
 import io.sluice.log.api.DamagedLogException;
 import io.sluice.log.api.LogReader;
-import io.sluice.protocol.selector.XmlMatcher;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.machine.context.ScreenRequests;
 import io.sluice.queuegroups.machine.entry.EntryMessages;
@@ -10,6 +9,7 @@ import io.sluice.queuegroups.machine.subscription.ScreenTask;
 import io.sluice.queuegroups.shard.append.Pending;
 import io.sluice.queuegroups.shard.figures.NodeFigures;
 import io.sluice.queuegroups.shard.replica.ShardStateMachine;
+import io.sluice.queuegroups.shard.xml.XmlMatcher;
 import io.vertx.core.Context;
 import it.unimi.dsi.fastutil.longs.LongOpenHashSet;
 import java.io.IOException;

@@ -217,7 +217,10 @@ public final class ShardLeader implements Proposer.Listener, Recovery.Leader {
             meters.applied(entry, commands);
             hashes.applied(entry.sizeBytes());
             machine.takeConsumerWork(queue::applied);
-            machine.takeSelectorWork(meters::routed);
+            machine.takeSelectorWork((tenantId, use) -> {
+                queue.routed(tenantId, use.mostSteps());
+                meters.routed(tenantId, use);
+            });
             afterEntry.run();
         } else {
             meters.failed(commands.size());

@@ -1,5 +1,6 @@
-package io.sluice.protocol.selector;
+package io.sluice.queuegroups.shard.xml;
 
+import io.sluice.protocol.selector.Selector;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import javax.xml.XMLConstants;

@@ -1,7 +1,9 @@
-package io.sluice.protocol.selector;
+package io.sluice.queuegroups.shard.xml;
 
-import io.sluice.protocol.selector.XmlDocument.XmlNode;
+import io.sluice.protocol.selector.SelectorNumbers;
+import io.sluice.protocol.selector.XpathTerm;
 import io.sluice.protocol.selector.XpathTerm.Op;
+import io.sluice.queuegroups.shard.xml.XmlDocument.XmlNode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

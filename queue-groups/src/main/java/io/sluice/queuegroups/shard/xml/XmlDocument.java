@@ -1,4 +1,4 @@
-package io.sluice.protocol.selector;
+package io.sluice.queuegroups.shard.xml;
 
 import io.sluice.protocol.selector.XpathTerm.Op;
 import java.util.ArrayDeque;

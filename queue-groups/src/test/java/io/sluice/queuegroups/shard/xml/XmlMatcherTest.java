@@ -1,8 +1,9 @@
-package io.sluice.protocol.selector;
+package io.sluice.queuegroups.shard.xml;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sluice.protocol.selector.XmlMatcher.Result;
+import io.sluice.protocol.selector.Selector;
+import io.sluice.queuegroups.shard.xml.XmlMatcher.Result;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

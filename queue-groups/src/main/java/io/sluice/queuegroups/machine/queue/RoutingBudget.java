@@ -1,0 +1,66 @@
+package io.sluice.queuegroups.machine.queue;
+
+import io.sluice.queuegroups.machine.context.GroupContext;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** The steps that selectors of topics may take for one command. The message that exceeds them is the last. */
+public final class RoutingBudget {
+    /** About 2 ms. */
+    public static final int STEPS = 500_000;
+
+    /** For a command that cannot be divided, and for the commands of one tenant in an entry. */
+    public static final int MOST_STEPS = 4 * STEPS;
+
+    private final GroupContext context;
+    private final int limit;
+    private long steps;
+    private long overrunCount;
+    private boolean exceeded;
+
+    public RoutingBudget(GroupContext context, boolean atomic) {
+        this.context = context;
+        this.limit = context.shard().selectorWork().steps(context.tenantId()) >= MOST_STEPS
+                ? 0
+                : atomic ? MOST_STEPS : STEPS;
+    }
+
+    /** See {@link Queue#select}. */
+    public List<NewRun> select(Queues queues, Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
+        long before = steps;
+        List<NewRun> allowed = queue.select(newRuns, entry, this);
+        if (steps > before) {
+            // Its dispatch forgets the results, also if the messages are not offered.
+            queues.touch(queue);
+        }
+        return allowed;
+    }
+
+    /** Whether another message may be routed. */
+    boolean allowsMore() {
+        exceeded = steps >= limit;
+        return !exceeded;
+    }
+
+    void spend(SelectorIndex.Matches matches) {
+        steps += matches.steps();
+        overrunCount += matches.overrunCount();
+    }
+
+    /** Whether a message was not allowed. */
+    public boolean isExceeded() {
+        return exceeded;
+    }
+
+    /** Whether earlier commands of the entry left it nothing. */
+    public boolean isZero() {
+        return limit == 0;
+    }
+
+    /** Charges the tenant. Call it once, at the end. */
+    public void charge() {
+        if (steps > 0) {
+            context.shard().selectorWork().add(context.tenantId(), steps, overrunCount);
+        }
+    }
+}
