@@ -50,6 +50,7 @@ paths:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Replace"
         - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/Force"
       requestBody:
         required: true
         content:
@@ -131,6 +132,39 @@ paths:
       responses:
         "200":
           $ref: "#/components/responses/TenantChanged"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/placement:
+    get:
+      operationId: getPlacement
+      x-permission: operator
+      summary: Whether the tenant has a dedicated shard, and what has yet to move
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+      responses:
+        "200":
+          $ref: "#/components/responses/Placement"
+        default:
+          $ref: "#/components/responses/Problem"
+    put:
+      operationId: putPlacement
+      x-permission: operator
+      summary: Move the tenant's groups to a dedicated shard, or back
+      description: The groups move one by one while they are in use. Repeating the request resumes a stalled placement.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/DryRun"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/PlacementPut"
+      responses:
+        "200":
+          $ref: "#/components/responses/PlacementAnswer"
+        "202":
+          $ref: "#/components/responses/PlacementAnswer"
         default:
           $ref: "#/components/responses/Problem"
   /v1/tenants/{tenant}/usage:
@@ -366,6 +400,7 @@ paths:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Group"
         - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/Force"
       requestBody:
         required: true
         content:
@@ -401,6 +436,7 @@ paths:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Group"
         - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/Force"
       requestBody:
         required: true
         content:
@@ -478,6 +514,7 @@ paths:
         - $ref: "#/components/parameters/Group"
         - $ref: "#/components/parameters/Queue"
         - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/Force"
       requestBody:
         required: true
         content:
@@ -519,6 +556,7 @@ paths:
         - $ref: "#/components/parameters/Group"
         - $ref: "#/components/parameters/Queue"
         - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/Force"
       requestBody:
         required: true
         content:
@@ -928,6 +966,24 @@ paths:
           $ref: "#/components/responses/NodesChanged"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/cluster/roles:
+    post:
+      operationId: setShardRole
+      x-permission: operator
+      summary: Set which new groups a data shard takes
+      parameters:
+        - $ref: "#/components/parameters/DryRun"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/ShardRolePost"
+      responses:
+        "200":
+          $ref: "#/components/responses/RoleAnswer"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/version:
     get:
       operationId: getVersion
@@ -1035,6 +1091,12 @@ components:
       name: dryRun
       in: query
       description: Answer what would change, and change nothing.
+      schema:
+        type: boolean
+    Force:
+      name: force
+      in: query
+      description: Change the form of a queue even if that drops messages.
       schema:
         type: boolean
     Replace:
@@ -1414,6 +1476,28 @@ components:
                       type: [integer, "null"]
                       description: Null if the node does not answer, or runs the release of format 1
                     allows: {type: integer, description: 0 until the node has started}
+    Placement:
+      description: "The placement of the tenant."
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/Placement"
+    PlacementAnswer:
+      description: "The placement after the change, or with `dryRun` what would change."
+      content:
+        application/json:
+          schema:
+            anyOf:
+              - $ref: "#/components/schemas/PlacementChanged"
+              - $ref: "#/components/schemas/Preview"
+    RoleAnswer:
+      description: "What changed, or with `dryRun` what would change."
+      content:
+        application/json:
+          schema:
+            anyOf:
+              - $ref: "#/components/schemas/Preview"
+              - $ref: "#/components/schemas/Changes"
     NodesAnswer:
       description: "The cluster after the change, or with `dryRun` what would change."
       content:
@@ -1463,6 +1547,66 @@ components:
     QueueName:
       type: string
       pattern: "^[A-Za-z0-9_-][A-Za-z0-9._-]{0,79}$"
+    ShardRolePost:
+      type: object
+      additionalProperties: false
+      required: [shard, role]
+      properties:
+        shard:
+          type: integer
+          minimum: 0
+          maximum: 63
+        role:
+          description: "`general` takes any new group, `keep` those with streams, `spare` none."
+          type: string
+          enum: [general, keep, spare]
+    PlacementRole:
+      type: string
+      enum: [general, dedicated]
+    PlacementPut:
+      type: object
+      additionalProperties: false
+      required: [role]
+      properties:
+        role:
+          $ref: "#/components/schemas/PlacementRole"
+        nodes:
+          description: One node for each replica of the dedicated shard, its leader first. Leave it out for any.
+          type: array
+          maxItems: 64
+          items:
+            type: string
+            maxLength: 255
+    Placement:
+      type: object
+      required: [tenant, role, status]
+      properties:
+        tenant:
+          type: string
+        role:
+          $ref: "#/components/schemas/PlacementRole"
+        status:
+          $ref: "#/components/schemas/ReadyStatus"
+        shard:
+          description: The dedicated shard.
+          type: integer
+        nodes:
+          type: array
+          items:
+            type: string
+        pinned:
+          description: Whether the operator named the nodes.
+          type: boolean
+        next:
+          description: What has yet to move.
+          type: string
+        stalled:
+          description: Whether moves failed repeatedly; `next` says why.
+          type: boolean
+    PlacementChanged:
+      allOf:
+        - $ref: "#/components/schemas/Placement"
+        - $ref: "#/components/schemas/Changes"
     NewShard:
       type: object
       additionalProperties: false
@@ -1658,7 +1802,7 @@ components:
         `work`: consumers compete for the messages. `topic`: each subscription gets every message that matches its
         filter. `stream`: as a topic, but messages have offsets and stay until retention ends.
         `state`: keeps the newest message of each key.
-        A group's form is that of its new queues, dead-letter queues excepted. It cannot change afterwards.
+        A group's form is that of its new queues, dead-letter queues excepted. Both can change.
       type: string
       enum: [work, topic, stream, state]
     ConsumerMode:
@@ -2047,6 +2191,20 @@ components:
         created:
           type: boolean
           description: Whether the thing would be new.
+        needsForce:
+          type: boolean
+          description: Whether the request would be refused without `force=true`.
+        consequences:
+          description: What a change of form, storage or shard would do to messages and clients.
+          type: array
+          items:
+            type: object
+            required: [what, drops]
+            properties:
+              what:
+                type: string
+              drops:
+                type: boolean
         changes:
           type: array
           items:
@@ -2552,6 +2710,8 @@ components:
               - type: object
                 required: [queue, status]
                 properties:
+                  form:
+                    $ref: "#/components/schemas/Form"
                   queue:
                     type: string
                     description: As `group/queue`.
@@ -3244,6 +3404,13 @@ components:
       type: object
       required: [name, leader, diskBytes, replicas]
       properties:
+        role:
+          description: Which new groups a data shard takes. Only in `/v1/cluster`.
+          type: string
+          enum: [general, keep, dedicated, spare]
+        tenant:
+          description: The tenant of a dedicated shard, else empty.
+          type: string
         name:
           type: string
         leader:
