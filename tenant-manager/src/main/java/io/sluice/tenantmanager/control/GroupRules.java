@@ -128,7 +128,8 @@ final class GroupRules {
             String address = base.name() + "/" + spec.name();
             QueueRecord before = queues.get(spec.name());
             QueueOptions options = before == null
-                    ? QueueRules.defaults(base, spec, deadLetterQueues).with(spec.options())
+                    ? StorageRules.defaults(base, QueueRules.defaults(base, spec, deadLetterQueues))
+                            .with(spec.options())
                     : FormRules.changed(before.options(), spec.options());
             SortedMap<String, String> labels = labels(before, spec);
             if (before == null) {

@@ -81,7 +81,8 @@ class WrongInputIT {
                 "{'groups':[{'name':'Orders'}]} | groups[0].name | 1 to 64 of a-z 0-9",
                 "{'groups':[{'name':'-a'}]} | groups[0].name | starting with a letter or digit",
                 "{'groups':[{'name':'a','queues':[{'name':'.b'}]}]} | groups[0].queues[0].name | 1 to 80 of A-Z a-z",
-                "{'groups':[{'name':'a','form':'z'}]} | groups[0].form | [\"work\",\"topic\"]",
+                "{'groups':[{'name':'a','form':'z'}]} | groups[0].form | [\"work\",\"topic\",\"stream\",\"state\","
+                        + "\"transient\"]",
                 "{'groups':[{'name':'a'},{'name':'a'}]} | groups[1].name | named twice",
                 "{'groups':[{'name':'a','queues':[{'name':'b','x':1}]}]} | groups[0].queues[0].x | there is no field",
                 "{'groups':[{'name':'a','queues':[{'name':'b'},{'name':'b'}]}]}"

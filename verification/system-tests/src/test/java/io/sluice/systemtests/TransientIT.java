@@ -201,12 +201,18 @@ class TransientIT {
             Publisher publisher = client.publisher("live");
             List<String> unread =
                     IntStream.range(0, 200).mapToObj(Integer::toString).toList();
+            assertThat(node.queue("sparse", "live/ping").getLong("maxBytes")).isEqualTo(4 << 20);
+            put("sparse", "live/queues/ping", "{'maxBytes':500000,'subscriptions':{'asleep':'#'}}");
             Message flood = Message.of(new byte[200 << 10]);
             for (String text : unread) {
                 publisher.publish("q", Message.of(text)).join();
                 publisher.publish("ping", flood).join();
             }
             assertThat(Inbox.of(client, "live/q").take(unread.size())).isEqualTo(unread);
+            assertThat(node.queue("sparse", "live/ping")
+                            .getJsonObject("dropped")
+                            .getLong("overflow"))
+                    .isPositive();
         }
     }
 
