@@ -22,7 +22,7 @@ class StreamFailoverIT {
 
     @Test
     void everyMessageHasItsOffsetOnEveryNode(@TempDir Path data) throws Exception {
-        try (TestCluster cluster = TestCluster.start(data, "--shards", "2")) {
+        try (TestCluster cluster = TestCluster.start(data, "--log-shards", "2")) {
             String key = cluster.onboard(0, "acme", "orders/history");
             int killed;
             try (SluiceClient client = cluster.connect(0, "acme", key);

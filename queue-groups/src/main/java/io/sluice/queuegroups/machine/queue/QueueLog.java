@@ -52,7 +52,7 @@ final class QueueLog {
         this.delayed = delayed;
     }
 
-    QueueLog(GroupContext context, Handover from) {
+    QueueLog(GroupContext context, QueueHandover from) {
         this(context, from.holdings(), from.ready(), from.delayed());
         nextPosition = from.nextPosition();
         converting = ttl().formerMs() != Ttl.UNCHANGED;
@@ -60,13 +60,13 @@ final class QueueLog {
     }
 
     /** Gives up all that it has. */
-    Handover handOver(Subscription subscription, long nextId) {
+    QueueHandover handOver(Subscription subscription, long nextId) {
         RunDeque all = RunDeque.merged(ready());
         if (lanes != null) {
             lanes.close();
         }
         holdings.shift(-all.messages() - delayed.messages(), -all.bytes() - delayed.bytes());
-        return new Handover(holdings, subscription, all, delayed, nextPosition, nextId);
+        return new QueueHandover(holdings, subscription, all, delayed, nextPosition, nextId);
     }
 
     ReadyRuns ready() {

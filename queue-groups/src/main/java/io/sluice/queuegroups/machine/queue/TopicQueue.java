@@ -7,6 +7,7 @@ import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.Peek;
+import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.machine.context.Changes;
@@ -20,6 +21,7 @@ import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.Chunk;
 import io.sluice.queuegroups.machine.store.DelayedRuns;
+import io.sluice.queuegroups.machine.store.Line;
 import io.sluice.queuegroups.machine.store.LineReader;
 import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Run;
@@ -109,7 +111,7 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
     }
 
     /** A new one takes over from a work queue. @param name for its subscription */
-    void inherit(Handover from, String name) {
+    void inherit(QueueHandover from, String name) {
         positions.restore(from.nextPosition());
         subscriptions.inherit(from, name);
     }
@@ -119,8 +121,8 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
         if (definition.form() != GroupForm.WORK) {
             return this;
         }
-        String name = Handover.name(definition);
-        Handover handover = subscriptions.handOver(name, positions.next(), releases);
+        String name = QueueHandover.name(definition);
+        QueueHandover handover = subscriptions.handOver(name, positions.next(), releases);
         for (Subscription other : subscriptions()) {
             closing.accept(other);
             other.close(
@@ -400,6 +402,15 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
     @Override
     public List<StoredMessage> peek(Peek.Part part, long after, int most) {
         return new PeekList(deadLetters, definition().ttl(), after, most).ofTopic(part, lines.all(), subscriptions());
+    }
+
+    @Override
+    public QueueDetails describe(QueueDetails details) {
+        if (!definition().isStream()) {
+            return details;
+        }
+        Line retained = subscriptions.wholeLine().ready;
+        return details.with("firstOffset", retained.front()).with("nextOffset", retained.end());
     }
 
     @Override

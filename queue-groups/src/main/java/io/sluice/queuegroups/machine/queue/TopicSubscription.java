@@ -340,7 +340,16 @@ final class TopicSubscription implements RedriveTarget {
                         oldestMs == Run.NEVER ? 0 : shared.context().nowMs() - oldestMs,
                         consumers == null ? 0 : consumers.unacked(),
                         unread().missed() + expired())
-                .withWhere(match().selector().text());
+                .withWhere(match().selector().text())
+                .at(shared.topic().definition().isStream() ? lowestUnacked() : 0);
+    }
+
+    private long lowestUnacked() {
+        long[] lowest = {Math.max(reader.position(), line.ready.front())};
+        if (active != null) {
+            active.consumers.forEachRun(run -> lowest[0] = Math.min(lowest[0], run.position()));
+        }
+        return lowest[0];
     }
 
     /** Drops everything that no consumer has. */
@@ -362,7 +371,7 @@ final class TopicSubscription implements RedriveTarget {
     }
 
     /** A new one takes over the consumers of a work queue, and reads all of its line. */
-    void inherit(Handover from) {
+    void inherit(QueueHandover from) {
         seek(StartPosition.EARLIEST);
         from.holdings().joinTopic(shared.runs(), shared.topic());
         from.subscription().forEachRun(run -> {
@@ -376,7 +385,7 @@ final class TopicSubscription implements RedriveTarget {
     }
 
     /** Gives its consumers and all that it is not done with to a work queue, and is dormant then. */
-    Handover handOver(long nextPosition, long nextId, PendingReleases releases) {
+    QueueHandover handOver(long nextPosition, long nextId, PendingReleases releases) {
         Active leaving = active();
         pause(false);
         leaving.consumers.screening().screenBy(KeyFilter.ALL, Selector.ALL);
@@ -386,7 +395,7 @@ final class TopicSubscription implements RedriveTarget {
         shared.activeIds().remove(id);
         releases.releaseLater(line.ready.takeBefore(reader.position()));
         RunDeque unread = line.ready.takeBefore(line.ready.end());
-        return new Handover(
+        return new QueueHandover(
                 leaving.holdings,
                 leaving.consumers,
                 unread,

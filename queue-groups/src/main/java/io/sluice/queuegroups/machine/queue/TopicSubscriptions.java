@@ -129,7 +129,7 @@ final class TopicSubscriptions {
     }
 
     /** The subscription of a work queue becomes the first one here. */
-    void inherit(Handover from, String name) {
+    void inherit(QueueHandover from, String name) {
         nextId = from.nextId();
         TopicLine line = wholeLine();
         line.ready.inherit(from.ready());
@@ -139,7 +139,7 @@ final class TopicSubscriptions {
     }
 
     /** That subscription goes to a work queue. If it does not exist, all of the whole line does. */
-    Handover handOver(String name, long nextPosition, PendingReleases releases) {
+    QueueHandover handOver(String name, long nextPosition, PendingReleases releases) {
         TopicSubscription staying = find(name);
         if (staying == null) {
             staying = open(SubscriptionSpec.NONE.withName(name));

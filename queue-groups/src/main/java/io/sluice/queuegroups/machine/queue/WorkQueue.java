@@ -58,7 +58,7 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
     /** Of the next subscription, should it become a topic. Above 1 if it was one before. */
     private long nextId = 1;
 
-    WorkQueue(GroupContext context, Handover from, DeadLetters deadLetters) {
+    WorkQueue(GroupContext context, QueueHandover from, DeadLetters deadLetters) {
         this(context, from.holdings(), new QueueLog(context, from), deadLetters, from.subscription());
         nextId = from.nextId();
     }
@@ -116,7 +116,7 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
     @Override
     public Queue reform(QueueDefinition definition, Consumer<Subscription> closing, PendingReleases releases) {
         TopicQueue topic = new TopicQueue(context, definition(), deadLetters);
-        topic.inherit(log.handOver(subscription, nextId), Handover.name(definition));
+        topic.inherit(log.handOver(subscription, nextId), QueueHandover.name(definition));
         return topic;
     }
 

@@ -16,7 +16,7 @@ import io.sluice.queuegroups.machine.subscription.Subscription;
  * @param ready messages that it has not read
  * @param nextId for subscriptions: receipts and dead letters contain their ids, so none is used again
  */
-record Handover(
+record QueueHandover(
         Holdings holdings,
         Subscription subscription,
         RunDeque ready,
