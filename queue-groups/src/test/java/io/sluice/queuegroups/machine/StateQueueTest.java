@@ -179,4 +179,16 @@ class StateQueueTest {
                 .toArray(ShardCommand[]::new));
         assertThat(refusal(NAMED)).contains("may have 1000 subscriptions");
     }
+
+    @Test
+    void aPublishThatManySubscriptionsWantIsTakenInParts() {
+        define(Map.of());
+        h.apply(IntStream.range(2_000, 2_500)
+                .mapToObj(sender -> h.subscribe(sender, QUEUE, 1))
+                .toArray(ShardCommand[]::new));
+        List<Spec> batch =
+                IntStream.range(0, 200).mapToObj(id -> keyed(id, "k" + id)).toList();
+        assertThat(rejected(clients.send(QUEUE, batch))).containsExactly("126-200 UNAVAILABLE");
+        assertThat(h.stats(QUEUE).ready()).isEqualTo(125);
+    }
 }

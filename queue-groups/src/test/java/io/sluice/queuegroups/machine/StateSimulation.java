@@ -197,7 +197,7 @@ final class StateSimulation {
     private void check() {
         clients.fanOut();
         readers.values().forEach(this::checkDeliveries);
-        assertThat(h.stats(QUEUE).ready()).isEqualTo(values().count());
+        assertThat(h.stats(QUEUE).ready() + h.stats(QUEUE).delayed()).isEqualTo(values().count());
         for (SubscriptionStats stats : h.machine.subscriptions(GROUP, QUEUE, "", FILTERS.size())) {
             Reader reader = readers.get(Integer.valueOf(stats.name().substring(1)));
             assertThat(stats.lag())

@@ -73,7 +73,7 @@ final class Outcomes {
             reject(
                     count,
                     ErrorCode.QUOTA_EXCEEDED,
-                    "nothing was stored: selectors need more than " + RoutingBudget.MOST_STEPS
+                    "nothing was stored: selectors and subscriptions need more than " + RoutingBudget.MOST_STEPS
                             + " steps for these messages; send fewer at once");
         }
     }

@@ -4,7 +4,10 @@ import io.sluice.queuegroups.machine.context.GroupContext;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** The steps that selectors of topics may take for one command. The message that exceeds them is the last. */
+/**
+ * The steps that one command may take for selectors of topics, and for subscriptions of state queues. The message that
+ * exceeds them is the last.
+ */
 public final class RoutingBudget {
     /** About 2 ms. */
     public static final int STEPS = 500_000;
@@ -45,6 +48,10 @@ public final class RoutingBudget {
     void spend(SelectorIndex.Matches matches) {
         steps += matches.steps();
         overrunCount += matches.overrunCount();
+    }
+
+    void spend(int moreSteps) {
+        steps += moreSteps;
     }
 
     /** Whether a message was not allowed. */

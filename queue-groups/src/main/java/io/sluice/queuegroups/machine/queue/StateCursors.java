@@ -91,7 +91,10 @@ final class StateCursors {
 
     /** The cursors whose filter matches the row's key. Not to be altered. */
     List<StateCursor> of(StateRow row) {
-        ByteBuffer key = row.key();
+        return of(row.key());
+    }
+
+    List<StateCursor> of(ByteBuffer key) {
         matches.clear();
         index.match(key, 0, key.limit(), matches);
         if (matches.size() == 1) {

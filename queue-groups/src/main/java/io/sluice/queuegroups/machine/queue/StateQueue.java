@@ -45,6 +45,12 @@ public final class StateQueue implements Queue {
     /** So many rows cost about as much as one run that is given out. */
     private static final int ROWS_A_STEP = 16;
 
+    /** What telling one cursor of an update takes of a {@link RoutingBudget}. */
+    private static final int STEPS_A_CURSOR = 8;
+
+    /** For so many subscriptions an update pays by its bytes alone. */
+    private static final int FREE_CURSORS = 16;
+
     private final GroupContext context;
     private final StateTable table;
     private final StateCursors cursors;
@@ -158,6 +164,20 @@ public final class StateQueue implements Queue {
     }
 
     @Override
+    public List<NewRun> select(List<NewRun> newRuns, ByteBuffer entry, RoutingBudget budget) {
+        if (topic.subscriptionCount() <= FREE_CURSORS) {
+            return newRuns;
+        }
+        List<NewRun> singles = NewRun.singles(newRuns, entry);
+        int count = 0;
+        while (count < singles.size() && budget.allowsMore()) {
+            byte[] key = StateUpdate.of(singles.get(count++), entry).key();
+            budget.spend(STEPS_A_CURSOR * cursors.of(ByteBuffer.wrap(key)).size());
+        }
+        return singles.subList(0, count);
+    }
+
+    @Override
     public boolean canTake(List<NewRun> newRuns, ByteBuffer entry) {
         Map<byte[], Long> updated = new TreeMap<>(Arrays::compare);
         long keys = table.keyCount();
@@ -213,9 +233,8 @@ public final class StateQueue implements Queue {
             table.update(row, update.message(), update.deletes());
         }
         cursors.updated(row);
-        List<StateCursor> readers = cursors.of(row);
-        context.shard().touched(readers.size() / ROWS_A_STEP);
-        for (StateCursor cursor : readers) {
+
+        for (StateCursor cursor : cursors.of(row)) {
             Subscription subscription = cursor.announce(row.number()) ? topic.subscription(cursor.id) : null;
             if (subscription != null) {
                 subscription.dropOutdated(row.run().key());

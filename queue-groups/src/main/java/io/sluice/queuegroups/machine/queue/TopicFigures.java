@@ -38,6 +38,7 @@ final class TopicFigures {
         TopicFigures sums = new TopicFigures();
         subscriptions.forEach(sums::add);
         sums.ready = table.keyCount();
+        sums.delayed = 0;
         sums.bytes = table.valueBytes();
         return sums.stats(holdings, nowMs);
     }
