@@ -21,7 +21,9 @@ export function subscriptions(tenant, group, definition) {
     ["Behind", ({ lag }) => count(lag), "number"],
     ["Oldest", ({ lag, oldestAgeMs }) => (lag ? duration(oldestAgeMs) : "–"), "number"],
     ["Unacked", ({ unacked }) => count(unacked), "number wide"],
-    ["Missed", missed, "number"],
+    definition.form === "state"
+      ? ["Skipped", (one) => count(one.missed), "number"]
+      : ["Missed", missed, "number"],
     ...(mayWith("manage", `${group}/${definition.name}`)
       ? [["", (one) => html`${isStream ? seek(queue, one) : nothing} ${actions(queue, one, one.name in declared)}`]]
       : []),

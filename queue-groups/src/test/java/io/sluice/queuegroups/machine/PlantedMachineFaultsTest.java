@@ -99,6 +99,12 @@ class PlantedMachineFaultsTest {
         finds("store/LaneSource", "return lane.out;", "return -lane.out;");
     }
 
+    @Test
+    void findsABitOfAStateQueueThatIsNotSet() throws Exception {
+        simulation = StateSimulationTest.class;
+        finds("queue/StateCursor", "!(isTaken ? blocked : ready).add(row)", "isTaken || !ready.add(row)");
+    }
+
     private void finds(String type, String right, String wrong) throws Exception {
         Path source = SOURCES.resolve(type + ".java");
         String text = Files.readString(source);
