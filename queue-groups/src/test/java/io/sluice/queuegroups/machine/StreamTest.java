@@ -77,6 +77,20 @@ class StreamTest {
     }
 
     @Test
+    void refusalsNameTheOptionAndARemedyThatFitsTheForm() {
+        define(Map.of());
+        assertThat(refusal(SubscriptionSpec.NONE.withStart(StartPosition.EARLIEST)))
+                .contains("no start", "form stream");
+        define(Map.of("form", "stream", "maxBytes", 1));
+        assertThat(Harness.only(clients.send(QUEUE, Harness.plain(1, 1)), ShardEvent.Rejected.class)
+                        .get(0)
+                        .message())
+                .contains("publish less at once");
+        define(Map.of("form", "state"));
+        assertThat(refusal(A.withStart(StartPosition.EARLIEST).withSeek(true))).contains("seek to 'earliest'");
+    }
+
+    @Test
     void takesOverLanesGapsAndDelayedMessagesOfAWorkQueue() {
         define(Map.of("priority", true));
         clients.send(

@@ -74,7 +74,10 @@ final class FormRules {
         }
         String has = "queue " + group.name() + "/" + queue.name() + " has form '" + before.form() + "'";
         if (version < CHANGES_SINCE) {
-            return Refused.conflict(field + "form", has + ", which cannot change: delete the queue and make it anew");
+            return Refused.conflict(
+                    field + "form",
+                    has
+                            + ", which cannot change: delete the queue and make it anew, or first raise the format version to 3");
         }
         for (QueueRecord other : group.queues().values()) {
             if (queue.form() != GroupForm.WORK && other.deadLetterQueue().equals(queue.name())) {

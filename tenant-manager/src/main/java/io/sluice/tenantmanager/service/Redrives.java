@@ -80,7 +80,9 @@ public final class Redrives {
         QueueRecord target = to == null ? null : from.group().queues().get(to);
         if (from.queue().form() != GroupForm.WORK) {
             return from.invalid(
-                    "queue", from.address() + " is a topic: messages that failed there are in its dead-letter queue");
+                    "queue",
+                    from.address() + " is " + kind(from.queue())
+                            + ": messages that failed there are in its dead-letter queue");
         }
         if (to != null && (target == null || target.id() == from.queue().id())) {
             return from.invalid("to", "must be another queue of group '" + group + "', is '" + to + "'");
@@ -88,9 +90,10 @@ public final class Redrives {
         if (target != null && target.form() != GroupForm.WORK) {
             return from.invalid(
                     "to",
-                    "queue '" + to
-                            + "' is a topic: without 'to', each message goes back to the subscription in which it"
-                            + " failed");
+                    "queue '" + to + "' is " + kind(target)
+                            + (target.form() == GroupForm.TOPIC
+                                    ? ": without 'to', each message goes back to the subscription in which it failed"
+                                    : ", which takes no dead letters back: name a work queue"));
         }
         // Without a target, messages may go to any queue of the group.
         Stream<QueueRecord> targets = target == null ? from.group().queues().values().stream() : Stream.of(target);
@@ -99,6 +102,20 @@ public final class Redrives {
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
+    }
+
+    private static String kind(QueueRecord queue) {
+        return queue.form() == GroupForm.STATE
+                ? "a state queue"
+                : "a " + queue.form().label();
+    }
+
+    /** Why the requester may not stop a redrive or discard messages there, or null. */
+    private static @Nullable Refused refuseChange(Source from, Requester requester, String remedy) {
+        Refused refused = requester.refuse(from.group().name(), from.queue().name());
+        return refused != null || from.queue().form() == GroupForm.WORK
+                ? refused
+                : from.invalid("queue", from.address() + " is " + kind(from.queue()) + ", not a work queue: " + remedy);
     }
 
     private Future<Outcome> begin(Source from, RedriveCommand redrive) {
@@ -133,7 +150,7 @@ public final class Redrives {
 
     /** Sends no more. */
     public Future<Outcome> stop(Source from, Requester requester) {
-        Refused refused = requester.refuse(from.group().name(), from.queue().name());
+        Refused refused = refuseChange(from, requester, "name its dead-letter queue");
         return refused != null
                 ? Future.succeededFuture(new Outcome(refused, 0))
                 : answer(
@@ -146,7 +163,7 @@ public final class Redrives {
 
     /** Drops single messages. */
     public Future<Outcome> discard(Source from, List<Long> positions, Requester requester) {
-        Refused refused = requester.refuse(from.group().name(), from.queue().name());
+        Refused refused = refuseChange(from, requester, "purge it, or one of its subscriptions");
         return refused != null
                 ? Future.succeededFuture(new Outcome(refused, 0))
                 : answer(

@@ -208,5 +208,6 @@ class TopicsIT {
         assertThatThrownBy(() -> topic.purge("nobody")).hasMessageStartingWith("NOT_FOUND");
         assertThatThrownBy(() -> topic.purge("..")).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> topic.redrive(RedriveOptions.DEFAULT)).hasMessageContaining("is a topic");
+        assertThatThrownBy(() -> topic.discard(List.of(1L))).hasMessageContaining("not a work queue: purge");
     }
 }

@@ -393,6 +393,11 @@ final class PublishCommands {
 
     private static String full(Queue queue) {
         QueueDefinition definition = queue.definition();
+        if (definition.isStream()) {
+            return "stream " + definition.name() + " retains less than this publish: maxMessages "
+                    + definition.maxMessages() + ", maxBytes " + definition.maxBytes()
+                    + " (0 for none); publish less at once, or raise the bound";
+        }
         boolean moves = definition.overflow() == OverflowPolicy.DEAD_LETTER;
         return "queue " + definition.name() + " is full: maxMessages " + definition.maxMessages() + ", maxBytes "
                 + definition.maxBytes() + " (0 for none)" + (moves ? ", and its dead-letter queue takes no more" : "")

@@ -118,7 +118,9 @@ public final class StateQueue implements Queue {
 
     /** The inner topic has no earlier messages. */
     private static SubscriptionSpec atEnd(SubscriptionSpec spec) {
-        return spec.start().equals(StartPosition.EARLIEST) ? spec.withStart(StartPosition.LATEST) : spec;
+        return spec.start().equals(StartPosition.EARLIEST) && !spec.seek()
+                ? spec.withStart(StartPosition.LATEST)
+                : spec;
     }
 
     private @Nullable Subscription open(

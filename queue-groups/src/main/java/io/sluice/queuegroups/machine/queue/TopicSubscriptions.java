@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
@@ -207,7 +208,13 @@ final class TopicSubscriptions {
         String name = spec.name();
         TopicSubscription found = find(name);
         if (name.isEmpty()) {
-            refuse.accept(ErrorCode.FORBIDDEN, "the queue is a topic: name one of its durable subscriptions");
+            GroupForm form = shared.topic().definition().form();
+            refuse.accept(
+                    ErrorCode.FORBIDDEN,
+                    form == GroupForm.TOPIC
+                            ? "the queue is a topic: name one of its durable subscriptions"
+                            : "the queue has form " + form
+                                    + ": name a durable subscription, or set defaultSubscription");
         } else if (spec.hasFilterOrOptions()) {
             TopicSubscription joined = join(spec.withDurable(true), "", refuse);
             return joined == null ? null : joined.subscription();

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.selector.Selector;
 import io.sluice.queuegroups.api.DropReason;
@@ -136,6 +137,12 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
             return admitsSelector(spec.where(), refuse) && subscription.admitsAnother(spec, refuse)
                     ? subscription
                     : null;
+        }
+        if (!spec.start().equals(StartPosition.DEFAULT)) {
+            refuse.accept(
+                    ErrorCode.FORBIDDEN,
+                    "work queue " + definition().name() + " has no start or seek: use a queue of form stream");
+            return null;
         }
         refuse.accept(
                 ErrorCode.FORBIDDEN,
