@@ -23,7 +23,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 @Timeout(180)
 class FormsDocumentIT {
-    private static final List<String> PAGES = List.of("QUEUES.md", "STREAMS.md", "STATE.md", "REDEPLOY.md");
+    private static final List<String> PAGES =
+            List.of("QUEUES.md", "STREAMS.md", "TRANSACTIONS.md", "STATE.md", "REDEPLOY.md");
     private static final Pattern EXAMPLE = Pattern.compile("```sh\n(.*?)```\n(?:```text\n(.*?)```)?", Pattern.DOTALL);
 
     @TempDir
