@@ -31,6 +31,7 @@ public final class ProducerLog {
     static final int MAX_ATTEMPTS = 14;
 
     private static final int SHARD_RETRY_MS = 250;
+    private static final int LARGEST_PIECE = 1 << 16;
     /** Over half a minute. */
     private static final int MAX_PROBES = 5;
 
@@ -56,6 +57,15 @@ public final class ProducerLog {
     private boolean probeAnswered;
     private boolean ended;
     private @Nullable PendingSkip skip;
+
+    /**
+     * Most messages of a command since selectors made the shard take only a part of one; else 0. Commands then go one at
+     * a time, since the shard would log and refuse all that follow a part.
+     */
+    private long pieceCount;
+
+    private long pieceFirst;
+    private long pieceLast;
 
     /** @param giveUp called when a shard can't be reached @param timer told of what is asked and answered */
     public ProducerLog(
@@ -106,6 +116,7 @@ public final class ProducerLog {
         if (isIdle() && firstSequence >= 1 && firstSequence <= lastSequence + 1) {
             nextSequence = firstSequence;
             unresolved.startAfter(firstSequence - 1);
+            pieceLast = 0;
         }
         return firstSequence == nextSequence;
     }
@@ -174,7 +185,9 @@ public final class ProducerLog {
         unresolved.add(entry);
         charge();
         timer.requested();
-        if (!pausing) {
+        if (pieceCount > 0) {
+            sendNextPiece();
+        } else if (!pausing) {
             send(entry);
         }
     }
@@ -200,6 +213,9 @@ public final class ProducerLog {
         if (last < from) {
             return 0;
         }
+        if (continuesInPieces(event)) {
+            return 0;
+        }
         // Sequences are contiguous here, so only a lost command can make the machine see a gap.
         if (!event.code().usesSequence() || missing(event.firstSequence())) {
             lost();
@@ -210,6 +226,42 @@ public final class ProducerLog {
         client.send(new Reject(opened.handle, from, last, event.code(), event.message(), retryAfterMs));
         figures.rejected(event.code()).add(last - from + 1);
         return progress(last);
+    }
+
+    private boolean continuesInPieces(ShardEvent.Rejected event) {
+        Unresolved.Entry oldest = unresolved.oldest();
+        long first = event.firstSequence();
+        if (oldest != null && event.code() == ErrorCode.UNAVAILABLE && first == unresolved.resolvedSequence() + 1) {
+            long taken = first - Math.max(oldest.first(), pieceCount > 0 ? pieceFirst : 0);
+            if (taken > 0 && event.message().equals(PublishCommand.SEND_THE_REST)) {
+                pieceCount = taken;
+                sendPiece();
+                return true;
+            }
+        }
+        return pieceCount > 0 && event.code() == ErrorCode.OUT_OF_SEQUENCE && first > pieceFirst;
+    }
+
+    /** Pieces grow while they are taken whole. At last, commands go without waiting for each other again. */
+    private void sendNextPiece() {
+        if (pausing || unresolved.isEmpty() || unresolved.resolvedSequence() < pieceLast) {
+            return;
+        }
+        pieceCount += 1 + pieceCount / 4;
+        pieceCount = pieceCount > LARGEST_PIECE ? 0 : pieceCount;
+        resend();
+    }
+
+    private void sendPiece() {
+        Unresolved.Entry oldest = unresolved.oldest();
+        if (oldest != null && !ended) {
+            boolean cuts = PublishPieces.canCut(oldest.command());
+            pieceFirst = unresolved.resolvedSequence() + 1;
+            pieceLast = cuts ? Math.min(oldest.last(), pieceFirst + pieceCount - 1) : oldest.last();
+            shards.send(
+                    opened.route.shard(),
+                    cuts ? PublishPieces.cut(oldest.command(), pieceFirst, pieceLast) : oldest.command());
+        }
     }
 
     /** An outcome may be told twice, also of sequences beyond those that the client sent again since. */
@@ -242,6 +294,9 @@ public final class ProducerLog {
         }
         long cost = unresolved.resolve(last);
         charge();
+        if (pieceCount > 0) {
+            sendNextPiece();
+        }
         return cost;
     }
 
@@ -272,7 +327,9 @@ public final class ProducerLog {
     private void resend() {
         pausing = false;
         pauses++;
-        if (!ended) {
+        if (pieceCount > 0) {
+            sendPiece();
+        } else if (!ended) {
             unresolved.forEach(this::send);
         }
     }

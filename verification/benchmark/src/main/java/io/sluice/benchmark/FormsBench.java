@@ -28,6 +28,7 @@ final class FormsBench implements Callable<Integer> {
         FAN_OUT_SINGLY,
         WIDE_FAN_OUT,
         IDLE_SUBSCRIPTIONS,
+        SELECTORS,
         STATE,
         LARGE_STATE,
         REPLAY,
@@ -52,6 +53,7 @@ final class FormsBench implements Callable<Integer> {
                 case REPLAY_SINGLY -> new StreamReplay(200_000, true);
                 case STATE -> new StateUpdates(100);
                 case LARGE_STATE -> new StateUpdates(200_000);
+                case SELECTORS -> new SelectorRouting();
                 case FAIR_TURNS -> new FairTurns();
             };
             Medians medians = new Medians(kind.toString());

@@ -1,0 +1,61 @@
+package io.sluice.gateway.shards;
+
+import io.sluice.protocol.MessageFormat;
+import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.command.PayloadReader;
+import io.sluice.queuegroups.api.command.PublishCommand;
+import io.sluice.queuegroups.api.command.PublishCommand.Section;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Cuts a PUBLISH that is not atomic. */
+final class PublishPieces {
+    private PublishPieces() {}
+
+    /** The command with only these of its sequences. */
+    static ShardCommand cut(ShardCommand whole, long firstSequence, long lastSequence) {
+        PublishCommand publish = PublishCommand.read(new PayloadReader(whole));
+        ByteBuffer messages = whole.tail();
+        List<Section> sections = new ArrayList<>();
+        long sequence = publish.firstSequence();
+        int start = messages.position();
+        int end = start;
+        for (Section section : publish.sections()) {
+            int count = 0;
+            int bytes = 0;
+            for (int i = 0; i < section.count() && sequence <= lastSequence; i++, sequence++) {
+                int size = MessageFormat.sizeBytes(messages, end);
+                end += size;
+                if (sequence < firstSequence) {
+                    start = end;
+                } else {
+                    count++;
+                    bytes += size;
+                }
+            }
+            if (count > 0) {
+                sections.add(new Section(section.queueId(), count, bytes, section.flags()));
+            }
+        }
+        ShardCommand piece = new PublishCommand(
+                        publish.epoch(), firstSequence, false, sections, messages.slice(start, end - start))
+                .forShard();
+        return new ShardCommand(
+                whole.type(),
+                whole.layout(),
+                whole.flags(),
+                whole.tenantId(),
+                whole.groupId(),
+                whole.origin(),
+                whole.sender(),
+                piece.head(),
+                piece.tail());
+    }
+
+    static boolean canCut(ShardCommand command) {
+        return command.type() == CommandType.PUBLISH
+                && !PublishCommand.read(new PayloadReader(command)).atomic();
+    }
+}

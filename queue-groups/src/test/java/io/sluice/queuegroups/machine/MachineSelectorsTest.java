@@ -1,0 +1,203 @@
+package io.sluice.queuegroups.machine;
+
+import static io.sluice.queuegroups.machine.Harness.GROUP;
+import static io.sluice.queuegroups.machine.Harness.ORIGIN;
+import static io.sluice.queuegroups.machine.Harness.TENANT;
+import static io.sluice.queuegroups.machine.Harness.only;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.RaiseVersionCommand;
+import io.sluice.queuegroups.api.command.ReceiveCommand;
+import io.sluice.queuegroups.machine.Clients.Taker;
+import io.sluice.queuegroups.machine.Harness.Sent;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The limits of selectors, and what happens to them when their queue changes. */
+class MachineSelectorsTest {
+    private static final long QUEUE = 10;
+
+    private final Harness h = new Harness();
+    private final Clients clients = new Clients(h);
+    private long sender = 2_000;
+
+    MachineSelectorsTest() {
+        h.apply(new RaiseVersionCommand(3).forShard());
+    }
+
+    private List<Sent> define(Map<String, ?> options) {
+        return h.queue(QUEUE, QueueOptions.DEFAULT.with(options));
+    }
+
+    private static SubscriptionSpec where(String selector) {
+        return SubscriptionSpec.NONE.withWhere(selector);
+    }
+
+    private static List<Messages.Spec> messages(int count, IntFunction<String> header) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> new Messages.Spec(i).withHeader(header.apply(i)))
+                .toList();
+    }
+
+    /** Returns the refusals. */
+    private List<String> subscribe(int count, IntFunction<SubscriptionSpec> spec) {
+        ShardCommand[] commands = IntStream.range(0, count)
+                .mapToObj(i -> h.subscribe(sender++, QUEUE, 1, spec.apply(i)))
+                .toArray(ShardCommand[]::new);
+        return only(h.apply(commands), ShardEvent.Failed.class).stream()
+                .map(ShardEvent.Failed::message)
+                .toList();
+    }
+
+    private long stepsOfAMessage() {
+        clients.send(QUEUE, messages(1, i -> "0"));
+        return h.machine.selectorWork().steps(TENANT);
+    }
+
+    @Test
+    void equalitiesThatDoNotMatchTakeNoSteps() {
+        define(Map.of("form", "topic"));
+        subscribe(1, i -> where("id = '0'"));
+        long ofOne = stepsOfAMessage();
+        assertThat(subscribe(400, i -> where("id = '" + (i + 1) + "' AND JMSPriority > 1")))
+                .isEmpty();
+        assertThat(stepsOfAMessage()).isPositive().isEqualTo(ofOne);
+        assertThat(subscribe(400, i -> where("type = 'order' AND id = " + i))).isEmpty();
+    }
+
+    @Test
+    void boundsTheOtherSelectorsOfATopic() {
+        define(Map.of("form", "topic"));
+        assertThat(subscribe(257, i -> where("id > " + i)))
+                .singleElement()
+                .asString()
+                .contains("256", "equality");
+        assertThat(subscribe(1, i -> where("id>7"))).isEmpty();
+    }
+
+    @Test
+    void boundsTheSelectorsOfAWorkQueue() {
+        define(Map.of());
+        assertThat(subscribe(257, i -> where("id = " + i)))
+                .singleElement()
+                .asString()
+                .contains("256");
+        assertThat(subscribe(1, i -> where("id ="))).singleElement().asString().contains("at its end");
+    }
+
+    @Test
+    void aSubscriptionKeepsItsSelector() {
+        define(Map.of("form", "topic", "subscriptions", Map.of("a", "#"), "selectors", Map.of("a", "id = 1")));
+        clients.send(QUEUE, messages(3, i -> "" + i));
+        assertThat(subscribe(1, i -> where("id = 2").withName("a")))
+                .singleElement()
+                .asString()
+                .contains("id = 1", "delete it");
+        assertThat(clients.subscribe(QUEUE, 9, where("").withName("a")).ids()).containsExactly(1L);
+    }
+
+    private List<Sent> publishCostly(boolean atomic, int producers) {
+        define(Map.of("form", "topic"));
+        subscribe(20, i -> where("id LIKE '%" + "a".repeat(200) + i + "'"));
+        List<Messages.Spec> costly = messages(20, i -> "a".repeat(500));
+        return h.apply(IntStream.range(0, producers)
+                .mapToObj(i -> Harness.publish(i + 1, h.openProducer(i + 1), 1, atomic, QUEUE, costly))
+                .toArray(ShardCommand[]::new));
+    }
+
+    @Test
+    void aPublishStopsAtItsBudgetAndATenantAtThatOfTheEntry() {
+        List<Sent> sent = publishCostly(false, 6);
+        assertThat(only(sent, ShardEvent.Confirmed.class))
+                .extracting(ShardEvent.Confirmed::lastSequence)
+                .containsExactly(3L, 3L, 3L, 3L);
+        assertThat(only(sent, ShardEvent.Rejected.class))
+                .allMatch(each -> each.code() == ErrorCode.UNAVAILABLE)
+                .extracting(ShardEvent.Rejected::firstSequence)
+                .containsExactly(4L, 4L, 4L, 4L, 1L, 1L);
+    }
+
+    @Test
+    void anAtomicPublishOverItsBudgetStoresNothing() {
+        assertThat(only(publishCostly(true, 1), ShardEvent.Rejected.class))
+                .extracting(ShardEvent.Rejected::code)
+                .containsExactly(ErrorCode.QUOTA_EXCEEDED);
+        assertThat(h.stats(QUEUE).counters().unrouted()).isZero();
+    }
+
+    @Test
+    void matchesLeaveTheMiddleOfABacklogAndTheRestKeepsItsOrder() {
+        define(Map.of());
+        clients.send(QUEUE, messages(3_000, i -> "" + i % 2));
+        Taker odd = clients.subscribe(QUEUE, 3_000, where("id = 1"));
+        TestScreener.settle(clients);
+        Taker rest = clients.subscribe(QUEUE, 3_000);
+        clients.pass(0);
+        assertThat(odd.ids()).hasSize(1_500).isSorted().allMatch(id -> id % 2 == 1);
+        assertThat(rest.ids()).hasSize(1_500).isSorted().allMatch(id -> id % 2 == 0);
+    }
+
+    @Test
+    void aDefinitionThatRulesOutSelectorsClosesTheirConsumersAndLosesNothing() {
+        define(Map.of());
+        clients.send(QUEUE, messages(3, i -> "" + i));
+        for (Map<String, ?> change :
+                List.of(Map.of("orderByKey", true), Map.of("form", "topic"), Map.of("priority", true))) {
+            define(Map.of());
+            Taker taker = clients.subscribe(QUEUE, 9, where("id = 1"));
+            TestScreener.settle(clients);
+            assertThat(taker.ids()).containsExactly(1L);
+            assertThat(only(define(change), ShardEvent.ConsumerClosed.class)).hasSize(1);
+            h.restart();
+        }
+        assertThat(subscribe(1, i -> where("id = 1")))
+                .singleElement()
+                .asString()
+                .contains("priority");
+        assertThat(clients.subscribe(QUEUE, 9).ids()).containsExactlyInAnyOrder(0L, 1L, 2L);
+    }
+
+    private List<Sent> receive(long number) {
+        return h.apply(new ReceiveCommand(List.of(new ReceiveCommand.Request(number, QUEUE, "a", 1, 1_000, 0, 60_000)))
+                .from(TENANT, GROUP, ORIGIN, 0));
+    }
+
+    private List<Sent> screen(int most) {
+        h.nowMs += 10;
+        return h.apply(TestScreener.answers(h, most).get(0));
+    }
+
+    @Test
+    void aPullReceiveIsEmptyOnlyAfterTheBacklogWasSearched() {
+        define(Map.of("form", "stream", "subscriptions", Map.of("a", "#"), "selectors", Map.of("a", "id = 5")));
+        clients.send(QUEUE, messages(10, i -> "" + i));
+        assertThat(receive(1)).isEmpty();
+        assertThat(screen(4)).isEmpty();
+        assertThat(h.ids(screen(4))).containsExactly(5L);
+        assertThat(receive(2)).isEmpty();
+        assertThat(only(screen(4), ShardEvent.Received.class))
+                .singleElement()
+                .matches(answer -> answer.parts().isEmpty());
+    }
+
+    @Test
+    void aScreenedSubscriptionKeepsItsSelectorInATopicAndLosesItInAWorkQueue() {
+        define(Map.of("form", "stream"));
+        Taker taker = clients.subscribe(QUEUE, 9, where("id = 1").withName("default"));
+        clients.send(QUEUE, messages(3, i -> "" + i));
+        define(Map.of("form", "topic"));
+        TestScreener.settle(clients);
+        clients.send(QUEUE, messages(1, i -> "0"));
+        clients.take(define(Map.of()));
+        assertThat(taker.ids()).containsExactly(1L, 0L);
+        assertThat(h.machine.screens().tenants()).isEmpty();
+    }
+}

@@ -1,0 +1,41 @@
+package io.sluice.queuegroups.machine;
+
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.machine.context.ScreenRequests;
+import io.sluice.queuegroups.machine.entry.EntryMessages;
+import io.sluice.queuegroups.shard.dispatch.Examination;
+import io.sluice.queuegroups.shard.xml.XmlMatcher;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Does for a {@link Harness} what the leader's screener does. */
+final class TestScreener {
+    private TestScreener() {}
+
+    /** A SCREEN for each sieve that waits, about so many messages at most. */
+    static List<ShardCommand> answers(Harness h, int most) {
+        List<ShardCommand> answers = new ArrayList<>();
+        for (ScreenRequests.Address address : h.machine.screens().next(Harness.TENANT, 1_000)) {
+            Examination examination = new Examination(h.machine.screens().task(address), XmlMatcher::new);
+            for (int i = 0; i < most && !examination.isDone(); i++) {
+                examination.step(EntryMessages.of(h.log.get(examination.nextIndex())));
+            }
+            answers.add(examination.answer());
+        }
+        return answers;
+    }
+
+    /** Until the machine waits for nothing. */
+    static void settle(Clients clients) {
+        for (int round = 0; round < 1_000; round++) {
+            clients.fanOut();
+            clients.pass(0);
+            List<ShardCommand> answers = answers(clients.h, Integer.MAX_VALUE);
+            if (answers.isEmpty() && clients.h.machine.fanOuts().isEmpty()) {
+                return;
+            }
+            answers.forEach(clients::apply);
+        }
+        throw new AssertionError("the screening does not end");
+    }
+}
