@@ -370,6 +370,11 @@ public final class ShardMachine {
         }
     }
 
+    public boolean isStateQueue(long groupId, long queueId) {
+        Queue queue = queue(groupId, queueId);
+        return queue != null && queue.definition().isState();
+    }
+
     /** The outboxes that the leader must forward. */
     public List<OutboxId> outboxes() {
         return groups.outboxes();

@@ -12,6 +12,8 @@ import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionList;
+import io.sluice.queuegroups.api.command.ForwardCommand;
+import io.sluice.queuegroups.api.command.PayloadReader;
 import io.sluice.queuegroups.bus.BusCodecs;
 import io.sluice.queuegroups.bus.CommandBatch;
 import io.sluice.queuegroups.bus.LoopReport;
@@ -108,8 +110,21 @@ final class ShardRequests {
         if (brings && leader.isShortOfDisk()) {
             message.fail(ErrorCode.UNAVAILABLE.wire(), "disk reserve: nodes are short of disk space");
         } else {
-            logOwn(command).onSuccess(message::reply).onFailure(failure -> fail(message, failure));
+            logWithinMemory(command).onSuccess(message::reply).onFailure(failure -> fail(message, failure));
         }
+    }
+
+    /** A key of a state queue takes far more heap than its message does in an outbox. Other queues take about as much. */
+    private Future<Long> logWithinMemory(ShardCommand command) {
+        if (command.type() != CommandType.FORWARD || !node.figures().memory().isExceededBy(command.tenantId())) {
+            return logOwn(command);
+        }
+        long queueId = ForwardCommand.read(new PayloadReader(command)).queueId();
+        return leader.ask(machine -> machine.isStateQueue(command.groupId(), queueId))
+                .compose(state -> state
+                        ? Future.failedFuture(
+                                refusal(ErrorCode.UNAVAILABLE, "backlog memory: this tenant holds too much"))
+                        : logOwn(command));
     }
 
     private static void fail(Message<Object> message, Throwable failure) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.SubscriptionSpec;
@@ -152,5 +153,43 @@ class SuccessionTest {
         define(GroupForm.STATE);
         shards.apply(new PurgeQueueCommand(99, QUEUE, false).forGroup(TENANT, GROUP));
         assertThat(readAll(ALL)).isEmpty();
+    }
+
+    @Test
+    void refillExceedsTheBoundOfKeysAndCountsEachMessageOnce() {
+        define(GroupForm.WORK);
+        publish(3, true);
+        shards.queue(
+                GROUP, QUEUE, Harness.options(2, OverflowPolicy.REJECT, 5).with(QueueOption.FORM, GroupForm.STATE));
+        publish(1, true);
+        assertThat(readAll(ALL)).containsExactly(0L, 1L, 2L, 3L);
+        assertThat(shards.of(GROUP)
+                        .machine
+                        .groups()
+                        .find(GROUP)
+                        .queues()
+                        .find(QUEUE)
+                        .holdings()
+                        .acceptedCount())
+                .isEqualTo(4);
+    }
+
+    @Test
+    void ttlAndDelayHoldOnlyForMessagesFromAfterTheChange() {
+        define(GroupForm.STATE);
+        shards.apply(Harness.publish(
+                PRODUCER,
+                epoch,
+                1,
+                false,
+                QUEUE,
+                List.of(new Messages.Spec(0, "a", 5, 0, 8), new Messages.Spec(1, "b", 0, 9_000, 8))));
+        define(GroupForm.WORK);
+        shards.apply(
+                Harness.publish(PRODUCER, epoch, 3, false, QUEUE, List.of(new Messages.Spec(2, "c", 0, 9_000, 8))));
+        shards.of(GROUP).restart();
+        shards.forward(10);
+        shards.of(GROUP).tick(1_000);
+        assertThat(readAll(SubscriptionSpec.NONE)).containsExactly(0L, 1L);
     }
 }

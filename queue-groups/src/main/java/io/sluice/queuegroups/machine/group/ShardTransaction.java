@@ -128,7 +128,7 @@ public final class ShardTransaction {
             long groupId = parts.groupIds().get(i);
             GroupMachine group = groups.get(groupId);
             Queue queue = group == null ? null : group.queues().find(section.queueId());
-            if (group == null || outboxes().has(section.queueId())) {
+            if (group == null || group != home && outboxes().has(section.queueId())) {
                 outgoing.computeIfAbsent(new QueueId(groupId, section.queueId()), any -> new ArrayList<>())
                         .addAll(scanner.read(section.count(), 0, OUTGOING));
             } else if (queue == null) {

@@ -6,6 +6,7 @@ import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.store.Run;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.TreeMap;
@@ -58,8 +59,21 @@ public final class Inboxes {
         if (head == null || head.firstPosition() != forward.firstPosition() || forward.count() == 0) {
             return 0;
         }
-        List<NewRun> newRuns = scanner.read(forward.count(), ANY_FLAGS, queue.definition());
-        int stored = offer(queue, newRuns, entry, some -> queues.deduplication().offer(queue, some, entry));
+        int inherited = (int) Math.min(forward.count(), queues.outboxes().inheritedCount(forward.queueId()));
+        List<NewRun> newRuns = scanner.read(inherited > 0 ? inherited : forward.count(), ANY_FLAGS, queue.definition());
+        if (inherited > 0) { // A value of a state queue has no TTL and no delay of its own, whatever its bytes say.
+            newRuns.replaceAll(each -> new NewRun(each.offset(), each.run().timed(context.nowMs(), Run.NEVER), 0));
+        }
+        long accepted = queue.holdings().acceptedCount();
+        int stored = offer(
+                queue,
+                newRuns,
+                entry,
+                some -> queue instanceof StateQueue state
+                        ? state.refill(some, entry)
+                        : queues.deduplication().offer(queue, some, entry));
+        // They were counted when they were confirmed.
+        queue.holdings().accepted((int) (accepted - queue.holdings().acceptedCount()));
         queues.outboxes().release(forward.queueId(), forward.firstPosition() + stored);
         return stored;
     }

@@ -45,7 +45,8 @@ public final class Outboxes {
     /** Above all positions that were used. A new outbox starts here, so an empty one needs no state. */
     private long freePosition;
 
-    private record Box(OutboxId id, long firstPosition, RunDeque runs) {}
+    /** @param inheritedEnd messages below this position were in their queue before its form changed */
+    private record Box(OutboxId id, long firstPosition, long inheritedEnd, RunDeque runs) {}
 
     Outboxes(GroupContext context) {
         this.context = context;
@@ -67,7 +68,7 @@ public final class Outboxes {
     /** Appends the messages, and pins them. */
     public void add(long toGroupId, long toQueueId, Run run) {
         Box known = boxes.find(toQueueId);
-        Box box = known == null ? open(id(toGroupId, toQueueId), new RunDeque()) : known;
+        Box box = known == null ? open(id(toGroupId, toQueueId), new RunDeque(), 0) : known;
         context.ledger().hold(run);
         box.runs.add(run.at(box.firstPosition + box.runs.messages()));
         freePosition += run.count();
@@ -75,19 +76,26 @@ public final class Outboxes {
 
     /** Puts pinned messages for a queue of this group before those that wait for it. All get new positions. */
     void refill(long queueId, RunDeque runs) {
+        long inheritedCount = runs.messages() + inheritedCount(queueId);
         Box later = boxes.remove(queueId);
         if (later != null) {
             runs.append(later.runs);
         }
         if (!runs.isEmpty()) {
-            open(id(context.groupId(), queueId), runs);
+            open(id(context.groupId(), queueId), runs, inheritedCount);
         }
     }
 
-    private Box open(OutboxId id, RunDeque runs) {
+    /** How many of the first messages for a queue were in it before its form changed. */
+    long inheritedCount(long queueId) {
+        Box box = boxes.find(queueId);
+        return box == null ? 0 : Math.max(0, box.inheritedEnd - box.firstPosition);
+    }
+
+    private Box open(OutboxId id, RunDeque runs, long inheritedCount) {
         // A group that was in memory has lost its positions, but its targets have not.
         long first = Math.max(freePosition, Math.min(context.nowMs(), MAX_TIME_MS) * POSITIONS_PER_MS);
-        Box box = new Box(id, first, runs);
+        Box box = new Box(id, first, first + inheritedCount, runs);
         freePosition = first + runs.messages();
         boxes.put(id.toQueueId(), box);
         context.emit(NODE, new Effect.OutboxOpened(id));
@@ -130,7 +138,7 @@ public final class Outboxes {
             position += run.count();
         }
         if (!box.runs.isEmpty()) {
-            boxes.put(toQueueId, new Box(box.id, position, box.runs));
+            boxes.put(toQueueId, new Box(box.id, position, box.inheritedEnd, box.runs));
         }
     }
 
@@ -198,6 +206,7 @@ public final class Outboxes {
             to.varint(box.id.toGroupId());
             to.varint(box.id.toQueueId());
             to.varint(box.firstPosition);
+            to.varint(box.inheritedEnd);
             box.runs.write(to);
         });
     }
@@ -205,7 +214,7 @@ public final class Outboxes {
     void read(StateReader in) {
         freePosition = in.varint();
         for (int left = in.count(); left > 0; left--) {
-            Box box = new Box(id(in.varint(), in.varint()), in.varint(), RunDeque.read(in));
+            Box box = new Box(id(in.varint(), in.varint()), in.varint(), in.varint(), RunDeque.read(in));
             box.runs.forEach(context.ledger()::hold);
             boxes.put(box.id.toQueueId(), box);
         }

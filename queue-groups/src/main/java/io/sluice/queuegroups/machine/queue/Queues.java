@@ -151,7 +151,9 @@ public final class Queues implements DeadLetters {
             return deduplication.offer(queue, newRuns, entry);
         }
         newRuns.forEach(each -> outboxes.add(context.groupId(), queueId, each.run()));
-        return (int) NewRun.messages(newRuns);
+        int count = (int) NewRun.messages(newRuns);
+        queue.holdings().accepted(count);
+        return count;
     }
 
     /** The queue leaves; its id never comes back. @return null where there is none, or its definition is newer */

@@ -226,6 +226,15 @@ public final class StateQueue implements Queue {
         return taken;
     }
 
+    /** Takes confirmed messages with keys beyond its bounds too: no consumer could make room for them. */
+    int refill(List<NewRun> singles, ByteBuffer entry) {
+        for (NewRun single : singles) {
+            StateUpdate update = StateUpdate.of(single, entry);
+            apply(update, table.find(update.key()));
+        }
+        return singles.size();
+    }
+
     private void apply(StateUpdate update, @Nullable StateRow known) {
         if (update.deletes() && valueBytes(known) == 0) {
             return;
