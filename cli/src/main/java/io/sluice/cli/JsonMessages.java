@@ -99,6 +99,10 @@ final class JsonMessages {
     }
 
     private static JsonNode parse(byte[] line) {
+        if (line.length > 0 && line[0] == '[') {
+            throw new CliException(
+                    "not a JSON object but an array: give one object on each line, as `jq -c '.[]'` does");
+        }
         try {
             return StrictJson.read(line);
         } catch (JsonProcessingException e) {

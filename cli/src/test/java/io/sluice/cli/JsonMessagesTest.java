@@ -35,6 +35,7 @@ class JsonMessagesTest {
                 "{\"body\":\"a\",\"priority\":4294967297} | priority: must be 0 to 9",
                 "{\"body\":\"\\ud800\"} | body: holds half of a surrogate pair",
                 "7                             | not a JSON object",
+                "[                             | give one object on each line",
                 "{\"key\":\"k\"}               | give one of body and bodyBase64",
                 "{\"body\":\"a\",\"kye\":\"k\"}| there is no field 'kye'; fields are body",
                 "{\"body\":{}}                 | body: must be text",

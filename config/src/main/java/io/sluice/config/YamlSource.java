@@ -59,7 +59,8 @@ final class YamlSource {
                     // Reported here, with both places.
                     .setAllowDuplicateKeys(true)
                     .build();
-            String text = TextFiles.read(file);
+            // Text that was copied from a web page often has a no-break space after a key.
+            String text = TextFiles.read(file).replaceAll("(?m)^( *[\\w.]+:)\\u00A0", "$1 ");
             if (isShallow(new Parse(settings).parseString(text))) {
                 new Compose(settings).composeString(text).ifPresent(root -> mapping("", root));
             }

@@ -70,4 +70,9 @@ class TypedInputTest {
                 .hasMessageContaining("sluice.yaml:2")
                 .hasMessageNotContaining("sla_secret");
     }
+
+    @Test
+    void takesANoBreakSpaceAfterAKey() throws Exception {
+        assertThat(load("log:\n  shards:\u00A03").log().shards()).isEqualTo(3);
+    }
 }
