@@ -129,7 +129,11 @@ final class Consequences {
         return shards.stats(group.shard(), group.id(), queue.id())
                 .compose(report -> shards.subscriptions(group.shard(), group.id(), queue.id(), "", MOST_SUBSCRIPTIONS)
                         .map(named -> new FormConsequences(
-                                        address, queue.options(), next.options(), report.details(), named)
+                                        address,
+                                        queue.options(),
+                                        next.options(),
+                                        report.details().stats(),
+                                        named)
                                 .list()));
     }
 

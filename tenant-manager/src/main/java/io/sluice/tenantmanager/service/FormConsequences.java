@@ -5,12 +5,10 @@ import io.sluice.protocol.KeyFilter;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
-import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /** Works out what a change of form does to one queue, from its present figures. Pure; use it once. */
 final class FormConsequences {
@@ -31,19 +29,17 @@ final class FormConsequences {
             String address,
             QueueOptions before,
             QueueOptions after,
-            QueueDetails details,
+            QueueStats stats,
             List<SubscriptionStats> subscriptions) {
         this.address = address;
         this.before = before;
         this.after = after;
-        this.stats = details.stats();
+        this.stats = stats;
         this.subscriptions = subscriptions;
-        Map<String, Long> figures = details.figures();
-        this.held = switch (before.get(QueueOption.FORM)) {
-            case STREAM -> figures.getOrDefault("nextOffset", 0L) - figures.getOrDefault("firstOffset", 0L);
-            case STATE -> stats.ready();
-            case WORK, TOPIC -> stats.ready() + stats.delayed() + stats.unacked();
-        };
+        // The depth of a stream or a state queue includes what its consumers have.
+        boolean retains =
+                before.get(QueueOption.FORM) == GroupForm.STREAM || before.get(QueueOption.FORM) == GroupForm.STATE;
+        this.held = stats.ready() + stats.delayed() + (retains ? 0 : stats.unacked());
     }
 
     List<Consequence> list() {
@@ -101,6 +97,7 @@ final class FormConsequences {
 
     private void releasedHistory(GroupForm to) {
         long kept = subscriptions.stream()
+                .filter(FormConsequences::takesAll)
                 .filter(each -> to != GroupForm.WORK || each.name().equals(standard()))
                 .mapToLong(each -> each.lag() + each.unacked())
                 .max()
@@ -111,11 +108,15 @@ final class FormConsequences {
     }
 
     private void unroutedValues() {
-        boolean taken = subscriptions.stream()
-                .anyMatch(each -> each.durable() && each.filter().equals(KeyFilter.ALL));
+        boolean taken = subscriptions.stream().anyMatch(each -> each.durable() && takesAll(each));
         if (held > 0 && !taken) {
             add(true, "values that no durable subscription matches are dropped");
         }
+    }
+
+    private static boolean takesAll(SubscriptionStats subscription) {
+        return subscription.filter().equals(KeyFilter.ALL)
+                && subscription.where().isEmpty();
     }
 
     private void bounds(GroupForm to) {

@@ -22,8 +22,17 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
  * <p>Knows the parts of JSON Schema that the description uses for answers, and refuses others.
  */
 public final class DescribedAnswers {
-    private static final Set<String> KNOWN_WORDS =
-            Set.of("description", "type", "required", "properties", "items", "enum", "const", "pattern", "format");
+    private static final Set<String> KNOWN_WORDS = Set.of(
+            "description",
+            "type",
+            "required",
+            "properties",
+            "items",
+            "enum",
+            "const",
+            "pattern",
+            "format",
+            "maxProperties");
 
     private final JsonObject description;
     private final Set<String> answered = new ConcurrentSkipListSet<>();
@@ -108,6 +117,8 @@ public final class DescribedAnswers {
             }
         }
         boolean fits = hasType(schema.getValue("type"), value)
+                && (!(value instanceof JsonObject map)
+                        || map.size() <= schema.getInteger("maxProperties", Integer.MAX_VALUE))
                 && (!schema.containsKey("const") || schema.getValue("const").equals(value))
                 && (!schema.containsKey("enum") || schema.getJsonArray("enum").contains(value))
                 && (!schema.containsKey("pattern")
