@@ -29,13 +29,7 @@ final class QueueCommand extends CommandGroup {
     void put(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = QUEUE, hideParamSyntax = true) List<String> queue,
-            @Option(
-                            names = "--subscription",
-                            paramLabel = "NAME=FILTER",
-                            description = "of a topic: have this subscription from the beginning; the filter is for"
-                                    + " keys, for example billing=orders.#, or # for all messages")
-                    @Nullable
-                    Map<String, String> subscriptions,
+            @Mixin DeclaredSubscriptions subscriptions,
             @Option(
                             names = "--set",
                             paramLabel = "OPTION=VALUE",
@@ -51,9 +45,7 @@ final class QueueCommand extends CommandGroup {
                     Map<String, String> labels,
             @Mixin ChangeOptions change) {
         ObjectNode body = KeyValues.toJson(options == null ? new LinkedHashMap<>() : options);
-        if (subscriptions != null) {
-            subscriptions.forEach(body.putObject("subscriptions")::put);
-        }
+        subscriptions.addTo(body);
         if (labels != null) {
             ObjectNode all = body.putObject("labels");
             labels.forEach((name, text) -> all.put(name, text.equals("none") ? null : text));

@@ -15,7 +15,7 @@ export function subscriptions(tenant, group, definition) {
   const isStream = definition.form === "stream";
   const columns = [
     ["Subscription", ({ name }) => name],
-    ["Filter", ({ filter }) => html`<code>${filter}</code>`, "wide"],
+    ["Filter", ({ filter, where }) => html`<code>${where ? `${filter} where ${where}` : filter}</code>`, "wide"],
     ["Consumers", consumers, "number"],
     ...(isStream ? [["Offset", ({ offset }) => offset, "number"]] : []),
     ["Behind", ({ lag }) => count(lag), "number"],

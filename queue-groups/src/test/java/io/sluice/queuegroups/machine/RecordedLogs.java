@@ -67,6 +67,7 @@ record RecordedLogs(Map<String, String> fields, List<List<Step>> logs) {
             recorded.add(MachineSimulationTest.randomLog(seed, STEPS));
         }
         recorded.add(commandsThatTheSimulationLacks());
+        Stream.of("work", "topic", "stream").map(SelectorSimulationTest::log).forEach(recorded::add);
         return recorded;
     }
 

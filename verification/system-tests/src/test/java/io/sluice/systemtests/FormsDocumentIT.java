@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(180)
 class FormsDocumentIT {
     private static final List<String> PAGES =
-            List.of("QUEUES.md", "STREAMS.md", "TRANSACTIONS.md", "STATE.md", "REDEPLOY.md");
+            List.of("QUEUES.md", "STREAMS.md", "SELECTORS.md", "TRANSACTIONS.md", "STATE.md", "REDEPLOY.md");
     private static final Pattern EXAMPLE = Pattern.compile("```sh\n(.*?)```\n(?:```text\n(.*?)```)?", Pattern.DOTALL);
 
     @TempDir

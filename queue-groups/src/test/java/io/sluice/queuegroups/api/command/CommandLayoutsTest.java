@@ -112,6 +112,7 @@ class CommandLayoutsTest {
         samples.add(new ForwardCommand(1, 2, 3, 4, bytes(5)));
         samples.add(new ForwardedCommand(1, 2));
         samples.add(new RelocateCommand(1, List.of(new MessageRange(2, 3, 4)), bytes(5), List.of(6L)));
+        samples.add(new ScreenCommand(1, 2, 3, 4, 9, List.of(new ScreenCommand.Match(5, 7))));
         return samples.build();
     }
 
