@@ -5,6 +5,7 @@ import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SettleReceiptsCommand;
 import it.unimi.dsi.fastutil.longs.Long2IntOpenHashMap;
+import it.unimi.dsi.fastutil.longs.LongOpenHashSet;
 
 /**
  * What commands of consumers cost beside their bytes. A SUBSCRIBE has a hundred of them and may give out a thousand
@@ -28,11 +29,11 @@ final class ExpectedWork {
 
     private static final int MOST_RUNS = 1 << 16;
     private static final int STEPS_PER_BYTE = 2;
-    private static final int ROUTING_FADING = 64;
 
     private final Long2IntOpenHashMap runs = new Long2IntOpenHashMap();
 
     private final Long2IntOpenHashMap routingBytes = new Long2IntOpenHashMap();
+    private final LongOpenHashSet charged = new LongOpenHashSet();
 
     int bytes(ShardCommand command) {
         if (command.type() == CommandType.PUBLISH) {
@@ -66,11 +67,21 @@ final class ExpectedWork {
         routingBytes.mergeInt(tenantId, (int) (mostSteps / STEPS_PER_BYTE), Math::max);
     }
 
-    /** The command was charged. A tenant whose publishes meet no more selectors soon pays for none. */
+    /** The command is on its way into an entry. */
     void taken(ShardCommand command) {
-        int before = command.type() == CommandType.PUBLISH ? routingBytes.remove(command.tenantId()) : 0;
-        if (before >= ROUTING_FADING) {
-            routingBytes.put(command.tenantId(), before - before / ROUTING_FADING);
+        if (command.type() == CommandType.PUBLISH && routingBytes.containsKey(command.tenantId())) {
+            charged.add(command.tenantId());
         }
+    }
+
+    /** After each entry. A tenant whose publishes meet no more selectors soon pays for none. */
+    void fadeRouting() {
+        for (long tenantId : charged) {
+            int left = routingBytes.remove(tenantId) / 4 * 3;
+            if (left > 0) {
+                routingBytes.put(tenantId, left);
+            }
+        }
+        charged.clear();
     }
 }

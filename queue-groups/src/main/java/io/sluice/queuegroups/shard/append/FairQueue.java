@@ -170,6 +170,11 @@ public final class FairQueue {
         work.applied(tenantId, mostRuns);
     }
 
+    /** See {@link ExpectedWork#fadeRouting}. */
+    public void fadeRouting() {
+        work.fadeRouting();
+    }
+
     /** See {@link ExpectedWork#routed}. */
     public void routed(long tenantId, long mostSteps) {
         work.routed(tenantId, mostSteps);

@@ -217,6 +217,7 @@ public final class ShardLeader implements Proposer.Listener, Recovery.Leader {
             meters.applied(entry, commands);
             hashes.applied(entry.sizeBytes());
             machine.takeConsumerWork(queue::applied);
+            queue.fadeRouting();
             machine.takeSelectorWork((tenantId, use) -> {
                 queue.routed(tenantId, use.mostSteps());
                 meters.routed(tenantId, use);

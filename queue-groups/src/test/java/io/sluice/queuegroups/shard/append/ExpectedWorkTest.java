@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -57,5 +59,22 @@ class ExpectedWorkTest extends FairQueueFixture {
         }
 
         assertThat(entry()).hasSizeGreaterThan(500);
+    }
+
+    @Test
+    void allPublishesOfAnEntryPayForRecentSelectorsOfTheirTenantUntilTheseFade() {
+        ExpectedWork expected = new ExpectedWork();
+        PublishCommand payload = new PublishCommand(1, 1, false, List.of(), ByteBuffer.allocate(0));
+        ShardCommand publish = payload.forGroup(1, 1);
+        expected.routed(1, 10_000);
+        expected.fadeRouting();
+        expected.taken(publish);
+        assertThat(expected.bytes(publish)).isEqualTo(5_000);
+        assertThat(expected.bytes(payload.forGroup(2, 2))).isZero();
+        for (int entry = 0; entry < 30; entry++) {
+            expected.taken(publish);
+            expected.fadeRouting();
+        }
+        assertThat(expected.bytes(publish)).isZero();
     }
 }
