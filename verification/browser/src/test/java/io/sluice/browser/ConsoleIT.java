@@ -187,6 +187,21 @@ class ConsoleIT {
     }
 
     @Test
+    void aGroupChangesItsStorage(LocalCluster cluster) throws Exception {
+        LocalNode node = cluster.node(0);
+        node.admin("PUT", "/v1/tenants/caps", "{\"groups\":[{\"name\":\"orders\",\"queues\":[{\"name\":\"new\"}]}]}");
+        signInAsOperator(node);
+        browser.go("tenant/caps/shards");
+        browser.click("To memory…");
+        browser.sees("Change the storage of caps/orders to memory?");
+        browser.agree();
+        browser.sees("To disk…");
+        browser.go("tenant/caps/queues");
+        browser.sees("orders/new");
+        browser.sees("memory");
+    }
+
+    @Test
     void aChangeOfFormShowsWhatItDropsBeforeItIsForced(LocalCluster cluster, Tenant shop) throws Exception {
         shop.createQueue("orders/news", "{\"form\": \"topic\", \"subscriptions\": {\"audit\": \"#\"}}");
         signInAsOperator(cluster.node(0));
