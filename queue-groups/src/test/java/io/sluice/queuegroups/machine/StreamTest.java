@@ -40,7 +40,7 @@ class StreamTest {
 
     @Test
     void agreesWithTheModel() {
-        LongStream.rangeClosed(1, Long.getLong("sluice.stream.seeds", 8)).forEach(StreamSimulation::run);
+        LongStream.rangeClosed(1, Long.getLong("sluice.stream.seeds", 10)).forEach(StreamSimulation::run);
     }
 
     @Test

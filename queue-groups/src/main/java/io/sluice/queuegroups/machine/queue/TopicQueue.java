@@ -378,7 +378,9 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
         lines.all().forEach(line -> line.rewrite(wanted, wantedRun, rewriter));
         shared.rewrite(rewriter);
         for (TopicSubscription subscription : subscriptions.active()) {
-            subscription.subscription().relocate(wantedRun, shared::place);
+            subscription
+                    .subscription()
+                    .relocate(wantedRun, context.shard().version() >= 3 ? shared::placeWhole : shared::place);
         }
     }
 

@@ -2,6 +2,7 @@ package io.sluice.queuegroups.machine.store;
 
 import io.sluice.queuegroups.machine.state.Check;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -145,6 +146,24 @@ public final class SharedRuns implements Storage {
             replacement.accept(rest.first(count).storedAt(stored.index(), stored.ordinal() + before));
             rest = count < rest.count() ? rest.after(count) : null;
         }
+    }
+
+    /**
+     * As {@link #place}, but divides the run only where its messages are no neighbours in the log. Where shares end is not
+     * part of a snapshot, so it must leave no trace in the state.
+     */
+    public void placeWhole(Run run, Consumer<Run> replacement) {
+        List<Run> parts = new ArrayList<>(2);
+        place(run, parts::add);
+        Run rest = run.storedAt(parts.get(0).index(), parts.get(0).ordinal());
+        for (Run part : parts) {
+            int before = (int) (part.position() - rest.position());
+            if (part.index() != rest.index() || part.ordinal() != rest.ordinal() + before) {
+                replacement.accept(rest.first(before));
+                rest = rest.after(before).storedAt(part.index(), part.ordinal());
+            }
+        }
+        replacement.accept(rest);
     }
 
     /** @param held everything that the subscriptions hold */
