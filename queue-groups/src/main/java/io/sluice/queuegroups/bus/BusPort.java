@@ -16,7 +16,9 @@ import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
@@ -27,6 +29,9 @@ import java.util.function.IntSupplier;
  * <p><em>Confined to:</em> the loop's context.
  */
 final class BusPort implements ShardPort {
+    /** How long commands wait for a shard to say its format version for the first time. */
+    private static final long VERSION_WAIT_MS = 1_000;
+
     private final Vertx vertx;
     private final Context context;
     private final Origin origin;
@@ -39,6 +44,9 @@ final class BusPort implements ShardPort {
     private final IntSupplier shardCount;
     /** Format version in force in each shard, as far as it was heard of. */
     private final int[] versions;
+
+    /** By shard: a command that needs its version, and all that were sent after it. */
+    private final Map<Integer, List<ShardCommand>> held = new HashMap<>();
 
     private final MessageConsumer<EventBatch> consumer;
     private final Sharing[] sharing;
@@ -85,6 +93,26 @@ final class BusPort implements ShardPort {
 
     @Override
     public void send(int shard, ShardCommand command) {
+        List<ShardCommand> waiting = held.isEmpty() ? null : held.get(shard);
+        if (waiting != null) {
+            waiting.add(command);
+        } else if (command.isKnownIn(versions[shard]) || keepAlives.knowsLeader(shard)) {
+            gather(shard, command);
+        } else {
+            held.put(shard, new ArrayList<>(List.of(command)));
+            ask(shard, List.of());
+            context.runOnContext(now -> vertx.setTimer(VERSION_WAIT_MS, fired -> release(shard)));
+        }
+    }
+
+    private void release(int shard) {
+        List<ShardCommand> waiting = held.remove(shard);
+        if (waiting != null) {
+            waiting.forEach(command -> gather(shard, command));
+        }
+    }
+
+    private void gather(int shard, ShardCommand command) {
         if (!command.isKnownIn(versions[shard])) {
             // The leader may be of a release that cannot even refuse it.
             context.runOnContext(now -> refuse(List.of(command), ShardCommand.TOO_NEW));
@@ -155,6 +183,9 @@ final class BusPort implements ShardPort {
             return;
         }
         versions[batch.shard()] = Math.max(versions[batch.shard()], batch.version());
+        if (batch.term() != 0) {
+            release(batch.shard());
+        }
         if (news == KeepAlives.News.CONTACT_REGAINED) {
             // First: the events may be as old as the silence.
             events.accept(List.of(new ShardEvent.ContactRegained(batch.shard())));

@@ -57,6 +57,11 @@ final class KeepAlives {
         return changed ? News.LEADER_CHANGED : News.NOTHING;
     }
 
+    /** Whether any leader of the shard was heard yet. */
+    boolean knowsLeader(int shard) {
+        return terms[shard] != 0;
+    }
+
     /** Whether a leader of an earlier term was the last to be heard. */
     boolean replacesLeader(int shard, long term) {
         return terms[shard] != 0 && term > terms[shard];

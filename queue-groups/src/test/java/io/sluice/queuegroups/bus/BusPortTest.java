@@ -60,7 +60,11 @@ class BusPortTest {
     @Test
     void whatAShardsNodesCannotReadYetIsRefusedHere() throws Exception {
         BlockingQueue<CommandBatch> sent = new LinkedBlockingQueue<>();
-        vertx.eventBus().<CommandBatch>consumer("shard.1", message -> sent.add(message.body()));
+        vertx.eventBus().consumer("shard.1", message -> {
+            if (message.body() instanceof CommandBatch batch) {
+                sent.add(batch);
+            }
+        });
         ShardCommand newer = new ShardCommand(
                 CommandType.TICK, 2, 0, 7, 8, ORIGIN.pack(), 9, ByteBuffer.allocate(0), ByteBuffer.allocate(0));
 
@@ -72,6 +76,25 @@ class BusPortTest {
         vertx.eventBus().send(ORIGIN.address(), raised, BusCodecs.forEvents());
         assertThat(next()).isEqualTo(new ShardEvent.LeaderChanged(1));
         port.send(1, newer);
+        assertThat(sent.poll(10, TimeUnit.SECONDS).commands()).containsExactly(newer);
+    }
+
+    @Test
+    void aShardThatWasNotHeardYetIsAskedForItsVersion() throws Exception {
+        BlockingQueue<CommandBatch> sent = new LinkedBlockingQueue<>();
+        EventBatch answer = new EventBatch(ORIGIN.pack(), 1, 1, 2, Sharing.UNKNOWN, List.of());
+        vertx.eventBus().consumer("shard.1", message -> {
+            if (message.body() instanceof CommandBatch batch) {
+                sent.add(batch);
+            } else {
+                vertx.eventBus().send(ORIGIN.address(), answer, BusCodecs.forEvents());
+            }
+        });
+        ShardCommand newer = new ShardCommand(
+                CommandType.TICK, 2, 0, 7, 8, ORIGIN.pack(), 9, ByteBuffer.allocate(0), ByteBuffer.allocate(0));
+
+        port.send(1, newer);
+
         assertThat(sent.poll(10, TimeUnit.SECONDS).commands()).containsExactly(newer);
     }
 
