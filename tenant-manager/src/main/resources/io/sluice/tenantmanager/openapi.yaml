@@ -2626,6 +2626,9 @@ components:
         nextOffset:
           type: integer
           description: Of a stream, the offset that its next message gets.
+        refilling:
+          type: integer
+          description: After a change to or from `state`, messages that have yet to enter the queue. Absent if none.
         outdated:
           type: integer
           description: Of a state queue, values that its subscriptions skipped since a newer one had come.

@@ -281,7 +281,11 @@ public final class ShardMachine {
             return null;
         }
         WorkBacklog backlog = queue.backlog();
-        return backlog == null ? queue.describe(new QueueDetails(queue.stats(), List.of(), null)) : backlog.details();
+        QueueDetails details =
+                backlog == null ? queue.describe(new QueueDetails(queue.stats(), List.of(), null)) : backlog.details();
+        GroupMachine group = groups.find(groupId);
+        OutboxHead refill = group == null ? null : group.queues().outboxes().head(queueId, 1);
+        return refill == null ? details : details.with("refilling", refill.waitingCount());
     }
 
     /** Messages for somebody who only looks; null where there is no such queue. */

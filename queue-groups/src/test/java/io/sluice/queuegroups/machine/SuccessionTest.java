@@ -84,6 +84,19 @@ class SuccessionTest {
         return read;
     }
 
+    @Test
+    void showsHowManyMessagesHaveYetToEnter() {
+        define(GroupForm.WORK);
+        publish(5, true);
+        define(GroupForm.STATE);
+        publish(1, true);
+        assertThat(shards.of(GROUP).machine.details(GROUP, QUEUE))
+                .satisfies(details -> assertThat(details.figures()).containsEntry("refilling", 6L));
+        readAll(ALL);
+        assertThat(shards.of(GROUP).machine.details(GROUP, QUEUE))
+                .satisfies(details -> assertThat(details.figures()).doesNotContainKey("refilling"));
+    }
+
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
     void lastValuesSurviveAnyChanges(long seed) {

@@ -129,11 +129,7 @@ final class Consequences {
         return shards.stats(group.shard(), group.id(), queue.id())
                 .compose(report -> shards.subscriptions(group.shard(), group.id(), queue.id(), "", MOST_SUBSCRIPTIONS)
                         .map(named -> new FormConsequences(
-                                        address,
-                                        queue.options(),
-                                        next.options(),
-                                        report.details().stats(),
-                                        named)
+                                        address, queue.options(), next.options(), report.details(), named)
                                 .list()));
     }
 

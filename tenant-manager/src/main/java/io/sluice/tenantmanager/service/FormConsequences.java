@@ -5,6 +5,7 @@ import io.sluice.protocol.KeyFilter;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import java.util.ArrayList;
@@ -21,6 +22,10 @@ final class FormConsequences {
     private final QueueOptions after;
     private final QueueStats stats;
     private final long held;
+
+    /** The part of {@code held} that an earlier change has yet to publish again. */
+    private final long refilling;
+
     private final List<SubscriptionStats> subscriptions;
     private final List<Consequence> found = new ArrayList<>();
 
@@ -29,17 +34,19 @@ final class FormConsequences {
             String address,
             QueueOptions before,
             QueueOptions after,
-            QueueStats stats,
+            QueueDetails details,
             List<SubscriptionStats> subscriptions) {
         this.address = address;
         this.before = before;
         this.after = after;
-        this.stats = stats;
+        this.stats = details.stats();
         this.subscriptions = subscriptions;
         // The depth of a stream or a state queue includes what its consumers have.
         boolean retains =
                 before.get(QueueOption.FORM) == GroupForm.STREAM || before.get(QueueOption.FORM) == GroupForm.STATE;
-        this.held = stats.ready() + stats.delayed() + (retains ? 0 : stats.unacked());
+        this.refilling = details.figures().getOrDefault("refilling", 0L);
+        long entered = stats.ready() + stats.delayed() + (retains ? 0 : stats.unacked());
+        this.held = entered + refilling;
     }
 
     List<Consequence> list() {
@@ -55,9 +62,11 @@ final class FormConsequences {
         }
         if (from == GroupForm.WORK) {
             add(false, "consumers that name no subscription share the durable subscription '" + standard() + "'");
+            add(false, "consumers that have a selector are closed");
         }
         if (to == GroupForm.WORK) {
             deletedSubscriptions();
+            widenedSubscription();
         }
         if (to == GroupForm.STATE) {
             // Also if it is empty at this moment: its producers may fill it before the change arrives.
@@ -95,11 +104,22 @@ final class FormConsequences {
         }
     }
 
+    private void widenedSubscription() {
+        subscriptions.stream()
+                .filter(each -> each.name().equals(standard()))
+                .filter(each ->
+                        !each.filter().equals(KeyFilter.ALL) || !each.where().isEmpty())
+                .forEach(each -> add(
+                        false,
+                        "subscription '" + each.name()
+                                + "' loses its filter and selector, so its consumers get every message"));
+    }
+
     private void releasedHistory(GroupForm to) {
         long kept = subscriptions.stream()
                 .filter(FormConsequences::takesAll)
                 .filter(each -> to != GroupForm.WORK || each.name().equals(standard()))
-                .mapToLong(each -> each.lag() + each.unacked())
+                .mapToLong(each -> each.lag() + each.unacked() + refilling)
                 .max()
                 .orElse(0);
         if (held > kept) {

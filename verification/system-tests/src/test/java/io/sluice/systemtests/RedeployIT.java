@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,6 +88,15 @@ class RedeployIT {
         if (!forms.contains("state")) {
             assertThat(received.values()).containsOnly(1);
         }
+    }
+
+    @Test
+    void aDryRunSaysThatTheRemainingSubscriptionLosesItsFilter() throws Exception {
+        node.onboard("widened", new JsonObject(), "jobs/other");
+        node.define("widened", QUEUE, JsonObject.of("form", "topic", "subscriptions", JsonObject.of("eu", "eu.#")));
+        assertThat(change("widened", "?dryRun=true", "{'form':'work','defaultSubscription':'eu'}")
+                        .encode())
+                .contains("'eu' loses its filter");
     }
 
     @ParameterizedTest
