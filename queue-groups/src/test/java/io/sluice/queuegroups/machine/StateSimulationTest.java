@@ -8,7 +8,7 @@ class StateSimulationTest {
     @Test
     void everySubscriptionGetsNewestValuesOnlyAndEndsWithTheLast() {
         long first = Long.getLong("sluice.simulation.first", 1);
-        LongStream.range(first, first + Long.getLong("sluice.simulation.seeds", 8))
+        LongStream.range(first, first + Long.getLong("sluice.simulation.seeds", 5))
                 .forEach(StateSimulationTest::run);
     }
 

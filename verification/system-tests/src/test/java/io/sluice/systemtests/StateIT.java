@@ -107,6 +107,22 @@ class StateIT {
     }
 
     @Test
+    void aTransactionWithAMandatoryMessageWithoutARouteAcksNothing() throws Exception {
+        try (SluiceClient client = tenant.connect();
+                Inbox inbox = Inbox.of(client, PRICES);
+                Publisher publisher = client.publisher("shop", PublisherOptions.DEFAULT.withMandatory(true))) {
+            publisher.publish("prices", value("tea", "1")).get();
+            var commit = publisher
+                    .transaction()
+                    .ack(inbox.next())
+                    .publish("news", value("k", "unwanted"))
+                    .commit();
+            assertThatThrownBy(commit::get).cause().hasFieldOrPropertyWithValue("code", ErrorCode.NO_ROUTE);
+            assertThat(node.queue(tenant.name(), PRICES).getLong("unacked")).isOne();
+        }
+    }
+
+    @Test
     void aSubscriptionThatOthersUseIsNotDeleted() {
         try (SluiceClient client = tenant.connect();
                 Consumer other = client.consumer(NEWS, DURABLE, Delivery::ack)) {

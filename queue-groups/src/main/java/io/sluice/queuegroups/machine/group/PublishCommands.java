@@ -45,7 +45,7 @@ final class PublishCommands {
     }
 
     /** New messages for one queue; {@code queue} is null where there is none. */
-    private record Part(@Nullable Queue queue, int count, List<NewRun> newRuns) {}
+    record Part(@Nullable Queue queue, int count, List<NewRun> newRuns) {}
 
     /** @param area where the messages are @param firstOrdinal of the first of them within the entry */
     void publish(CommandReader command, MessageArea area, int firstOrdinal, PulledAcks acks) {
@@ -335,7 +335,7 @@ final class PublishCommands {
     }
 
     /** Whether no message of a transaction is unwanted; if one is, all are rejected. */
-    private static boolean wantsAll(List<Part> parts, CommandReader command, int count, Outcomes outcomes) {
+    static boolean wantsAll(List<Part> parts, CommandReader command, int count, Outcomes outcomes) {
         for (Part part : parts) {
             Queue queue = part.queue();
             if (queue == null || !judgesEach(queue, command)) {

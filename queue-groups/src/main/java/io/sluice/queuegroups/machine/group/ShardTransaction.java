@@ -47,6 +47,7 @@ public final class ShardTransaction {
     private final TransactionParts parts;
     private final Map<Long, GroupMachine> groups = new LinkedHashMap<>();
     private final Map<GroupMachine, AtomicMessages> local = new LinkedHashMap<>();
+    private final List<PublishCommands.Part> localParts = new ArrayList<>();
     private final Map<QueueId, List<NewRun>> outgoing = new LinkedHashMap<>();
 
     /** @param home the producer's group @param changeable finds the groups that may change; null for others */
@@ -89,7 +90,11 @@ public final class ShardTransaction {
     private void commit(MessageScanner scanner, Outcomes outcomes) {
         PulledAcks pulled = PulledAcks.of(publish.acks(), groups::get);
         PushedSettlements pushed = new PushedSettlements(command.origin(), parts.settlements(), groups);
-        if (!isHeld(pulled, pushed, outcomes) || !route(scanner, outcomes) || !select(outcomes) || !fits(outcomes)) {
+        if (!isHeld(pulled, pushed, outcomes)
+                || !route(scanner, outcomes)
+                || !select(outcomes)
+                || !PublishCommands.wantsAll(localParts, command, 1, outcomes)
+                || !fits(outcomes)) {
             return;
         }
         int acked = pulled.apply();
@@ -135,8 +140,10 @@ public final class ShardTransaction {
                 outcomes.reject(1, ErrorCode.NOT_FOUND, "the queue of section " + (i + 1) + " does not exist");
                 return false;
             } else {
+                List<NewRun> newRuns = scanner.read(section.count(), section.flags(), queue.definition());
+                localParts.add(new PublishCommands.Part(queue, section.count(), newRuns));
                 local.computeIfAbsent(group, each -> new AtomicMessages(each.queues(), command.entry()))
-                        .add(queue, scanner.read(section.count(), section.flags(), queue.definition()));
+                        .add(queue, newRuns);
             }
         }
         return true;
