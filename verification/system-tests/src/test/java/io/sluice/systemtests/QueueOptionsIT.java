@@ -12,6 +12,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -155,5 +156,28 @@ class QueueOptionsIT {
             positions.add(((JsonObject) message).getLong("position"));
         }
         return positions;
+    }
+
+    @Test
+    void aPublisherGoesOnWhenItsGroupIsMadeAgain() throws Exception {
+        String key = node.onboard("again", new JsonObject(), "orders/created");
+        String group = "/v1/tenants/again/groups/orders";
+        try (SluiceClient client = node.connect("again", key);
+                Publisher publisher = client.publisher("orders")) {
+            Callable<Boolean> stores = () -> publisher
+                    .publish("created", Message.of("m"))
+                    .handle((confirmation, refusal) -> refusal == null)
+                    .get();
+            assertThat(stores.call()).isTrue();
+            node.local().admin("DELETE", group, "");
+            Eventually.holds(() -> !stores.call(), () -> "a deleted group takes messages");
+            assertThat(stores.call()).isFalse();
+
+            node.local().admin("PUT", group, "{}");
+            node.define("again", "orders/created", new JsonObject());
+
+            Eventually.holds(stores, () -> "the publisher has ended");
+            node.awaitHeld("again", "orders/created", 1);
+        }
     }
 }
