@@ -98,9 +98,11 @@ class DescriptionIT {
             assertThat(server.send("POST", "/version/raise", null, "Bearer " + AdminServer.TOKEN)
                             .status())
                     .isEqualTo(200);
-            server.manager
-                    .enter("n1", List.of("n1", "n2", "n3", "n4"), 4, 3, false)
-                    .await(60, TimeUnit.SECONDS);
+            // The newest format is in force once all nodes have entered.
+            List<String> nodes = List.of("n1", "n2", "n3", "n4");
+            for (String node : nodes) {
+                server.manager.enter(node, nodes, 4, 3, false).await(60, TimeUnit.SECONDS);
+            }
             for (String request : REQUESTS) {
                 String[] words = request.split(" ", 3);
                 String body = words.length == 3 ? words[2] : null;
