@@ -1,6 +1,5 @@
 package io.sluice.protocol;
 
-import io.sluice.protocol.selector.Selector;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

@@ -44,8 +44,7 @@ final class MachinePurityTest {
                                 && !resideInAnyPackage(
                                                 "io.sluice.queuegroups.machine..",
                                                 "io.sluice.queuegroups.api..",
-                                                "io.sluice.protocol",
-                                                "io.sluice.protocol.selector")
+                                                "io.sluice.protocol")
                                         .test(type))));
     }
 

@@ -3,7 +3,7 @@ package io.sluice.tenantmanager.control;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
-import io.sluice.protocol.selector.Selector;
+import io.sluice.protocol.Selector;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -2,8 +2,8 @@ package io.sluice.tenantmanager.control;
 
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.Selector;
 import io.sluice.protocol.TextMap;
-import io.sluice.protocol.selector.Selector;
 import io.sluice.tenantmanager.control.ControlResult.Refused;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.sluice.tenantmanager.service;
 
 import io.sluice.protocol.KeyFilter;
 import io.sluice.protocol.QueueOption;
-import io.sluice.protocol.selector.Selector;
+import io.sluice.protocol.Selector;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.tenantmanager.control.ControlCommand;
 import io.sluice.tenantmanager.control.ControlResult.Done;

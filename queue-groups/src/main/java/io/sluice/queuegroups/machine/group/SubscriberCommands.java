@@ -1,7 +1,7 @@
 package io.sluice.queuegroups.machine.group;
 
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.selector.Selector;
+import io.sluice.protocol.Selector;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.AttachConsumerCommand;

@@ -1,8 +1,8 @@
 package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.KeyFilter;
+import io.sluice.protocol.Selector;
 import io.sluice.protocol.SubscriptionSpec;
-import io.sluice.protocol.selector.Selector;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import java.util.Comparator;

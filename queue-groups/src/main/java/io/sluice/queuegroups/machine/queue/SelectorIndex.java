@@ -2,8 +2,8 @@ package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.KeyFilter;
 import io.sluice.protocol.MessageFormat;
-import io.sluice.protocol.selector.Selector;
-import io.sluice.protocol.selector.SelectorEvaluator;
+import io.sluice.protocol.Selector;
+import io.sluice.protocol.SelectorEvaluator;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package io.sluice.queuegroups.machine.subscription;
 
-import io.sluice.protocol.selector.Selector;
+import io.sluice.protocol.Selector;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.LineReader;

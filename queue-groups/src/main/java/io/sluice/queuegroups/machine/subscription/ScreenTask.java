@@ -1,6 +1,6 @@
 package io.sluice.queuegroups.machine.subscription;
 
-import io.sluice.protocol.selector.Selector;
+import io.sluice.protocol.Selector;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.ScreenCommand;
 import io.sluice.queuegroups.machine.context.ScreenRequests;

@@ -1,7 +1,7 @@
 package io.sluice.queuegroups.machine.subscription;
 
 import io.sluice.protocol.KeyFilter;
-import io.sluice.protocol.selector.Selector;
+import io.sluice.protocol.Selector;
 import io.sluice.queuegroups.api.command.ScreenCommand;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;

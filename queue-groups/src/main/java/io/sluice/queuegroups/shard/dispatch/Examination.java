@@ -3,7 +3,7 @@ package io.sluice.queuegroups.shard.dispatch;
 import io.sluice.protocol.KeyFilter;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageReader;
-import io.sluice.protocol.selector.SelectorEvaluator;
+import io.sluice.protocol.SelectorEvaluator;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.ScreenCommand;
 import io.sluice.queuegroups.api.command.ScreenCommand.Match;

@@ -1,6 +1,6 @@
 package io.sluice.queuegroups.shard.xml;
 
-import io.sluice.protocol.selector.XpathTerm.Op;
+import io.sluice.protocol.XpathTerm.Op;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

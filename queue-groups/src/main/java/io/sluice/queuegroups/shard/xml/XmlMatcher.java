@@ -1,6 +1,6 @@
 package io.sluice.queuegroups.shard.xml;
 
-import io.sluice.protocol.selector.Selector;
+import io.sluice.protocol.Selector;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import javax.xml.XMLConstants;

@@ -1,8 +1,8 @@
 package io.sluice.queuegroups.shard.xml;
 
-import io.sluice.protocol.selector.SelectorNumbers;
-import io.sluice.protocol.selector.XpathTerm;
-import io.sluice.protocol.selector.XpathTerm.Op;
+import io.sluice.protocol.SelectorNumbers;
+import io.sluice.protocol.XpathTerm;
+import io.sluice.protocol.XpathTerm.Op;
 import io.sluice.queuegroups.shard.xml.XmlDocument.XmlNode;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,7 +2,7 @@ package io.sluice.queuegroups.shard.xml;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sluice.protocol.selector.Selector;
+import io.sluice.protocol.Selector;
 import io.sluice.queuegroups.shard.xml.XmlMatcher.Result;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

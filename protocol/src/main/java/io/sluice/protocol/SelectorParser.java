@@ -1,8 +1,8 @@
-package io.sluice.protocol.selector;
+package io.sluice.protocol;
 
-import io.sluice.protocol.selector.SelectorTerm.Op;
-import io.sluice.protocol.selector.SelectorTerm.Type;
-import io.sluice.protocol.selector.SelectorTokens.Kind;
+import io.sluice.protocol.SelectorTerm.Op;
+import io.sluice.protocol.SelectorTerm.Type;
+import io.sluice.protocol.SelectorTokens.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

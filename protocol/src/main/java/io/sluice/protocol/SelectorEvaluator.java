@@ -1,8 +1,7 @@
-package io.sluice.protocol.selector;
+package io.sluice.protocol;
 
-import io.sluice.protocol.MessageFormat;
-import io.sluice.protocol.selector.SelectorTerm.Op;
-import io.sluice.protocol.selector.SelectorTerm.Type;
+import io.sluice.protocol.SelectorTerm.Op;
+import io.sluice.protocol.SelectorTerm.Type;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.sluice.protocol.selector;
+package io.sluice.protocol;
 
 import java.util.List;
 import java.util.Locale;

@@ -1,9 +1,7 @@
-package io.sluice.protocol.selector;
+package io.sluice.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sluice.protocol.Message;
-import io.sluice.protocol.MessageWriter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

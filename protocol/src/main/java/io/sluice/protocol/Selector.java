@@ -1,4 +1,4 @@
-package io.sluice.protocol.selector;
+package io.sluice.protocol;
 
 import java.util.ArrayList;
 import java.util.List;

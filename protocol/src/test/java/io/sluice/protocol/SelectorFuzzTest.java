@@ -1,8 +1,7 @@
-package io.sluice.protocol.selector;
+package io.sluice.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sluice.protocol.Message;
 import java.lang.reflect.Proxy;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,6 +1,6 @@
-package io.sluice.protocol.selector;
+package io.sluice.protocol;
 
-import io.sluice.protocol.selector.XpathTerm.Op;
+import io.sluice.protocol.XpathTerm.Op;
 import java.util.ArrayList;
 import java.util.List;
 
