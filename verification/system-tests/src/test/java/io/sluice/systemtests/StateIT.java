@@ -107,17 +107,20 @@ class StateIT {
     }
 
     @Test
-    void aTransactionWithAMandatoryMessageWithoutARouteAcksNothing() throws Exception {
+    void aTransactionWithAValueWithoutAKeyAcksNothing() throws Exception {
         try (SluiceClient client = tenant.connect();
                 Inbox inbox = Inbox.of(client, PRICES);
-                Publisher publisher = client.publisher("shop", PublisherOptions.DEFAULT.withMandatory(true))) {
+                Publisher publisher = client.publisher("shop")) {
             publisher.publish("prices", value("tea", "1")).get();
             var commit = publisher
                     .transaction()
                     .ack(inbox.next())
-                    .publish("news", value("k", "unwanted"))
+                    .publish("prices", value("", "2"))
                     .commit();
-            assertThatThrownBy(commit::get).cause().hasFieldOrPropertyWithValue("code", ErrorCode.NO_ROUTE);
+            assertThatThrownBy(commit::get)
+                    .cause()
+                    .hasFieldOrPropertyWithValue("code", ErrorCode.FORBIDDEN)
+                    .hasMessageContaining("key");
             assertThat(node.queue(tenant.name(), PRICES).getLong("unacked")).isOne();
         }
     }
