@@ -1,7 +1,6 @@
 package io.sluice.queuegroups.api;
 
 import io.sluice.protocol.DeadLetter;
-import io.sluice.queuegroups.api.command.MessageRange;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -113,8 +112,11 @@ public sealed interface Effect
 
     /** The leader is to read these messages, given by their positions, and to log their lanes. */
     record LanesWanted(
-            long tenantId, long queueId, long controlIndex, String fairBy, SortedMap<Long, MessageRange> messages)
+            long tenantId, long queueId, long controlIndex, String fairBy, SortedMap<Long, LanesWanted.Stored> messages)
             implements Effect {
+        /** Messages next to each other in the log entry {@code index}. */
+        public record Stored(long index, int firstOrdinal, int count) {}
+
         @Override
         public long sender() {
             return 0;

@@ -2,8 +2,8 @@ package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.Effect.LanesWanted.Stored;
 import io.sluice.queuegroups.api.Origin;
-import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.api.command.SortLanesCommand;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
@@ -56,7 +56,7 @@ final class HeaderSorting {
 
     /** Returns false, and asks nothing, when all is sorted. */
     boolean ask(QueueDefinition definition) {
-        TreeMap<Long, MessageRange> wanted = oldest(sortedPosition == 0 ? lanes.lines() : lanes.unsortedLines());
+        TreeMap<Long, Stored> wanted = oldest(sortedPosition == 0 ? lanes.lines() : lanes.unsortedLines());
         if (wanted.isEmpty()) {
             return false;
         }
@@ -67,19 +67,19 @@ final class HeaderSorting {
         return true;
     }
 
-    private TreeMap<Long, MessageRange> oldest(Iterable<RunDeque> lines) {
+    private TreeMap<Long, Stored> oldest(Iterable<RunDeque> lines) {
         long from = endPosition;
         for (RunDeque line : lines) {
             Run first = line.first();
             from = first == null ? from : Math.min(from, first.position());
         }
         long end = Math.min(endPosition, from + SortLanesCommand.MOST_MESSAGES);
-        TreeMap<Long, MessageRange> found = new TreeMap<>();
+        TreeMap<Long, Stored> found = new TreeMap<>();
         for (RunDeque line : lines) {
             line.visit(chunk -> true, run -> {
                 long count = Math.min(run.count(), end - run.position());
                 if (count > 0) {
-                    found.put(run.position(), new MessageRange(run.index(), run.ordinal(), (int) count));
+                    found.put(run.position(), new Stored(run.index(), run.ordinal(), (int) count));
                 }
                 return count > 0;
             });

@@ -1,8 +1,8 @@
 package io.sluice.queuegroups.shard.relocation;
 
 import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.Effect.LanesWanted.Stored;
 import io.sluice.queuegroups.api.ShardCommand;
-import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.api.command.SortLanesCommand;
 import io.sluice.queuegroups.machine.entry.EntryMessages;
 import io.sluice.queuegroups.machine.queue.LaneChooser;
@@ -60,8 +60,8 @@ public final class HeaderReader {
         List<Integer> lanes = new ArrayList<>();
         EntryMessages entry = null;
         long index = 0;
-        for (Map.Entry<Long, MessageRange> each : wanted.messages().entrySet()) {
-            MessageRange range = each.getValue();
+        for (Map.Entry<Long, Stored> each : wanted.messages().entrySet()) {
+            Stored range = each.getValue();
             entry = entry != null && index == range.index() ? entry : EntryMessages.of(entries.read(range.index()));
             index = range.index();
             while (from + lanes.size() < each.getKey()) {

@@ -18,6 +18,7 @@ import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.HoldGroupCommand.Step;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
+import io.sluice.queuegroups.machine.CommandCheck;
 import io.sluice.queuegroups.machine.context.MachineLimits;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -173,7 +174,10 @@ class CommandLayoutsTest {
                 .as("SKIP_SEQUENCES")
                 .isEqualTo("BAD_FRAME UNAUTHENTICATED FORBIDDEN NOT_FOUND ALREADY_EXISTS TOO_LARGE THROTTLED"
                         + " QUOTA_EXCEEDED OUT_OF_SEQUENCE TENANT_SUSPENDED UNAVAILABLE INTERNAL"
-                        + " UNKNOWN_PRODUCER CONFLICT");
+                        + " UNKNOWN_PRODUCER CONFLICT NO_ROUTE");
+        assertThat(CommandCheck.problem(new SkipSequencesCommand(1, 2, 3, ErrorCode.NO_ROUTE, "").from(1, 2, 3, 4)))
+                .as("no layout has NO_ROUTE, so it is never logged")
+                .isNotNull();
         for (GroupForm form : GroupForm.values()) {
             assertThat(CommandType.DEFINE_GROUP.knows(form.since())).isTrue();
         }
