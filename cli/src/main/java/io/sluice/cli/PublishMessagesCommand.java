@@ -104,8 +104,8 @@ final class PublishMessagesCommand implements Callable<Integer> {
         if (skip < 0 || ttlMs < 0 || delayMs != null && delayMs < 0) {
             throw new ParameterException(spec.commandLine(), "--skip, --ttl-ms, --delay-ms: must be 0 or more");
         }
-        if (ackGroup != null && receipts.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), "--ack-group: needs --ack");
+        if (ackGroup != null && (receipts.isEmpty() || mandatory)) {
+            throw new ParameterException(spec.commandLine(), "--ack-group: needs --ack, and excludes --mandatory");
         }
         PrintWriter err = spec.commandLine().getErr();
         ConnectionNotes notes = new ConnectionNotes(err);
