@@ -56,8 +56,9 @@ final class JsonPublishIT {
         for (int seq = 1; seq <= 70; seq++) {
             first.send(publish("till", seq, seq % 2 == 0 ? "secret" : "paid"));
         }
-        for (int i = 0; i < 35; i++) {
-            first.next("confirm");
+        first.next("producerOpened");
+        for (int seq = 1; seq <= 70; seq++) {
+            assertThat(first.next().getString("op")).isIn("confirm", "reject");
         }
         first.abort();
         int stored = node.shards.ready(12);
