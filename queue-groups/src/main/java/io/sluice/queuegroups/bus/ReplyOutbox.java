@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.bus;
 
+import io.sluice.config.FreeShare;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.Sharing;
@@ -13,16 +14,22 @@ import java.util.Map;
 /**
  * Carries replies from one gateway loop to others, one bus message a turn for each loop and tenant.
  *
- * <p>The bus has no back-pressure, so each loop and tenant has a window. <em>Confined to:</em> the loop's context.
+ * <p>The bus has no back-pressure, so each loop and tenant has a window: its {@link FreeShare} of a common bound.
+ * <em>Confined to:</em> the loop's context.
  */
 final class ReplyOutbox {
     static final int WINDOW_BYTES = 4 << 20;
+    static final int ALL_WINDOWS_BYTES = 4 * WINDOW_BYTES;
+    /** Fits even if other windows have taken all. */
+    private static final int LEAST_BYTES = 16 << 10;
+
     private static final int REPLY_OVERHEAD_BYTES = 128;
     private static final long RECEIPT_TIMEOUT_MS = 2_000;
 
     private final Context context;
     private final DeliveryOptions options = BusCodecs.forEvents().setSendTimeout(RECEIPT_TIMEOUT_MS);
     private final Map<Way, Window> windows = new HashMap<>();
+    private long freeBytes = ALL_WINDOWS_BYTES;
 
     private record Way(long origin, long tenantId) {}
 
@@ -39,15 +46,21 @@ final class ReplyOutbox {
     /** Returns false, and drops the reply, if its window is full. */
     boolean send(long origin, long tenantId, ShardEvent.Delivered reply) {
         Way way = new Way(origin, tenantId);
-        Window window = windows.computeIfAbsent(way, any -> new Window());
-        if (window.untakenBytes + window.gatheredBytes >= WINDOW_BYTES) {
+        Window known = windows.get(way);
+        long heldBytes = known == null ? 0 : known.untakenBytes + known.gatheredBytes;
+        long bytes = (long) reply.messages().remaining() + REPLY_OVERHEAD_BYTES;
+        // A reply that is larger than all windows travels alone.
+        if (heldBytes >= WINDOW_BYTES
+                || !windows.isEmpty() && heldBytes + bytes > FreeShare.limit(freeBytes, 1, LEAST_BYTES)) {
             return false;
         }
+        Window window = windows.computeIfAbsent(way, any -> new Window());
         if (window.gathered.isEmpty()) {
             context.runOnContext(now -> flush(way, window));
         }
         window.gathered.add(reply);
-        window.gatheredBytes += reply.messages().remaining() + REPLY_OVERHEAD_BYTES;
+        window.gatheredBytes += bytes;
+        freeBytes -= bytes;
         return true;
     }
 
@@ -63,6 +76,7 @@ final class ReplyOutbox {
                 .request(Origin.unpack(way.origin).address(), batch, options)
                 .onComplete(taken -> {
                     window.untakenBytes -= bytes;
+                    freeBytes += bytes;
                     if (window.untakenBytes + window.gatheredBytes == 0) {
                         windows.remove(way);
                     }

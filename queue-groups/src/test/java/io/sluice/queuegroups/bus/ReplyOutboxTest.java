@@ -10,10 +10,39 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ReplyOutboxTest {
+    private static ShardEvent.Delivered reply(int bytes) {
+        return new ShardEvent.Delivered(1, 0, 0, 1, 1, 1, 0, 0, 0, null, ByteBuffer.allocate(bytes));
+    }
+
+    @Test
+    void manyTenantsShareOneBoundAndASmallReplyStillPasses() throws Exception {
+        Vertx vertx = Vertx.vertx();
+        try {
+            BusCodecs.register(vertx.eventBus());
+            long to = new Origin(1, 1, 1).pack();
+            Context context = vertx.getOrCreateContext();
+            ReplyOutbox outbox = new ReplyOutbox(context);
+            ShardEvent.Delivered large = reply(1 << 20);
+            Runnable flood = () -> {
+                long takenMb = IntStream.range(0, 1_000)
+                        .filter(i -> outbox.send(to, 1 + i / 4, large))
+                        .count();
+                assertThat(takenMb << 20)
+                        .isBetween(2L * ReplyOutbox.WINDOW_BYTES, (long) ReplyOutbox.ALL_WINDOWS_BYTES);
+                assertThat(outbox.send(to, 999, reply(100))).isTrue();
+            };
+            CompletableFuture.runAsync(flood, task -> context.runOnContext(now -> task.run()))
+                    .get(60, TimeUnit.SECONDS);
+        } finally {
+            vertx.close().await();
+        }
+    }
+
     @Test
     void aFullWindowStopsOnlyItsTenantAndOpensAgain() throws Exception {
         Vertx vertx = Vertx.vertx();
@@ -23,8 +52,7 @@ class ReplyOutboxTest {
             vertx.eventBus().consumer(to.address(), batch -> batch.reply(null));
             Context context = vertx.getOrCreateContext();
             ReplyOutbox outbox = new ReplyOutbox(context);
-            var large = new ShardEvent.Delivered(
-                    1, 0, 0, 1, 1, 1, 0, 0, 0, null, ByteBuffer.allocate(ReplyOutbox.WINDOW_BYTES));
+            var large = reply(ReplyOutbox.WINDOW_BYTES);
             CompletableFuture<List<Boolean>> reopened = new CompletableFuture<>();
             context.runOnContext(now -> {
                 List<Boolean> taken = Stream.of(1, 1, 2)
