@@ -154,7 +154,8 @@ final class QueueCommand extends CommandGroup {
                                 TableColumn.of("MISSED", "missed"),
                                 TableColumn.of("DURABLE", "durable"),
                                 TableColumn.of("PAUSED", "paused"),
-                                TableColumn.of("OFFSET", "offset")));
+                                TableColumn.of("OFFSET", "offset"),
+                                TableColumn.of("SELECTOR", "where")));
     }
 
     /** Part of a queue that is shown. */

@@ -17,6 +17,7 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Selectors through public interfaces, on each form. */
 @Timeout(240)
@@ -154,6 +157,53 @@ class SelectorsIT {
             assertThat(all.take(500)).isEqualTo(bodies);
             assertThat(publisher.awaitOutcomes(60_000)).isTrue();
         }
+    }
+
+    /** Both clients speak JSON. */
+    @ParameterizedTest
+    @EnumSource
+    void otherLanguagesSelect(ClientScript.Language language) throws Exception {
+        language.assumeInstalled();
+        String tenant = language.name().toLowerCase(Locale.ROOT);
+        String key = node.onboard(tenant, new JsonObject(), "g/work");
+        try (SluiceClient client = node.connect(tenant, key);
+                Publisher publisher = client.publisher("g")) {
+            publisher
+                    .publish("work", Message.of("pencil").withHeader("total", "2"))
+                    .get();
+            publisher
+                    .publish("work", Message.of("piano").withHeader("total", "4000"))
+                    .get();
+        }
+        try (ClientScript script = new ClientScript(
+                language,
+                "where",
+                Map.of("SLUICE_URL", node.local().http(), "SLUICE_TENANT", tenant, "SLUICE_KEY", key))) {
+            assertThat(script.awaitEnd())
+                    .satisfiesExactly(
+                            refusal -> assertThat(refusal).contains("use =, <>"),
+                            body -> assertThat(body).isEqualTo("piano"));
+        }
+        node.awaitHeld(tenant, "g/work", 1);
+    }
+
+    @Test
+    void theCommandLineShowsSelectors(@TempDir Path dir) throws Exception {
+        String key = node.onboard("shown", new JsonObject(), "g/work");
+        node.define(
+                "shown",
+                "g/topic",
+                JsonObject.of(
+                        "form",
+                        "topic",
+                        "subscriptions",
+                        JsonObject.of("a", "#"),
+                        "selectors",
+                        JsonObject.of("a", "total > 100")));
+        assertThat(new Cli(dir, node, "shown", key)
+                        .run(Cli.command("queue subscriptions g/topic"))
+                        .out())
+                .contains("SELECTOR", "total > 100");
     }
 
     private static void declare(String name, String selector) throws Exception {
