@@ -1,8 +1,10 @@
 package io.sluice.benchmark;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -22,6 +24,12 @@ final class FormsBench implements Callable<Integer> {
 
     @Option(names = "--warmup-seconds", defaultValue = "15", description = "default: ${DEFAULT-VALUE}")
     private int warmupSeconds;
+
+    @Option(
+            names = "--kafka",
+            paramLabel = "FOLDER",
+            description = "replay from Kafka too; ./mvnw -f verification/benchmark/peers/kafka.xml makes target/kafka")
+    private @Nullable Path kafka;
 
     enum Kind {
         FAN_OUT,
@@ -49,8 +57,8 @@ final class FormsBench implements Callable<Integer> {
                 case FAN_OUT_SINGLY -> new FanOut(10, true);
                 case WIDE_FAN_OUT -> new FanOut(10_000, false);
                 case IDLE_SUBSCRIPTIONS -> new IdleSubscriptions();
-                case REPLAY -> new StreamReplay(1_000_000, false);
-                case REPLAY_SINGLY -> new StreamReplay(200_000, true);
+                case REPLAY -> new StreamReplay(1_000_000, false, kafka);
+                case REPLAY_SINGLY -> new StreamReplay(200_000, true, kafka);
                 case STATE -> new StateUpdates(100);
                 case LARGE_STATE -> new StateUpdates(200_000);
                 case SELECTORS -> new SelectorRouting();

@@ -7,12 +7,14 @@ import io.sluice.client.SluiceClient;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.StartPosition;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
-/** Reads a stream from its start, again and again: alone, and beside a tenant at a steady rate. */
+/** Reads a stream from its start, again and again: alone, in turn with Kafka, and beside a steady tenant. */
 final class StreamReplay implements Scenario.Measurement {
     private static final int SIZE_BYTES = 256;
     private static final int WAIT_SECONDS = 120;
@@ -23,16 +25,20 @@ final class StreamReplay implements Scenario.Measurement {
 
     private final int count;
     private final boolean oneByOne;
+    private final @Nullable Path kafkaJars;
 
     /** @param oneByOne whether each message was published by itself, and has a key of its own */
-    StreamReplay(int count, boolean oneByOne) {
+    StreamReplay(int count, boolean oneByOne, @Nullable Path kafkaJars) {
+        this.kafkaJars = kafkaJars;
         this.count = count;
         this.oneByOne = oneByOne;
     }
 
     @Override
     public void run(Options options, int warmupSeconds, Medians medians) throws Exception {
-        try (Server server = Server.start(options)) {
+        try (KafkaBroker broker = kafkaJars == null ? null : new KafkaBroker(kafkaJars, options);
+                KafkaHistory kafka = broker == null ? null : new KafkaHistory(broker);
+                Server server = Server.start(options)) {
             String key = server.onboard("replay", List.of("q"), new JsonObject());
             server.define("replay", "history", new JsonObject().put("form", "stream"));
             String neighbour = server.onboard("victim", List.of("q"), new JsonObject());
@@ -40,9 +46,18 @@ final class StreamReplay implements Scenario.Measurement {
             try (SluiceClient client = server.client("replay", key);
                     Pair victim = new Pair(server, "victim", neighbour, "q", SIZE_BYTES, publishing)) {
                 fill(client, oneByOne ? publishing.withBatch(1, publishing.batchBytes()) : publishing);
+                if (kafka != null) {
+                    kafka.fill(count, new byte[SIZE_BYTES], oneByOne);
+                    replay(() -> kafka.replay(count), warmupSeconds);
+                }
                 beside(client, victim, warmupSeconds, new Medians(""));
                 for (int run = 0; run < options.runs(); run++) {
-                    medians.add("replayed", replay(client, options.seconds()), Medians::rate);
+                    medians.add("replayed", replay(() -> replayOnce(client), options.seconds()), Medians::rate);
+                    if (kafka != null) {
+                        double rate = replay(() -> kafka.replay(count), options.seconds());
+                        medians.add("replayed by Kafka", rate, Medians::rate);
+                        medians.add("Sluice / Kafka", medians.last("replayed") / rate, Medians::plain);
+                    }
                     BesideFloods.USUAL.measure(victim, "neighbour alone", options.seconds(), medians);
                     beside(client, victim, options.seconds(), medians);
                 }
@@ -65,17 +80,17 @@ final class StreamReplay implements Scenario.Measurement {
     }
 
     private void beside(SluiceClient client, Pair victim, int seconds, Medians medians) throws Exception {
-        CompletableFuture<Double> rate = CompletableFuture.supplyAsync(() -> replay(client, seconds));
+        CompletableFuture<Double> rate = CompletableFuture.supplyAsync(() -> replay(() -> replayOnce(client), seconds));
         BesideFloods.USUAL.measure(victim, "neighbour beside it", seconds, medians);
         medians.add("replayed beside the neighbour", rate.get().doubleValue(), Medians::rate);
     }
 
     /** Whole replays for at least so long. @return messages a second */
-    private double replay(SluiceClient client, int seconds) {
+    private double replay(Runnable once, int seconds) {
         long startNs = System.nanoTime();
         long replayed = 0;
         do {
-            replayOnce(client);
+            once.run();
             replayed += count;
         } while (System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(seconds));
         return replayed * 1e9 / (System.nanoTime() - startNs);
