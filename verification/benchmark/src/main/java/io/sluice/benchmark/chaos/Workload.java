@@ -33,6 +33,7 @@ final class Workload implements AutoCloseable {
     private final List<Thread> feeding = new ArrayList<>();
     private final List<Taker> takers = new CopyOnWriteArrayList<>();
     private final List<StateTraffic> states = new ArrayList<>();
+    private final List<PipelineTraffic> pipelines = new ArrayList<>();
     private final Thread unrest = new Thread(this::unsettle, "chaos-unrest");
     private final SplittableRandom random;
     private volatile boolean calm;
@@ -45,7 +46,7 @@ final class Workload implements AutoCloseable {
     }
 
     /** Starts all clients. */
-    void begin(int perSecond, ChaosOptions.Load load) throws IOException {
+    void begin(int perSecond, ChaosOptions.Load load) throws IOException, InterruptedException {
         int nodes = stage.cluster().size();
         double each = (double) perSecond / (TENANTS.size() * GROUPS.size() * (nodes + 1));
         for (String tenant : TENANTS) {
@@ -64,6 +65,7 @@ final class Workload implements AutoCloseable {
             }
             take(new Where(producers.size(), tenant, key, Admin.PLAIN, Admin.DONE, "", 0));
             states.add(new StateTraffic(stage, admin, producing, tenant, key));
+            pipelines.add(new PipelineTraffic(stage, admin, producing, tenant, key));
             Where deep = new Where(producers.size(), tenant, key, Admin.PLAIN, Admin.DEEP, "", 0);
             backlogs.add(deep);
             new InitialBacklog(stage, producing, deep).publish(load.backlog());
@@ -158,6 +160,9 @@ final class Workload implements AutoCloseable {
         for (StateTraffic state : states) {
             state.drain(DRAIN_MS);
         }
+        for (PipelineTraffic pipeline : pipelines) {
+            pipeline.drain(DRAIN_MS);
+        }
         stage.judge().judgeEnd();
     }
 
@@ -188,6 +193,7 @@ final class Workload implements AutoCloseable {
         }
         takers.forEach(taker -> taker.die(false));
         states.forEach(StateTraffic::close);
+        pipelines.forEach(PipelineTraffic::close);
         later.shutdownNow();
         producing.close();
     }
