@@ -1,67 +1,111 @@
 package io.sluice.queuegroups.machine.state;
 
-import it.unimi.dsi.fastutil.longs.Long2LongAVLTreeMap;
+import it.unimi.dsi.fastutil.longs.Long2ObjectAVLTreeMap;
 import it.unimi.dsi.fastutil.longs.LongArrayList;
-import java.util.TreeSet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.PriorityQueue;
 
 /** When groups or queues have something to do: finds those that are due without a look at the others. */
 public final class DueTimes {
     public static final long NEVER = Long.MAX_VALUE;
 
-    private final TreeSet<Due> times = new TreeSet<>();
+    /** A binary min-heap. A topic may change a time for each message, which costs more in a tree. */
+    private final List<Due> heap = new ArrayList<>();
     /** A hash table of 100,000 would hold the machine while it grows. */
-    private final Long2LongAVLTreeMap byId = new Long2LongAVLTreeMap();
+    private final Long2ObjectAVLTreeMap<Due> byId = new Long2ObjectAVLTreeMap<>();
 
-    private record Due(long atMs, long id) implements Comparable<Due> {
-        @Override
-        public int compareTo(Due other) {
-            return atMs != other.atMs ? Long.compare(atMs, other.atMs) : Long.compare(id, other.id);
+    private static final class Due {
+        final long id;
+        long atMs;
+        int index;
+
+        Due(long id, int index) {
+            this.id = id;
+            this.index = index;
         }
     }
 
-    public DueTimes() {
-        byId.defaultReturnValue(NEVER);
+    private static int compare(Due one, Due other) {
+        return one.atMs != other.atMs ? Long.compare(one.atMs, other.atMs) : Long.compare(one.id, other.id);
     }
 
     /** @param atMs {@link #NEVER} where there is nothing to do */
     public void set(long id, long atMs) {
-        long before = byId.get(id);
-        if (before == atMs) {
+        Due due = byId.get(id);
+        if (atMs == (due == null ? NEVER : due.atMs)) {
             return;
         }
-        times.remove(new Due(before, id));
+        if (due == null) {
+            due = new Due(id, heap.size());
+            byId.put(id, due);
+            heap.add(due);
+        }
         if (atMs == NEVER) {
             byId.remove(id);
+            Due last = heap.remove(heap.size() - 1);
+            if (due.index < heap.size()) {
+                sift(last, due.index);
+            }
         } else {
-            byId.put(id, atMs);
-            times.add(new Due(atMs, id));
+            due.atMs = atMs;
+            sift(due, due.index);
         }
+    }
+
+    /** Moves the free place down to a leaf, then up to where the entry belongs. Most new times are late ones. */
+    private void sift(Due due, int freeIndex) {
+        int at = freeIndex;
+        for (int left = 2 * at + 1; left < heap.size(); left = 2 * at + 1) {
+            int child = left + 1 < heap.size() && compare(heap.get(left + 1), heap.get(left)) < 0 ? left + 1 : left;
+            place(heap.get(child), at);
+            at = child;
+        }
+        while (at > 0 && compare(due, heap.get((at - 1) / 2)) < 0) {
+            place(heap.get((at - 1) / 2), at);
+            at = (at - 1) / 2;
+        }
+        place(due, at);
+    }
+
+    private void place(Due due, int index) {
+        heap.set(index, due);
+        due.index = index;
     }
 
     /** @throws IllegalStateException when another time is noted, unless both are over */
     public void verify(long id, long atMs, long nowMs) {
-        long noted = byId.get(id);
+        long noted = of(id);
         Check.that(noted == atMs || Math.max(noted, atMs) <= nowMs, "due at " + atMs + ", but noted is " + noted);
     }
 
     public long of(long id) {
-        return byId.get(id);
+        Due due = byId.get(id);
+        return due == null ? NEVER : due.atMs;
     }
 
     public long nextMs() {
-        return times.isEmpty() ? NEVER : times.first().atMs;
+        return heap.isEmpty() ? NEVER : heap.get(0).atMs;
     }
 
     /** Those that are due by then, the one that waits longest first. */
     public LongArrayList dueBy(long nowMs, int most) {
         LongArrayList ids = new LongArrayList();
-        for (Due next : times) {
-            if (next.atMs > nowMs || ids.size() == most) {
-                break;
-            }
+        PriorityQueue<Due> candidates = new PriorityQueue<>(DueTimes::compare);
+        addIfDue(0, nowMs, candidates);
+        while (!candidates.isEmpty() && ids.size() != most) {
+            Due next = candidates.remove();
             ids.add(next.id);
+            addIfDue(2 * next.index + 1, nowMs, candidates);
+            addIfDue(2 * next.index + 2, nowMs, candidates);
         }
         return ids;
+    }
+
+    private void addIfDue(int index, long nowMs, PriorityQueue<Due> candidates) {
+        if (index < heap.size() && heap.get(index).atMs <= nowMs) {
+            candidates.add(heap.get(index));
+        }
     }
 
     /** All that are due, by id. A restored replica may have noted other times in the past, but not other ids. */
