@@ -121,4 +121,9 @@ final class TenantLink implements TenantLookup, UsageListener {
     public Set<Long> groupsLeaving(int shard) {
         return directory.groupsLeaving(shard);
     }
+
+    @Override
+    public boolean wasDeleted(long tenantId, long groupId) {
+        return directory.wasDeleted(tenantId, groupId);
+    }
 }

@@ -69,7 +69,7 @@ final class RedriveRunner {
         return moved == wanted
                 ? text
                 : text + ": the others are not ready at these positions (`sluice queue peek` shows them), or the queue"
-                        + " to go back to is full or missing (--to names another one)";
+                        + " to go back to is full or missing (--to names another one); a stream takes none back";
     }
 
     private JsonNode progress() {
@@ -82,7 +82,8 @@ final class RedriveRunner {
         }
         String why = stopped
                 ? "somebody stopped it"
-                : "the others have no queue to go back to (--to names one), are with consumers, or left meanwhile";
+                : "the others have no queue to go back to (--to names one), are with consumers, or left meanwhile"
+                        + "; a stream takes none back";
         return "sent back " + moved + " of " + wanted + " messages: " + why;
     }
 

@@ -3082,6 +3082,12 @@ components:
         missed:
           type: integer
           description: Messages that were dropped before it got them, or expired before a redelivery, since it exists.
+        in:
+          type: integer
+          description: Messages that came to it, which is `out` + `lag` + `unacked`.
+        out:
+          type: integer
+          description: Messages that it is done with, whatever the reason. Counted from format version 3 on.
         offset:
           type: integer
           description: In a stream, the lowest offset that it has not acked.

@@ -15,6 +15,7 @@ package io.sluice.queuegroups.api;
  *     exists
  * @param offset in a stream the lowest that it has not acked; else 0
  * @param where its selector, empty for none
+ * @param out messages that it is done with, for whatever reason; 0 below format version 3
  */
 public record SubscriptionStats(
         String name,
@@ -28,7 +29,8 @@ public record SubscriptionStats(
         long unacked,
         long missed,
         long offset,
-        String where) {
+        String where,
+        long out) {
     /** Of a queue that is no stream. */
     public SubscriptionStats(
             String name,
@@ -41,14 +43,14 @@ public record SubscriptionStats(
             long oldestAgeMs,
             long unacked,
             long missed) {
-        this(name, filter, durable, paused, consumers, lag, lagBytes, oldestAgeMs, unacked, missed, 0, "");
+        this(name, filter, durable, paused, consumers, lag, lagBytes, oldestAgeMs, unacked, missed, 0, "", 0);
     }
 
     /** The figures so much later, if nothing happened. */
     public SubscriptionStats after(long ms) {
         long ageMs = lag + unacked == 0 ? 0 : oldestAgeMs + ms;
         return new SubscriptionStats(
-                name, filter, durable, paused, consumers, lag, lagBytes, ageMs, unacked, missed, offset, where);
+                name, filter, durable, paused, consumers, lag, lagBytes, ageMs, unacked, missed, offset, where, out);
     }
 
     public SubscriptionStats at(long newOffset) {
@@ -64,22 +66,12 @@ public record SubscriptionStats(
                 unacked,
                 missed,
                 newOffset,
-                where);
+                where,
+                out);
     }
 
-    public SubscriptionStats withWhere(String selector) {
-        return new SubscriptionStats(
-                name,
-                filter,
-                durable,
-                paused,
-                consumers,
-                lag,
-                lagBytes,
-                oldestAgeMs,
-                unacked,
-                missed,
-                offset,
-                selector);
+    /** Messages that came to it. */
+    public long in() {
+        return out + lag + unacked;
     }
 }

@@ -19,6 +19,11 @@ public interface TenantLookup {
         return 1;
     }
 
+    /** Whether the group is gone for certain, and not just unknown to this node so far. */
+    default boolean wasDeleted(long tenantId, long groupId) {
+        return false;
+    }
+
     /** Rises after each change of a tenant. */
     default long changeCount() {
         return 0;

@@ -9,14 +9,15 @@ import java.util.List;
 
 /**
  * Figures of subscriptions between nodes: {@code u8 version, u32 count}, then of each what the record has, in order; a
- * string has its length before it, as u16, and the booleans share a byte. A selector is there only if a bit of that
- * byte says so. The offsets of a stream follow the list.
+ * string has its length before it, as u16, and the booleans share a byte. The selector and {@code out} are there
+ * only if a bit of that byte says so. The offsets of a stream follow the list.
  */
 final class SubscriptionsWire implements LocalCodec.WireForm<SubscriptionList> {
     private static final byte VERSION = 1;
     private static final int DURABLE = 1;
     private static final int PAUSED = 2;
     private static final int WHERE = 4;
+    private static final int OUT = 8;
     /** Of one subscription, without its strings. */
     private static final int NUMBERS_BYTES = 45;
 
@@ -28,12 +29,16 @@ final class SubscriptionsWire implements LocalCodec.WireForm<SubscriptionList> {
             text(target, stats.filter());
             target.appendByte((byte) ((stats.durable() ? DURABLE : 0)
                             | (stats.paused() ? PAUSED : 0)
+                            | (stats.out() == 0 ? 0 : OUT)
                             | (stats.where().isEmpty() ? 0 : WHERE)))
                     .appendInt(stats.consumers());
             target.appendLong(stats.lag()).appendLong(stats.lagBytes()).appendLong(stats.oldestAgeMs());
             target.appendLong(stats.unacked()).appendLong(stats.missed());
             if (!stats.where().isEmpty()) {
                 text(target, stats.where());
+            }
+            if (stats.out() != 0) {
+                target.appendLong(stats.out());
             }
         }
         if (list.subscriptions().stream().anyMatch(stats -> stats.offset() != 0)) {
@@ -57,6 +62,7 @@ final class SubscriptionsWire implements LocalCodec.WireForm<SubscriptionList> {
             int whereAt = numbersAt + NUMBERS_BYTES;
             int end =
                     (source.getByte(numbersAt) & WHERE) == 0 ? whereAt : whereAt + 2 + source.getUnsignedShort(whereAt);
+            boolean hasOut = (source.getByte(numbersAt) & OUT) != 0;
             subscriptions.add(new SubscriptionStats(
                     source.getString(at + 2, filterAt),
                     source.getString(filterAt + 2, numbersAt),
@@ -69,8 +75,9 @@ final class SubscriptionsWire implements LocalCodec.WireForm<SubscriptionList> {
                     source.getLong(numbersAt + 29),
                     source.getLong(numbersAt + 37),
                     0,
-                    end == whereAt ? "" : source.getString(whereAt + 2, end)));
-            at = end;
+                    end == whereAt ? "" : source.getString(whereAt + 2, end),
+                    hasOut ? source.getLong(end) : 0));
+            at = end + (hasOut ? Long.BYTES : 0);
         }
         for (int i = 0; i < subscriptions.size() && at + Long.BYTES <= source.length(); i++) {
             subscriptions.set(i, subscriptions.get(i).at(source.getLong(at)));

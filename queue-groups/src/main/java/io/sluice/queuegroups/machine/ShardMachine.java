@@ -384,6 +384,12 @@ public final class ShardMachine {
         return groups.outboxes();
     }
 
+    /** Whether the group has an outbox for another group. */
+    public boolean forwardsToOthers(long groupId) {
+        GroupMachine group = groups.find(groupId);
+        return group != null && group.queues().outboxes().ids().stream().anyMatch(id -> id.toGroupId() != groupId);
+    }
+
     /** The first messages of an outbox; null if it is empty, or its group is held or quarantined. */
     public @Nullable OutboxHead outbox(OutboxId id, int maxCount) {
         GroupMachine group = groups.find(id.groupId());

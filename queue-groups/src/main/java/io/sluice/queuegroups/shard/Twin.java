@@ -16,6 +16,7 @@ import io.sluice.queuegroups.shard.append.Pending;
 import io.sluice.queuegroups.shard.memory.MemoryRoom;
 import io.sluice.queuegroups.shard.memory.TwinDefinitions;
 import io.sluice.queuegroups.shard.memory.TwinLog;
+import io.sluice.queuegroups.shard.memory.TwinTransactions;
 import io.sluice.queuegroups.shard.replica.ShardStateMachine;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -116,10 +117,11 @@ final class Twin {
         } else if (body instanceof ShardAsk.Define define && define.command().type() == CommandType.LEAVE_GROUP) {
             // The machine refuses this if the group left an earlier twin. Then there is nothing to release.
             propose(define.command()).onComplete(left -> message.reply(0L), failure -> unavailable(message, failure));
-        } else if (body instanceof CommandBatch batch && !doubtful.isEmpty()) {
+        } else if (body instanceof CommandBatch batch) {
             // As for a held group, gateways send the dropped commands again.
             List<ShardCommand> others = batch.commands().stream()
                     .filter(command -> !doubtful.contains(command.groupId()))
+                    .map(TwinTransactions::confine)
                     .toList();
             parts.leader().accept(new CommandBatch(batch.origin(), others));
         } else if (body instanceof ShardAsk.Move move) {

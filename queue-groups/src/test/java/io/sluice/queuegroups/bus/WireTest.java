@@ -170,9 +170,16 @@ class WireTest {
     }
 
     @Test
+    void countsOfASubscriptionArriveAsTheyWereSent() {
+        SubscriptionList found = new SubscriptionList(
+                List.of(new SubscriptionStats("name", "#", true, false, 4, 5, 6, 7, 8, 9, 10, "a = 1", 11)));
+        assertThat(roundTrip(new SubscriptionsWire(), found)).isEqualTo(found);
+    }
+
+    @Test
     void offsetsOfAStreamArriveAsTheyWereSent() {
         SubscriptionList found = new SubscriptionList(
-                List.of(new SubscriptionStats("name", "#", true, false, 4, 5, 6, 7, 8, 9, 10, "")));
+                List.of(new SubscriptionStats("name", "#", true, false, 4, 5, 6, 7, 8, 9, 10, "", 0)));
         assertThat(roundTrip(new SubscriptionsWire(), found)).isEqualTo(found);
         ShardEvent delivered =
                 new ShardEvent.Delivered(1, 2, 3, 4, 5, 6, 7, 8, 9, null, ByteBuffer.wrap(new byte[] {8, 9}), 10);

@@ -348,4 +348,43 @@ class ChangedOptionsTest {
         assertThat(h.machine.details(GROUP, QUEUE).after(500).stats().oldestAgeMs())
                 .isEqualTo(500);
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "WORK,DROP_OLDEST,3,2",
+        "WORK,DEAD_LETTER,3,2",
+        "TOPIC,DROP_OLDEST,3,2",
+        "WORK,REJECT,3,1500",
+        "TOPIC,REJECT,3,1500",
+        "WORK,DROP_OLDEST,2,1500"
+    })
+    void aLowerBoundHoldsWithoutAPublish(GroupForm of, OverflowPolicy overflow, int version, int kept) {
+        form = of;
+        h.apply(new RaiseVersionCommand(version).forShard());
+        h.queue(DEAD, PLAIN);
+        define(PLAIN);
+        clients.send(
+                QUEUE,
+                LongStream.range(0, 1_500).mapToObj(id -> keyed(id, "k" + id)).toList());
+        h.queue(QUEUE, Harness.options(2, overflow, 5).with(QueueOption.FORM, of), DEAD);
+        h.restart();
+        clients.pass(0);
+        assertThat(h.stats(QUEUE).ready()).isEqualTo(kept);
+        assertThat(h.stats(DEAD).ready()).isEqualTo(overflow == OverflowPolicy.DEAD_LETTER ? 1_498 : 0);
+        assertThat(consumer().ids()).startsWith(1_500L - kept);
+    }
+
+    @Test
+    void deadLettersOfVersion1GoOneAtATimeInAnOrderedQueue() {
+        h.queue(DEAD, ORDERED);
+        h.queue(QUEUE, PLAIN.with(QueueOption.MAX_DELIVERIES, 1L), DEAD);
+        clients.send(QUEUE, List.of(keyed(1, "a"), keyed(2, "a")));
+        h.apply(new RaiseVersionCommand(3).forShard());
+        consumer().failAll();
+        h.restart();
+        Taker worker = clients.subscribe(DEAD, 9);
+        assertThat(worker.ids()).containsExactly(1L);
+        worker.ack(1);
+        assertThat(worker.ids()).containsExactly(2L);
+    }
 }

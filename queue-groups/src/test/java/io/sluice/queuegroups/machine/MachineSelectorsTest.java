@@ -200,4 +200,16 @@ class MachineSelectorsTest {
         assertThat(taker.ids()).containsExactly(1L, 0L);
         assertThat(h.machine.screens().tenants()).isEmpty();
     }
+
+    @Test
+    void aMessageThatNeedsTooManyStepsIsRejectedAlone() {
+        define(Map.of("form", "topic"));
+        subscribe(100, i -> where("id LIKE '%" + "a".repeat(200) + i + "'"));
+        List<Sent> sent = clients.send(QUEUE, messages(2, i -> "a".repeat(1 + 500 * i)));
+        assertThat(h.machine.selectorWork().steps(TENANT)).isLessThan(550_000);
+        assertThat(only(sent, ShardEvent.Rejected.class))
+                .extracting(ShardEvent.Rejected::code)
+                .containsExactly(ErrorCode.QUOTA_EXCEEDED);
+        assertThat(h.stats(QUEUE).accepted()).isOne();
+    }
 }

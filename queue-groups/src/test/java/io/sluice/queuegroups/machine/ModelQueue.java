@@ -84,7 +84,7 @@ final class ModelQueue {
         long cameMs;
 
         /** Its key as far as the machine knows it, and as far as that orders it now. */
-        final String knownKey;
+        String knownKey;
 
         String key;
 
@@ -272,7 +272,7 @@ final class ModelQueue {
 
     /** Whether messages of format version 1 may make it deliver one at a time. */
     boolean hasUnknownKeys() {
-        return orderedLate && messages().anyMatch(m -> !m.noted && m.knownKey.isEmpty());
+        return messages().anyMatch(m -> m.key.equals(UNKNOWN_KEY) || orderedLate && !m.noted && m.knownKey.isEmpty());
     }
 
     private Stream<Message> messages() {
@@ -371,6 +371,12 @@ final class ModelQueue {
         message.dead = false;
         message.notBeforeMs = 0;
         long delayMs = model.version < 2 ? 0 : options.get(QueueOption.DELAY_MS);
+        if (model.version >= 3
+                && options.get(QueueOption.ORDER_BY_KEY)
+                && !message.noted
+                && message.knownKey.isEmpty()) {
+            message.knownKey = UNKNOWN_KEY;
+        }
         message.enter(model.nowMs, delayMs, 0);
         message.cameMs = model.nowMs;
         message.sort();
@@ -454,6 +460,21 @@ final class ModelQueue {
             if (otherWayOut && message.exhausted && (message.dead || !message.moved)) {
                 message.dead = false;
                 exhaust(model, message, 0);
+            }
+        }
+        if (model.version >= 3 && subscription == null) {
+            shrink(model);
+        }
+    }
+
+    private void shrink(Model model) {
+        OverflowPolicy policy = options.get(QueueOption.OVERFLOW);
+        while (policy != OverflowPolicy.REJECT && held() > bound() && !idle.isEmpty()) {
+            Message oldest = lanes.firstToDrop();
+            if (policy == OverflowPolicy.DROP_OLDEST) {
+                idle.remove(oldest.position).gone = true;
+            } else if (!moveOut(model, oldest)) {
+                return;
             }
         }
     }

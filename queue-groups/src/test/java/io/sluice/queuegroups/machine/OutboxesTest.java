@@ -9,17 +9,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.DeleteGroupCommand;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
+import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.TransactionParts;
 import io.sluice.queuegroups.machine.queue.Outboxes;
+import io.sluice.queuegroups.shard.memory.TwinTransactions;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -41,13 +46,17 @@ class OutboxesTest {
     }
 
     private void transact(long... queueIds) {
+        shards.apply(transaction(queueIds));
+    }
+
+    private ShardCommand transaction(long... queueIds) {
         List<PublishCommand.Section> sections = LongStream.of(queueIds)
                 .mapToObj(id -> new PublishCommand.Section(id, 1, new Messages.Spec(0).sizeBytes(), 0))
                 .toList();
         ByteBuffer results = Messages.encode(Harness.plain(0, queueIds.length));
         TransactionParts parts = new TransactionParts(Collections.nCopies(queueIds.length, TARGET), List.of());
-        shards.apply(new PublishCommand(epoch, ++sequence, true, sections, List.of(), results, parts)
-                .from(TENANT, GROUP, ORIGIN, 1));
+        return new PublishCommand(epoch, ++sequence, true, sections, List.of(), results, parts)
+                .from(TENANT, GROUP, ORIGIN, 1);
     }
 
     private long ready(long queueId) {
@@ -103,5 +112,32 @@ class OutboxesTest {
                 .extracting(ShardEvent.Rejected::code)
                 .containsExactly(ErrorCode.THROTTLED);
         assertThat(shards.outboxes()).hasSize(Outboxes.MAX_COUNT);
+    }
+
+    @Test
+    void aTwinRepeatsTheOutcomeOfATransactionButOpensNoOutbox() {
+        ShardCommand committed = transaction(21);
+        shards.apply(committed);
+        assertThat(shards.of(GROUP).machine.forwardsToOthers(GROUP)).isTrue();
+        shards.forward(10);
+        assertThat(only(shards.apply(TwinTransactions.confine(committed)), ShardEvent.Confirmed.class))
+                .hasSize(1);
+        assertThat(only(shards.apply(TwinTransactions.confine(transaction(21))), ShardEvent.Rejected.class))
+                .extracting(ShardEvent.Rejected::code)
+                .containsExactly(ErrorCode.FORBIDDEN);
+        assertThat(shards.of(GROUP).machine.forwardsToOthers(GROUP)).isFalse();
+    }
+
+    @Test
+    void aMessageOverTheBytesOfAStreamIsDroppedAloneAndCountedOnce() {
+        shards.queue(TARGET, 22, QueueOptions.DEFAULT.with(Map.of("form", "stream", "maxBytes", 100)));
+        ByteBuffer three = Messages.encode(
+                List.of(new Messages.Spec(1), new Messages.Spec(2).withBody(200), new Messages.Spec(3)));
+        for (int round = 0; round < 3; round++) {
+            shards.apply(new ForwardCommand(22, GROUP, 1, 3, three).forGroup(TENANT, TARGET));
+        }
+        assertThat(ready(22)).isEqualTo(2);
+        assertThat(shards.of(TARGET).machine.stats(TARGET, 22).counters().dropped(DropReason.OVERFLOW))
+                .isOne();
     }
 }

@@ -64,10 +64,11 @@ record RecordedLogs(Map<String, String> fields, List<List<Step>> logs) {
     static RecordedLogs record(long... seeds) {
         RecordedLogs recorded = new RecordedLogs(new TreeMap<>(), new ArrayList<>());
         for (long seed : seeds) {
-            recorded.add(MachineSimulationTest.randomLog(seed, STEPS));
+            recorded.add(MachineSimulationTest.randomLog(seed, STEPS), SNAPSHOT_EVERY);
         }
-        recorded.add(commandsThatTheSimulationLacks());
-        Stream.of("work", "topic", "stream").map(SelectorSimulationTest::log).forEach(recorded::add);
+        recorded.add(commandsThatTheSimulationLacks(), SNAPSHOT_EVERY);
+        Stream.of("work", "topic", "stream").map(SelectorSimulationTest::log).forEach(log -> recorded.add(log, 40));
+        recorded.add(FormsLog.entries(), 7);
         return recorded;
     }
 
@@ -106,16 +107,16 @@ record RecordedLogs(Map<String, String> fields, List<List<Step>> logs) {
         return h.log.values();
     }
 
-    private void add(Collection<ByteBuffer> entries) {
+    private void add(Collection<ByteBuffer> entries, int snapshotEvery) {
         ShardMachine machine = new ShardMachine(MachineLimits.DEFAULT);
         List<Step> steps = new ArrayList<>();
-        entries.forEach(entry -> steps.add(step(machine, entry)));
+        entries.forEach(entry -> steps.add(step(machine, entry, snapshotEvery)));
         logs.add(steps);
     }
 
-    private Step step(ShardMachine machine, ByteBuffer entry) {
+    private Step step(ShardMachine machine, ByteBuffer entry, int snapshotEvery) {
         int effectsCrc = crc(apply(machine, entry));
-        boolean snapshot = machine.appliedIndex() % SNAPSHOT_EVERY == 0;
+        boolean snapshot = machine.appliedIndex() % snapshotEvery == 0;
         return new Step(
                 entry,
                 machine.stateHash(),

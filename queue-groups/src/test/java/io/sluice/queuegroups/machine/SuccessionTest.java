@@ -205,4 +205,38 @@ class SuccessionTest {
         shards.of(GROUP).tick(1_000);
         assertThat(readAll(SubscriptionSpec.NONE)).containsExactly(0L, 1L);
     }
+
+    @Test
+    void publishesWaitAtTheEndOfARefill() {
+        define(GroupForm.WORK);
+        publish(2, true);
+        define(GroupForm.STATE);
+        publish(3, true);
+        shards.forward(2);
+        shards.of(GROUP).restart();
+        for (boolean atomic : List.of(true, false)) {
+            List<Messages.Spec> next = List.of(new Messages.Spec(published).withKey("late"));
+            assertThat(only(
+                            shards.apply(Harness.publish(PRODUCER, epoch, published + 1, atomic, QUEUE, next)),
+                            ShardEvent.Rejected.class))
+                    .extracting(ShardEvent.Rejected::code)
+                    .containsExactly(ErrorCode.UNAVAILABLE);
+            shards.forward(2);
+        }
+        publish(1, true);
+        assertThat(shards.outboxes()).isEmpty();
+        assertThat(readAll(ALL)).containsExactly(0L, 1L, 2L, 3L, 4L, 5L);
+    }
+
+    @Test
+    void publishesDoNotWaitForARefillThatStandsStill() {
+        define(GroupForm.STATE);
+        publish(KEYS + 2, true);
+        shards.queue(GROUP, QUEUE, Harness.options(KEYS, OverflowPolicy.REJECT, 5));
+        publish(1, true);
+        shards.forward(100);
+        shards.forward(100);
+        publish(1, true);
+        assertThat(shards.of(GROUP).stats(QUEUE).left()).as("replaced values").isEqualTo(2);
+    }
 }

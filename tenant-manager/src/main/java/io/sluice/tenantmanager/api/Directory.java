@@ -56,6 +56,11 @@ public interface Directory {
      */
     AutoCloseable onChange(Consumer<TenantChange> listener);
 
+    /** Whether the group is gone for certain, and not just unknown to this node so far. */
+    default boolean wasDeleted(long tenantId, long groupId) {
+        return false;
+    }
+
     /** Rises after each change of a tenant. */
     default long changeCount() {
         return 0;

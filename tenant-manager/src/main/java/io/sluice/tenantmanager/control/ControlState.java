@@ -93,6 +93,11 @@ public final class ControlState {
         return counters.timeMs();
     }
 
+    /** Log index of the entry that gave out this id. */
+    public static long indexOf(long id) {
+        return id >>> 16;
+    }
+
     /** Log index of the last entry: of the one that is being applied, or was applied last. */
     public long lastIndex() {
         return counters.lastIndex();

@@ -28,12 +28,19 @@ final class FormRules {
     static QueueOptions changed(QueueOptions before, Map<String, Object> request) {
         GroupForm from = before.get(QueueOption.FORM);
         GroupForm to = before.with(request).get(QueueOption.FORM);
-        QueueOptions after = (from == to ? before : adapted(before, to)).with(request);
+        QueueOptions after = (from == to ? before : adapted(withoutDefaultBound(before), to)).with(request);
         // Consumers of a work queue name no subscription. Without a default, each would get every message.
         boolean needsDefault = from == GroupForm.WORK
                 && to != from
                 && after.get(QueueOption.DEFAULT_SUBSCRIPTION).isEmpty();
         return needsDefault ? after.with(QueueOption.DEFAULT_SUBSCRIPTION, "default") : after;
+    }
+
+    /** The default {@code maxMessages} of a stream or a state queue ends with that form. */
+    private static QueueOptions withoutDefaultBound(QueueOptions options) {
+        long standard =
+                adapted(QueueOptions.DEFAULT, options.get(QueueOption.FORM)).get(QueueOption.MAX_MESSAGES);
+        return options.get(QueueOption.MAX_MESSAGES) == standard ? options.with(QueueOption.MAX_MESSAGES, 0L) : options;
     }
 
     /** The options that come closest to these in another form. */

@@ -49,6 +49,9 @@ public final class TenantDirectory implements Directory {
     private volatile boolean caughtUp;
     private volatile boolean stale;
 
+    /** Of the last control entry whose changes are all here. */
+    private volatile long completeIndex;
+
     /** @param nowMs time of the control log */
     public TenantDirectory(ControlState state, SigningSecrets secrets, LongSupplier nowMs) {
         this.nowMs = nowMs;
@@ -88,6 +91,20 @@ public final class TenantDirectory implements Directory {
                 .filter(task -> task.kind() == ShardTask.Kind.MOVE_GROUP && task.shard() == shard)
                 .map(ShardTask::groupId)
                 .collect(Collectors.toSet());
+    }
+
+    /** Call it on the apply thread, after the updates of an entry or a reload. */
+    public void complete() {
+        completeIndex = state.lastIndex();
+    }
+
+    @Override
+    public boolean wasDeleted(long tenantId, long groupId) {
+        if (ControlState.indexOf(groupId) > completeIndex) {
+            return false;
+        }
+        TenantEntry entry = byId.get(tenantId);
+        return entry == null || entry.tenant().groups().values().stream().noneMatch(group -> group.id() == groupId);
     }
 
     public boolean isCaughtUp() {

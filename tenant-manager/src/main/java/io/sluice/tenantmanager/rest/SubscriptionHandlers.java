@@ -58,6 +58,8 @@ final class SubscriptionHandlers {
                 .put("durable", subscription.durable())
                 .put("paused", subscription.paused())
                 .put("consumers", subscription.consumers())
+                .put("in", subscription.in())
+                .put("out", subscription.out())
                 .put("lag", subscription.lag())
                 .put("lagBytes", subscription.lagBytes())
                 .put("oldestAgeMs", subscription.oldestAgeMs())

@@ -59,6 +59,7 @@ final class ControlShard implements LogStateMachine {
         ControlEntry entry = codec.decode(bytes);
         ControlMachine.Applied applied = machine.apply(index, entry);
         applied.tenants().forEach(directory::update);
+        directory.complete();
         listeners.forEach(listener -> listener.applied(entry.requestId(), applied));
     }
 
@@ -88,6 +89,7 @@ final class ControlShard implements LogStateMachine {
     public void restore(Path path) throws IOException {
         snapshots.restore(state, path);
         directory.reload();
+        directory.complete();
     }
 
     @Override

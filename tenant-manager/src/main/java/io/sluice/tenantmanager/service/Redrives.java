@@ -62,6 +62,12 @@ public final class Redrives {
     /** Begins to send messages back; they go on when this completes. */
     public Future<Outcome> send(Source from, Order order, Requester requester) {
         Refused refused = refuse(from, order.to(), requester);
+        if (refused == null && order.to() == null && order.positions().isEmpty() && servesOnlyStreams(from)) {
+            refused = from.invalid(
+                    "to",
+                    from.address() + " has the dead letters of a stream, which takes none back:"
+                            + " name a work queue, or seek the subscription");
+        }
         if (refused != null) {
             return Future.succeededFuture(new Outcome(refused, 0));
         }
@@ -102,6 +108,15 @@ public final class Redrives {
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
+    }
+
+    private static boolean servesOnlyStreams(Source from) {
+        return from.group().queues().values().stream()
+                .filter(queue -> queue.deadLetterQueue().equals(from.queue().name()))
+                .map(QueueRecord::form)
+                .distinct()
+                .toList()
+                .equals(List.of(GroupForm.STREAM));
     }
 
     private static String kind(QueueRecord queue) {

@@ -152,4 +152,16 @@ class TenantDirectoryTest {
 
         assertThat(refused("acme", made.key()).code()).isEqualTo(ErrorCode.UNAUTHENTICATED);
     }
+
+    @Test
+    void aGroupCountsAsDeletedOnlyOnceTheEntryThatMadeItIsHere() {
+        long ofSecondEntry = 2L << 16;
+        onboard("acme", "publish:*/*");
+        directory.complete();
+        long tenantId = state.tenant("acme").id();
+        onboard("other", "publish:*/*");
+        assertThat(directory.wasDeleted(tenantId, ofSecondEntry)).isFalse();
+        directory.complete();
+        assertThat(directory.wasDeleted(tenantId, ofSecondEntry)).isTrue();
+    }
 }

@@ -166,4 +166,28 @@ class QueueAdminIT {
         assertThat(refusal(queues.create(caller, PAID, NOTHING))).isEqualTo(ErrorCode.THROTTLED);
         assertThat(refusal(open.get(0))).as("its shard does not confirm it").isEqualTo(ErrorCode.UNAVAILABLE);
     }
+
+    @Test
+    void theDirectoryTellsADeletedGroupFromOneThatExists() throws Exception {
+        var directory = server.manager.directory();
+        long tenantId = caller.key().tenantId();
+        long groupId = directory.tenant(tenantId).groups().get("orders").groupId();
+        assertThat(directory.wasDeleted(tenantId, groupId)).isFalse();
+        server.delete("/tenants/acme/groups/orders");
+        assertThat(directory.wasDeleted(tenantId, groupId)).isTrue();
+    }
+
+    @Test
+    void aRedriveSaysWhyDeadLettersOfAStreamStay() throws Exception {
+        server.manager.enter("n1", List.of("n1"), 1, 1, false).await(60, TimeUnit.SECONDS);
+        String path = "/tenants/acme/groups/orders/queues/";
+        assertThat(server.put(path + "history", "{'form':'stream','deadLetterQueue':'hidden'}")
+                        .status())
+                .isEqualTo(201);
+        admitted(queues.create(caller, PAID, NOTHING));
+        assertThat(server.post(path + "hidden/redrive", "{}").raw().body()).contains("takes none back");
+        assertThat(server.shards.calls("redrive")).isEmpty();
+        assertThat(server.post(path + "hidden/redrive", "{'to':'paid'}").status())
+                .isEqualTo(200);
+    }
 }

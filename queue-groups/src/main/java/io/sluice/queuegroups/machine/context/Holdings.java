@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.context;
 
+import io.sluice.protocol.GroupForm;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.QueueCounters;
 import io.sluice.queuegroups.machine.state.StateReader;
@@ -7,6 +8,7 @@ import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.Storage;
 import java.util.Objects;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class Holdings {
     private Storage storage;
     private @Nullable Holdings all;
+    private @Nullable LongConsumer onLeft;
     private QueueDefinition definition;
     private long messages;
     private long bytes;
@@ -51,6 +54,7 @@ public final class Holdings {
         Holdings topic = Objects.requireNonNull(all);
         copyCounters(topic);
         storage = topic.storage;
+        onLeft = null;
         all = null;
     }
 
@@ -78,7 +82,24 @@ public final class Holdings {
 
     /** See {@link Storage#supersede}. */
     public boolean supersede(Run run) {
-        return storage.supersede(run);
+        boolean outdated = storage.supersede(run);
+        if (outdated) {
+            // It counts as missed, so its release must not count again.
+            tellLeft(-run.count());
+        }
+        return outdated;
+    }
+
+    /** Tells a topic's subscription how many messages leave it. */
+    public void onLeft(LongConsumer listener) {
+        onLeft = listener;
+    }
+
+    /** Counts messages for that subscription alone. */
+    public void tellLeft(long count) {
+        if (onLeft != null) {
+            onLeft.accept(count);
+        }
     }
 
     public void redefine(QueueDefinition newDefinition) {
@@ -107,6 +128,20 @@ public final class Holdings {
     public void publish(Run run) {
         accepted(run.count());
         restore(run);
+    }
+
+    /** Counts a new message that is dropped as it arrives. */
+    public void dropOnArrival(DropReason reason) {
+        accepted(1);
+        dropped(1, reason);
+    }
+
+    /** In a work queue, all that came and is neither held nor on its way in has left. Other forms count differently. */
+    public void balance(long refillingCount) {
+        if (definition.form() == GroupForm.WORK) {
+            acceptedCount = Math.max(acceptedCount, messages + refillingCount);
+            leftCount = acceptedCount - messages - refillingCount;
+        }
     }
 
     /** Counts new messages that are held elsewhere. */
@@ -144,6 +179,7 @@ public final class Holdings {
 
     private void left(long count) {
         leftCount += count;
+        tellLeft(count);
         if (all != null) {
             all.left(count);
         }

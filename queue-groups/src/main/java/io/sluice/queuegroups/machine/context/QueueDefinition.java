@@ -20,8 +20,8 @@ import io.sluice.queuegroups.machine.store.Ttl;
 /**
  * How a queue behaves, as the control shard defined it last.
  *
- * @param ttl its option {@code ttlMs}
- * @param orderedLate whether {@code orderByKey} was switched on under format version 3 or later, or {@code maxAgeMs} of a stream
+ * @param ttl its option {@code ttlMs}, or {@code maxAgeMs} of a stream
+ * @param orderedLate whether {@code orderByKey} was switched on under format version 3 or later
  */
 public record QueueDefinition(
         long controlIndex,
@@ -239,6 +239,12 @@ public record QueueDefinition(
         }
         int byKey = fairByKey() ? run.key() | run.idleKey() : run.lane();
         return run.inLane(options.get(QueueOption.PRIORITY) ? run.priorityLane() : byKey);
+    }
+
+    /** As {@link #entering}, for dead letters and redriven messages. Their last queue may not have noted their keys. */
+    public Run adopting(Run run, ShardScope shard) {
+        boolean unknown = shard.version() >= 3 && orderByKey() && run.mayHaveUnnotedKey();
+        return entering(unknown ? run.withUnknownKey() : run, 0, shard);
     }
 
     /** The messages as they come into this queue now. @param ownTtlMs 0 where they have none */

@@ -207,7 +207,7 @@ final class PublishCommands {
             Queue queue = parts.get(i).queue();
             List<NewRun> allowed = queue == null
                     ? List.of()
-                    : budget.select(queues, queue, parts.get(i).newRuns(), entry);
+                    : budget.admit(queues, queue, parts.get(i).newRuns(), entry);
             if (budget.isExceeded()) {
                 List<Part> rest = parts.subList(i, parts.size());
                 int count = (int) NewRun.messages(allowed);
@@ -331,6 +331,7 @@ final class PublishCommands {
     /** Whether the queue may reject a message and take the next one. */
     private static boolean judgesEach(Queue queue, CommandReader command) {
         return queue.definition().isState()
+                || queue.foundUnwanted()
                 || isMandatory(command) && queue.definition().form() == GroupForm.TOPIC;
     }
 

@@ -111,6 +111,7 @@ final class QueueCommands {
         } else {
             queue.purge(releases);
             queue.holdings().dropped(queues.outboxes().drop(purge.queueId(), releases), DropReason.PURGED);
+            queues.balance(queue);
             if (purge.anew()) {
                 purgePulled(queue);
                 queues.deduplication().forget(purge.queueId());

@@ -1,8 +1,10 @@
 package io.sluice.queuegroups.machine.queue;
 
+import io.sluice.protocol.OverflowPolicy;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
@@ -39,7 +41,7 @@ public final class Inboxes {
         Inbox inbox = inboxes.find(forward.queueId());
         long next = inbox == null ? 0 : inbox.nextPositions.getOrDefault(forward.fromGroupId(), 0L);
         int known = (int) Math.max(0, Math.min(forward.count(), next - forward.firstPosition()));
-        if (known == forward.count()) {
+        if (known == forward.count() || queues.outboxes().isClosing(forward.queueId())) {
             return known;
         }
         scanner.skip(known);
@@ -50,6 +52,7 @@ public final class Inboxes {
             inboxes.put(forward.queueId(), inbox);
         }
         inbox.nextPositions.put(forward.fromGroupId(), forward.firstPosition() + stored);
+        queues.balance(queue);
         return stored;
     }
 
@@ -75,6 +78,8 @@ public final class Inboxes {
         // They were counted when they were confirmed.
         queue.holdings().accepted((int) (accepted - queue.holdings().acceptedCount()));
         queues.outboxes().release(forward.queueId(), forward.firstPosition() + stored);
+        queues.outboxes().refilled(forward.queueId(), stored > 0);
+        queues.balance(queue);
         return stored;
     }
 
@@ -85,18 +90,32 @@ public final class Inboxes {
             RoutingBudget budget = new RoutingBudget(context, false);
             List<NewRun> allowed = budget.select(queues, queue, newRuns, entry);
             budget.charge();
-            return allowed.isEmpty() ? 0 : taker.applyAsInt(allowed);
+            int taken = allowed.isEmpty() ? 0 : taker.applyAsInt(allowed);
+            if (taken < NewRun.messages(allowed)
+                    && outgrows(
+                            queue.definition(), NewRun.singles(allowed, entry).get(taken))) {
+                queue.holdings().dropOnArrival(DropReason.OVERFLOW);
+                taken++;
+            }
+            return taken;
         }
         int count = 0;
         for (NewRun single : NewRun.singles(newRuns, entry)) {
             if (queue.unwanted(single, entry, false) != null) {
-                queue.holdings().dropped(1, DropReason.UNROUTED);
+                queue.holdings().dropOnArrival(DropReason.UNROUTED);
             } else if (taker.applyAsInt(List.of(single)) == 0) {
                 break;
             }
             count++;
         }
         return count;
+    }
+
+    /** Whether the message alone exceeds a bound that the queue keeps by dropping. */
+    private static boolean outgrows(QueueDefinition queue, NewRun single) {
+        return (queue.isStream() || queue.overflow() == OverflowPolicy.DROP_OLDEST)
+                && queue.maxBytes() > 0
+                && single.run().bytes() > queue.maxBytes();
     }
 
     void remove(long queueId) {

@@ -37,6 +37,7 @@ public final class Outboxes {
 
     private static final long POSITIONS_PER_MS = 1 << 18;
     private static final long MAX_TIME_MS = 1L << 44;
+    private static final long CLOSING_MS = 5_000;
     private static final ClientKey NODE = new ClientKey(Origin.INTERNAL.pack(), 0);
 
     private final GroupContext context;
@@ -45,8 +46,11 @@ public final class Outboxes {
     /** Above all positions that were used. A new outbox starts here, so an empty one needs no state. */
     private long freePosition;
 
-    /** @param inheritedEnd messages below this position were in their queue before its form changed */
-    private record Box(OutboxId id, long firstPosition, long inheritedEnd, RunDeque runs) {}
+    /**
+     * @param inheritedEnd messages below this position were in their queue before its form changed
+     * @param closingUntilMs see {@link #isClosing}
+     */
+    private record Box(OutboxId id, long firstPosition, long inheritedEnd, long closingUntilMs, RunDeque runs) {}
 
     Outboxes(GroupContext context) {
         this.context = context;
@@ -92,10 +96,30 @@ public final class Outboxes {
         return box == null ? 0 : Math.max(0, box.inheritedEnd - box.firstPosition);
     }
 
+    long waitingCount(long queueId) {
+        Box box = boxes.find(queueId);
+        return box == null ? 0 : box.runs.messages();
+    }
+
+    /** Whether new messages for the queue must wait outside, so that its refill can end. */
+    boolean isClosing(long queueId) {
+        Box box = boxes.isEmpty() ? null : boxes.find(queueId);
+        return box != null && context.nowMs() < box.closingUntilMs;
+    }
+
+    /** After a round of a refill. It closes once the old messages are in, but only while it advances. */
+    void refilled(long queueId, boolean advanced) {
+        long untilMs = advanced && inheritedCount(queueId) == 0 ? context.nowMs() + CLOSING_MS : 0;
+        Box box = boxes.remove(queueId);
+        if (box != null) {
+            boxes.put(queueId, new Box(box.id, box.firstPosition, box.inheritedEnd, untilMs, box.runs));
+        }
+    }
+
     private Box open(OutboxId id, RunDeque runs, long inheritedCount) {
         // A group that was in memory has lost its positions, but its targets have not.
         long first = Math.max(freePosition, Math.min(context.nowMs(), MAX_TIME_MS) * POSITIONS_PER_MS);
-        Box box = new Box(id, first, first + inheritedCount, runs);
+        Box box = new Box(id, first, first + inheritedCount, 0, runs);
         freePosition = first + runs.messages();
         boxes.put(id.toQueueId(), box);
         context.emit(NODE, new Effect.OutboxOpened(id));
@@ -138,7 +162,7 @@ public final class Outboxes {
             position += run.count();
         }
         if (!box.runs.isEmpty()) {
-            boxes.put(toQueueId, new Box(box.id, position, box.inheritedEnd, box.runs));
+            boxes.put(toQueueId, new Box(box.id, position, box.inheritedEnd, box.closingUntilMs, box.runs));
         }
     }
 
@@ -207,6 +231,7 @@ public final class Outboxes {
             to.varint(box.id.toQueueId());
             to.varint(box.firstPosition);
             to.varint(box.inheritedEnd);
+            to.varint(box.closingUntilMs);
             box.runs.write(to);
         });
     }
@@ -214,7 +239,7 @@ public final class Outboxes {
     void read(StateReader in) {
         freePosition = in.varint();
         for (int left = in.count(); left > 0; left--) {
-            Box box = new Box(id(in.varint(), in.varint()), in.varint(), in.varint(), RunDeque.read(in));
+            Box box = new Box(id(in.varint(), in.varint()), in.varint(), in.varint(), in.varint(), RunDeque.read(in));
             box.runs.forEach(context.ledger()::hold);
             boxes.put(box.id.toQueueId(), box);
         }

@@ -79,6 +79,11 @@ public interface Queue {
         return null;
     }
 
+    /** Whether {@link #select} found a message of this command to be {@link #unwanted}. */
+    default boolean foundUnwanted() {
+        return false;
+    }
+
     /** Evaluates selectors ahead of {@link #offer}. @return the first of the messages, as far as the budget goes */
     default List<NewRun> select(List<NewRun> newRuns, ByteBuffer entry, RoutingBudget budget) {
         return newRuns;

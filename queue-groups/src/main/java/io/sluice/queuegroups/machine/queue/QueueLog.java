@@ -132,7 +132,7 @@ final class QueueLog {
     /** Takes messages over from another queue of the group. */
     void adopt(Run run) {
         holdings.adopt(run);
-        Run entering = holdings.definition().entering(run, 0, context.shard());
+        Run entering = holdings.definition().adopting(run, context.shard());
         enter(entering, entering.isOfVersion1() ? 0 : DelayedRuns.OF_QUEUE);
     }
 

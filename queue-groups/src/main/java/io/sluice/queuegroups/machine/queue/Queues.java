@@ -2,6 +2,7 @@ package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.DeadLetter;
 import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.context.Holdings;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.DueTimes;
@@ -125,7 +126,15 @@ public final class Queues implements DeadLetters {
                     context.shard().version() >= 2
                             ? definition.after(queue.definition(), context.shard())
                             : definition);
+            balance(queue);
             touch(queue);
+        }
+    }
+
+    /** After a change of form, and after messages of an outbox were dropped. See {@link Holdings#balance}. */
+    public void balance(Queue queue) {
+        if (context.shard().version() >= 3) {
+            queue.holdings().balance(outboxes.waitingCount(queue.definition().queueId()));
         }
     }
 

@@ -16,7 +16,7 @@ public final class RoutingBudget {
     public static final int MOST_STEPS = 4 * STEPS;
 
     private final GroupContext context;
-    private final int limit;
+    private int limit;
     private long steps;
     private long overrunCount;
     private boolean exceeded;
@@ -28,8 +28,18 @@ public final class RoutingBudget {
                 : atomic ? MOST_STEPS : STEPS;
     }
 
+    /** As {@link #select}, for a client's messages. A queue whose refill is ending leaves the command no steps. */
+    public List<NewRun> admit(Queues queues, Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
+        if (queues.outboxes().isClosing(queue.definition().queueId())) {
+            limit = 0;
+            exceeded = true;
+            return List.of();
+        }
+        return select(queues, queue, newRuns, entry);
+    }
+
     /** See {@link Queue#select}. */
-    public List<NewRun> select(Queues queues, Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
+    List<NewRun> select(Queues queues, Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
         long before = steps;
         List<NewRun> allowed = queue.select(newRuns, entry, this);
         if (steps > before) {
@@ -59,7 +69,7 @@ public final class RoutingBudget {
         return exceeded;
     }
 
-    /** Whether earlier commands of the entry left it nothing. */
+    /** Whether it was left nothing, so that the same command may pass later. */
     public boolean isZero() {
         return limit == 0;
     }

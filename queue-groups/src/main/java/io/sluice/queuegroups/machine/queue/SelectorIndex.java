@@ -33,8 +33,8 @@ final class SelectorIndex {
     /** To add a message to a line. */
     private static final int MATCH_STEPS = 64;
 
-    /** Only declared subscriptions, which a shard cannot refuse, can bring a topic that far. */
-    private static final int MOST_STEPS = 2 * MOST_UNINDEXED * SelectorEvaluator.MAX_STEPS;
+    /** For one message. */
+    static final int MOST_STEPS = RoutingBudget.STEPS;
 
     private final Map<Selector.Field, Map<Object, List<TopicLine>>> byField =
             new TreeMap<>(Comparator.comparing(Selector.Field::name).thenComparing(Selector.Field::numeric));
@@ -53,6 +53,10 @@ final class SelectorIndex {
 
         int steps() {
             return ownSteps + evaluator.steps() + MATCH_STEPS * lines.size();
+        }
+
+        boolean isIncomplete() {
+            return skippedCount > 0;
         }
 
         int overrunCount() {

@@ -106,8 +106,9 @@ final class StateCursor implements UnreadMessages, Storage {
     /** The row was purged. */
     void forget(int row) {
         all.beforeChange(this);
-        ready.remove(row);
-        blocked.remove(row);
+        if (ready.remove(row) || blocked.remove(row)) {
+            missed++;
+        }
     }
 
     /** Whether it has yet to receive or to settle a message of the row. */

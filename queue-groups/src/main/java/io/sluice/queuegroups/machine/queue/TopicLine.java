@@ -47,6 +47,9 @@ final class TopicLine {
     private final Function<TopicLine, List<LineReader>> readers;
     private DelayedRuns delayed;
 
+    /** Whether ticks have yet to bring it within the bounds of the last definition. */
+    private boolean shrinking;
+
     private TopicLine(long id, LineMatch match, Shared shared, Line ready, DelayedRuns delayed) {
         this.id = id;
         this.filter = match.filter();
@@ -93,10 +96,12 @@ final class TopicLine {
     }
 
     private boolean exceedsRetention() {
-        return definition().isStream() && ready.messages() > 0 && (roomMessages() < 0 || roomBytes() < 0);
+        return (definition().isStream() || shrinking)
+                && ready.messages() > 0
+                && (roomMessages() < 0 || roomBytes() < 0);
     }
 
-    /** Removes the oldest messages of a stream that is over a bound. Ticks do what the budget leaves. */
+    /** Removes the oldest messages while it is over a bound. Ticks do what the budget leaves. */
     private void retain(WorkBudget budget) {
         while (exceedsRetention() && budget.take(1)) {
             int count = LooseMessages.needed(Objects.requireNonNull(ready.first()), -roomMessages(), -roomBytes());
@@ -159,8 +164,12 @@ final class TopicLine {
 
     /** Expired messages make room before a live one is pushed out or refused, wherever they stand. */
     private void expireFor(long messages, long bytes) {
+        expireFor(messages, bytes, () -> true);
+    }
+
+    private void expireFor(long messages, long bytes, BooleanSupplier mayStep) {
         boolean more = context.shard().version() >= 2 && !definition().isStream();
-        while (more && (messages > roomMessages() || bytes > roomBytes())) {
+        while (more && (messages > roomMessages() || bytes > roomBytes()) && mayStep.getAsBoolean()) {
             Run first = ready.first();
             if (hasRead()) {
                 trim();
@@ -222,6 +231,8 @@ final class TopicLine {
 
     void redefined() {
         delayed.redefine(context.nowMs(), definition().delayMs());
+        shrinking = context.shard().version() >= 3 && drops();
+        shrinking &= exceedsRetention();
     }
 
     /** Releases what all subscriptions have read. */
@@ -236,7 +247,11 @@ final class TopicLine {
         if (hasRead()) {
             ready.trim(budget);
         }
+        if (shrinking) {
+            expireFor(0, 0, () -> budget.take(1));
+        }
         retain(budget);
+        shrinking &= exceedsRetention();
         Run first = ready.first();
         while (first != null && expiryMs(first) <= context.nowMs() && budget.take(1)) {
             holdings.dropped(ready.drop(first.count()), DropReason.EXPIRED);
@@ -334,6 +349,9 @@ final class TopicLine {
         match.write(out);
         ready.write(out);
         delayed.write(out);
+        if (out.version() >= 3) {
+            out.bool(shrinking);
+        }
     }
 
     static TopicLine read(StateReader in, Shared shared) {
@@ -342,6 +360,8 @@ final class TopicLine {
         Line ready = Line.read(in, shared.context().ledger());
         DelayedRuns delayed = DelayedRuns.read(in);
         delayed.buckets().forEach(bucket -> bucket.forEach(shared.context().ledger()::hold));
-        return new TopicLine(id, match, shared, ready, delayed);
+        TopicLine line = new TopicLine(id, match, shared, ready, delayed);
+        line.shrinking = in.version() >= 3 && in.bool();
+        return line;
     }
 }

@@ -6,6 +6,9 @@ import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import it.unimi.dsi.fastutil.ints.Int2ObjectLinkedOpenHashMap;
+import it.unimi.dsi.fastutil.ints.IntLinkedOpenHashSet;
+import it.unimi.dsi.fastutil.ints.IntSet;
+import it.unimi.dsi.fastutil.ints.IntSets;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,6 +29,9 @@ final class TopicLines {
 
     /** What {@link #select} found for the command being applied, by the offsets of its messages. Not state. */
     private @Nullable Int2ObjectLinkedOpenHashMap<List<TopicLine>> selected;
+
+    /** Offsets of those among them for which the steps did not suffice. */
+    private IntSet tooCostly = IntSets.EMPTY_SET;
 
     TopicLines(TopicLine.Shared shared) {
         this.shared = shared;
@@ -116,6 +122,10 @@ final class TopicLines {
                         selectors.match(entry, at, shared.context().nowMs());
                 budget.spend(matches);
                 found.put(at, matches.lines);
+                if (matches.isIncomplete()) {
+                    tooCostly = new IntLinkedOpenHashSet(tooCostly);
+                    tooCostly.add(at);
+                }
                 at += MessageFormat.sizeBytes(entry, at);
             }
             if (count > 0) {
@@ -128,6 +138,11 @@ final class TopicLines {
     /** At the end of a command. */
     void forgetSelected() {
         selected = null;
+        tooCostly = IntSets.EMPTY_SET;
+    }
+
+    IntSet tooCostly() {
+        return tooCostly;
     }
 
     /** Divides messages where those that follow go to other lines. */

@@ -164,7 +164,15 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
     }
 
     @Override
+    public boolean foundUnwanted() {
+        return !lines.tooCostly().isEmpty();
+    }
+
+    @Override
     public @Nullable Unwanted unwanted(NewRun single, ByteBuffer entry, boolean mandatory) {
+        if (lines.tooCostly().contains(single.offset())) {
+            return Unwanted.TOO_COSTLY;
+        }
         return mandatory && lines.route(List.of(single), entry).get(0).lines().isEmpty() ? Unwanted.NO_ROUTE : null;
     }
 

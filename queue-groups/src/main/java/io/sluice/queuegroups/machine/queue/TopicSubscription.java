@@ -75,6 +75,9 @@ final class TopicSubscription implements RedriveTarget {
     /** Messages that expired before it last became active. */
     private long expired;
 
+    /** Messages that left it from format version 3 on, without those that it missed unread. */
+    private long leftCount;
+
     private @Nullable Active active;
 
     private record Active(Holdings holdings, Subscription consumers) {}
@@ -232,6 +235,7 @@ final class TopicSubscription implements RedriveTarget {
         if (active == null) {
             Holdings holdings = new Holdings(
                     cursor == null ? shared.runs() : cursor, shared.topic().definition(), shared.topic());
+            holdings.onLeft(this::countLeft);
             active = new Active(
                     holdings, new Subscription(id, shared.context(), holdings, unread(), shared.deadLetters()));
             active.consumers.dispatcher().pauseAlone(paused);
@@ -250,6 +254,14 @@ final class TopicSubscription implements RedriveTarget {
             active = null;
             shared.activeIds().remove(id);
         }
+    }
+
+    private boolean countsLeft() {
+        return shared.context().shard().version() >= 3;
+    }
+
+    private void countLeft(long count) {
+        leftCount += countsLeft() ? count : 0;
     }
 
     private long expired() {
@@ -306,7 +318,7 @@ final class TopicSubscription implements RedriveTarget {
     @Override
     public void takeBack(Run run) {
         QueueDefinition definition = shared.topic().definition();
-        Run entering = definition.entering(run.revived(), 0, shared.context().shard());
+        Run entering = definition.adopting(run.revived(), shared.context().shard());
         long delayMs = definition.adoptionDelayMs(shared.context().shard());
         long notBeforeMs = delayMs == 0 ? 0 : shared.context().nowMs() + delayMs;
         Run placed = line.place(delayMs == 0 ? entering : entering.timed(notBeforeMs, Run.NEVER));
@@ -324,24 +336,21 @@ final class TopicSubscription implements RedriveTarget {
         Subscription consumers = active == null ? null : active.consumers;
         long oldestMs = Math.min(unread().oldestMs(), consumers == null ? Run.NEVER : consumers.oldestMs());
         return new SubscriptionStats(
-                        name,
-                        match().filter(),
-                        durable,
-                        paused,
-                        consumers == null ? 0 : consumers.subscribers().size(),
-                        unread().messages()
-                                + (consumers == null
-                                        ? 0
-                                        : consumers.redeliveries().messages()),
-                        unread().bytes()
-                                + (consumers == null
-                                        ? 0
-                                        : consumers.redeliveries().bytes()),
-                        oldestMs == Run.NEVER ? 0 : shared.context().nowMs() - oldestMs,
-                        consumers == null ? 0 : consumers.unacked(),
-                        unread().missed() + expired())
-                .withWhere(match().selector().text())
-                .at(shared.topic().definition().isStream() ? lowestUnacked() : 0);
+                name,
+                match().filter(),
+                durable,
+                paused,
+                consumers == null ? 0 : consumers.subscribers().size(),
+                unread().messages()
+                        + (consumers == null ? 0 : consumers.redeliveries().messages()),
+                unread().bytes()
+                        + (consumers == null ? 0 : consumers.redeliveries().bytes()),
+                oldestMs == Run.NEVER ? 0 : shared.context().nowMs() - oldestMs,
+                consumers == null ? 0 : consumers.unacked(),
+                unread().missed() + expired(),
+                shared.topic().definition().isStream() ? lowestUnacked() : 0,
+                match().selector().text(),
+                countsLeft() ? leftCount + unread().missed() : 0);
     }
 
     private long lowestUnacked() {
@@ -355,6 +364,7 @@ final class TopicSubscription implements RedriveTarget {
     /** Drops everything that no consumer has. */
     void purge() {
         long count = unread().skipAll();
+        countLeft(count);
         if (active != null) {
             count += active.consumers.redeliveries().messages();
             active.consumers.purge();
@@ -367,7 +377,9 @@ final class TopicSubscription implements RedriveTarget {
         if (active != null) {
             active.consumers.forgetMessages();
         }
+        long unreadCount = reader.messages();
         reader.seek(StreamPlaces.offset(line.ready, to));
+        countLeft(Math.max(0, unreadCount - reader.messages()));
     }
 
     /** A new one takes over the consumers of a work queue, and reads all of its line. */
@@ -379,6 +391,7 @@ final class TopicSubscription implements RedriveTarget {
             shared.context().ledger().release(run);
         });
         from.subscription().readFrom(reader, null);
+        from.holdings().onLeft(this::countLeft);
         active = new Active(from.holdings(), from.subscription());
         shared.activeIds().add(id);
         keepForAll();
@@ -429,6 +442,9 @@ final class TopicSubscription implements RedriveTarget {
         reader.write(out);
         out.string(owner);
         out.varint(expired());
+        if (out.version() >= 3) {
+            out.varint(leftCount);
+        }
         if (expireAfterMs > 0) {
             out.varint(expireAfterMs);
             out.i64(expiryMs);
@@ -450,6 +466,7 @@ final class TopicSubscription implements RedriveTarget {
         subscription.owner = in.string();
         subscription.paused = (flags & PAUSED) != 0;
         subscription.expired = in.varint();
+        subscription.leftCount = in.version() >= 3 ? in.varint() : 0;
         if ((flags & EXPIRES) != 0) {
             subscription.expireAfterMs = in.varint();
             subscription.expiryMs = in.i64();

@@ -5,7 +5,11 @@ import io.sluice.protocol.ErrorCode;
 /** Why a queue rejects a message for which it may have room. */
 public enum Unwanted {
     NO_KEY(ErrorCode.FORBIDDEN, "keeps the last value of each key, and the message has no key: give it one"),
-    NO_ROUTE(ErrorCode.NO_ROUTE, "has no subscription that wants this mandatory message: subscribe, or check its key");
+    NO_ROUTE(ErrorCode.NO_ROUTE, "has no subscription that wants this mandatory message: subscribe, or check its key"),
+    TOO_COSTLY(
+            ErrorCode.QUOTA_EXCEEDED,
+            "has selectors that need more than " + SelectorIndex.MOST_STEPS
+                    + " steps for this message: shorten its headers, or use fewer LIKE patterns");
 
     private final ErrorCode code;
     private final String text;

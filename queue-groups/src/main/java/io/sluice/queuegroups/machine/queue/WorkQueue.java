@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.Selector;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
@@ -59,6 +60,9 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
     /** Of the next subscription, should it become a topic. Above 1 if it was one before. */
     private long nextId = 1;
 
+    /** Whether ticks have yet to bring it within the bounds of its last definition. */
+    private boolean shrinking;
+
     WorkQueue(GroupContext context, QueueHandover from, DeadLetters deadLetters) {
         this(context, from.holdings(), new QueueLog(context, from), deadLetters, from.subscription());
         nextId = from.nextId();
@@ -112,6 +116,21 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
             subscription.readFrom(log.ready(), log.lanes());
         }
         subscription.redefined(otherWayOut);
+        if (context.shard().version() >= 3) {
+            shrink(new WorkBudget(RunDeque.CHUNK_RUNS));
+        }
+    }
+
+    /** Expired messages leave before live ones. */
+    private void shrink(WorkBudget budget) {
+        shrinking = !bounds.hasFreeRoom(0, 0) && definition().overflow() != OverflowPolicy.REJECT;
+        if (shrinking) {
+            subscription.expireWaiting(budget);
+            if (log.nextSweepMs() <= context.nowMs()) {
+                log.sweep(budget);
+            }
+            shrinking = bounds.shrink(budget);
+        }
     }
 
     @Override
@@ -363,12 +382,17 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
             log.ripen();
         }
         log.sort(budget);
+        if (shrinking) {
+            shrink(budget);
+        }
         redrive.tick(budget);
     }
 
     @Override
     public long nextDueMs() {
-        return Math.min(redrive.nextDueMs(), Math.min(log.nextDueMs(), subscription.nextDueMs()));
+        return shrinking
+                ? context.nowMs()
+                : Math.min(redrive.nextDueMs(), Math.min(log.nextDueMs(), subscription.nextDueMs()));
     }
 
     @Override
@@ -485,6 +509,7 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
         if (out.version() >= 3) {
             out.varint(subscription.id());
             out.varint(nextId);
+            out.bool(shrinking);
         }
         log.write(out);
         subscription.write(out);
@@ -496,8 +521,10 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
         holdings.read(in);
         long id = in.version() >= 3 ? in.varint() : Subscription.ONLY;
         long nextId = in.version() >= 3 ? in.varint() : 1;
+        boolean shrinking = in.version() >= 3 && in.bool();
         WorkQueue queue = new WorkQueue(context, holdings, QueueLog.read(in, context, holdings), deadLetters, id);
         queue.nextId = nextId;
+        queue.shrinking = shrinking;
         queue.subscription.read(in);
         queue.redrive.read(in);
         return queue;

@@ -5,6 +5,7 @@ import io.sluice.protocol.OverflowPolicy;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.machine.context.Holdings;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.subscription.Attempts;
 import io.sluice.queuegroups.machine.subscription.Subscription;
@@ -109,6 +110,26 @@ final class WorkQueueBounds {
     private long roomBytes() {
         long most = definition().maxBytes();
         return most == 0 ? Long.MAX_VALUE / 2 : most - holdings.bytes();
+    }
+
+    /** Makes the oldest messages leave a queue that is over a bound. Returns whether the budget ended first. */
+    boolean shrink(WorkBudget budget) {
+        while (definition().overflow() != OverflowPolicy.REJECT && !hasFreeRoom(0, 0) && loose.messages() > 0) {
+            if (!budget.take(1)) {
+                return true;
+            }
+            int count = loose.inOrder() ? loose.needed(-roomMessages(), -roomBytes()) : 1;
+            if (definition().overflow() == OverflowPolicy.DROP_OLDEST) {
+                holdings.drop(loose.take(count), DropReason.OVERFLOW);
+                continue;
+            }
+            count = Math.min(count, subscription.roomOutside(loose.first()));
+            if (count == 0) {
+                break;
+            }
+            subscription.moveOut(loose.take(count), DeadLetterReason.OVERFLOW, Attempts.NONE);
+        }
+        return false;
     }
 
     private void dropOldest(long messages, long bytes) {

@@ -362,6 +362,7 @@ public final class Dispatcher {
     private boolean passOver(Run run) {
         if (screening.rejects(run)) {
             ((LineReader) source).skip(run);
+            holdings.tellLeft(run.count());
             return true;
         }
         if (holdings.expired(run, context.nowMs())) {

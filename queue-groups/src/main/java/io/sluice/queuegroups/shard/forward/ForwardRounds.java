@@ -1,6 +1,5 @@
 package io.sluice.queuegroups.shard.forward;
 
-import io.sluice.config.ShardNumbers;
 import io.sluice.log.api.DamagedLogException;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.QueueGroupsEnvironment;
@@ -15,9 +14,7 @@ import io.sluice.queuegroups.shard.leader.ShardLeader;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.function.IntFunction;
 
 /**
  * Runs rounds of forwarding: reads the head of an outbox, sends FORWARD to the target's shard, and logs FORWARDED.
@@ -61,7 +58,8 @@ public final class ForwardRounds {
         OutboxId id = head.id();
         int shard = env.tenants().shardOf(id.tenantId(), id.toGroupId());
         Future<Long> answer = shard < 0
-                ? askIfDeleted(id)
+                ? Future.succeededFuture(
+                        env.tenants().wasDeleted(id.tenantId(), id.toGroupId()) ? ForwardedCommand.TARGET_DELETED : 0L)
                 : Future.fromCompletionStage(reader.read(head), context)
                         .onFailure(this::unreadable)
                         .compose(forward -> send(shard, id, forward));
@@ -74,22 +72,6 @@ public final class ForwardRounds {
                     ? Future.succeededFuture(0L)
                     : release(id, head.firstPosition() + count).map(count);
         });
-    }
-
-    /** This node's directory may lag. So messages are dropped only when a shard says that it deleted their group. */
-    private Future<Long> askIfDeleted(OutboxId id) {
-        ForwardCommand empty = new ForwardCommand(id.toQueueId(), id.groupId(), 0, 0, ByteBuffer.allocate(0));
-        return firstAnswer(env.placement().shardCount(), shard -> send(shard, id, empty));
-    }
-
-    /** Asks the shards in turn. Their twins come last, since a question starts a twin. */
-    static Future<Long> firstAnswer(int shardCount, IntFunction<Future<Long>> ask) {
-        Future<Long> answer = ask.apply(0);
-        for (int i = 1; i < 2 * shardCount; i++) {
-            int shard = i < shardCount ? i : ShardNumbers.twin(i - shardCount);
-            answer = answer.recover(failure -> ask.apply(shard));
-        }
-        return answer;
     }
 
     private Future<Long> send(int shard, OutboxId id, ForwardCommand forward) {

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.shard.move;
 
+import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
@@ -91,7 +92,7 @@ final class GroupMove {
 
     private Future<MoveProgress> bring(MoveStatus there) {
         return copy.sendMessages(there.from(), this::isEnough)
-                .compose(leftBytes -> isHeld() ? finish(there.stateBytes()) : hold(leftBytes));
+                .compose(leftBytes -> isHeld() ? finishIfSafe(there.stateBytes()) : hold(leftBytes));
     }
 
     /** Whether no more messages are to be sent before the next step. */
@@ -122,6 +123,18 @@ final class GroupMove {
         return code(cause) == ErrorCode.UNAVAILABLE.wire()
                 ? Future.failedFuture(cause)
                 : callOff(String.valueOf(cause.getMessage()));
+    }
+
+    /** Memory could lose messages that were confirmed for other groups. A held group opens no further outbox. */
+    private Future<MoveProgress> finishIfSafe(long stateBytes) {
+        if (stage == Stage.SEALED || !ShardNumbers.isTwin(order.toShard())) {
+            return finish(stateBytes);
+        }
+        return ask(now -> now.forwardsToOthers(order.groupId()))
+                .compose(forwards -> forwards
+                        ? callOff("its outboxes hold messages for other groups, which memory could lose:"
+                                + " stop its transactions, and let the outboxes empty")
+                        : finish(stateBytes));
     }
 
     /** @param stateBytes bytes of its state that the other shard has */

@@ -8,10 +8,13 @@ import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.Contention;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.HeavyTenants;
+import io.sluice.queuegroups.api.MoveOrder;
+import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.NodeIdentity;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.queuegroups.api.TenantLookup;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
@@ -27,13 +30,17 @@ import io.sluice.queuegroups.machine.entry.CommandReader;
 import io.sluice.queuegroups.shard.MemoryLog;
 import io.sluice.queuegroups.shard.RecordingMeters;
 import io.sluice.queuegroups.shard.append.FairQueue;
+import io.sluice.queuegroups.shard.append.Pending;
 import io.sluice.queuegroups.shard.append.Proposer;
 import io.sluice.queuegroups.shard.dispatch.EventOutbox;
 import io.sluice.queuegroups.shard.figures.DroppedMessages;
 import io.sluice.queuegroups.shard.figures.NodeFigures;
 import io.sluice.queuegroups.shard.figures.ShardFigures;
+import io.sluice.queuegroups.shard.move.GroupMover;
 import io.sluice.queuegroups.shard.replica.ShardStateMachine;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.io.IOException;
@@ -203,6 +210,29 @@ final class LeaderHarness implements AutoCloseable {
 
     ShardEvent.@Nullable Failed failure() throws InterruptedException {
         return (ShardEvent.Failed) failures.poll(10, TimeUnit.SECONDS);
+    }
+
+    /** Moves the group to a shard that the router stands for. */
+    MoveProgress move(ShardRouter router, int toShard) throws Exception {
+        GroupMover mover = new GroupMover(
+                new GroupMover.Here(
+                        0,
+                        context,
+                        leader,
+                        command -> Future.future(applied ->
+                                leader.propose(new Pending(command, failure -> applied.complete(null, failure)))),
+                        () -> null,
+                        router,
+                        1 << 16,
+                        steadyMs::get),
+                1 << 20);
+        MoveProgress progress;
+        do {
+            Promise<MoveProgress> answer = Promise.promise();
+            run(() -> mover.move(new MoveOrder(TENANT, GROUP, 9, toShard)).onComplete(answer));
+            progress = answer.future().await(10, TimeUnit.SECONDS);
+        } while (progress.state() == MoveProgress.State.WORKING);
+        return progress;
     }
 
     /** Types of the commands in each entry. */

@@ -4,17 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.MoveProgress;
+import io.sluice.queuegroups.api.MoveStatus;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.ShardRouter;
+import io.sluice.queuegroups.api.command.PayloadReader;
+import io.sluice.queuegroups.api.command.PublishCommand;
+import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
+import io.sluice.queuegroups.api.command.TransactionParts;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxTest;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @VertxTest
 class ShardLeaderTest {
@@ -202,5 +213,28 @@ class ShardLeaderTest {
         assertThat(shard.logged().stream().flatMap(List::stream).toList())
                 .filteredOn("GATEWAY_LOST"::equals)
                 .hasSize(1 + 2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,64,CALLED_OFF", "true,1,ADOPTED", "false,64,ADOPTED"})
+    void anOutboxForAnotherGroupStaysOutOfMemory(boolean forwards, int toShard, MoveProgress.State end)
+            throws Exception {
+        shard.send(new RaiseVersionCommand(3).forShard());
+        shard.awaitIdle();
+        ShardCommand plain = shard.publish(epoch, 1, 8);
+        List<PublishCommand.Section> sections =
+                PublishCommand.read(new PayloadReader(plain)).sections();
+        TransactionParts parts = new TransactionParts(List.of(forwards ? 99 : LeaderHarness.GROUP), List.of());
+        shard.send(new PublishCommand(epoch, 1, true, sections, List.of(), plain.tail(), parts)
+                .from(LeaderHarness.TENANT, LeaderHarness.GROUP, LeaderHarness.ORIGIN.pack(), 1));
+        shard.next(ShardEvent.Confirmed.class);
+        MoveStatus hasAllMessages = new MoveStatus(MoveStatus.Stage.ARRIVING, 0, Long.MAX_VALUE);
+        ShardRouter target = (ShardRouter) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ShardRouter.class},
+                (proxy, method, arguments) ->
+                        Future.succeededFuture(method.getName().equals("moveStatus") ? hasAllMessages : null));
+
+        assertThat(shard.move(target, toShard).state()).isEqualTo(end);
     }
 }
