@@ -13,8 +13,16 @@ final class ChangeOptions {
     @Option(names = "--force", description = "change the form of a queue even if that drops messages")
     private boolean force;
 
-    /** Names force only if it is set, since older nodes refuse it. */
+    /** Names only what is set, since older nodes refuse parameters that they do not know. */
     String query() {
-        return "?dryRun=" + dryRun + (force ? "&force=true" : "");
+        return force ? "?" + parameters() : query(dryRun);
+    }
+
+    static String query(boolean dryRun) {
+        return dryRun ? "?dryRun=true" : "";
+    }
+
+    String parameters() {
+        return "dryRun=" + dryRun + (force ? "&force=true" : "");
     }
 }

@@ -33,7 +33,7 @@ final class GroupCommand extends CommandGroup {
         if (storage != null) {
             body.put("storage", storage);
         }
-        admin.printer().print(admin.api().put(path(admin.item(group)) + (dryRun ? "?dryRun=true" : ""), body));
+        admin.printer().print(admin.api().put(path(admin.item(group)) + ChangeOptions.query(dryRun), body));
     }
 
     @Command(description = "List the groups of a tenant.", mixinStandardHelpOptions = true)
@@ -82,7 +82,7 @@ final class GroupCommand extends CommandGroup {
     static JsonNode move(AdminOptions admin, TenantItem group, int shard, boolean dryRun) {
         return admin.api()
                 .post(
-                        path(group) + "/move?dryRun=" + dryRun,
+                        path(group) + "/move" + ChangeOptions.query(dryRun),
                         JsonNodeFactory.instance.objectNode().put("shard", shard));
     }
 

@@ -124,7 +124,7 @@ final class QueueCommand extends CommandGroup {
                     List<String> queue) {
         String path = path(admin.queue(queue));
         ObjectNode found = (ObjectNode) admin.api().get(path);
-        if (!found.path("form").asText().equals("work")) {
+        if (!found.path("form").asText("work").equals("work")) {
             found.set("subscriptionFigures", admin.api().all(path + "/subscriptions", "subscriptions"));
         }
         admin.printer().print(found);

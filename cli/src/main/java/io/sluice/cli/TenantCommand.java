@@ -42,7 +42,7 @@ final class TenantCommand extends CommandGroup {
             @Mixin TenantDefinition definition,
             @Option(names = "--replace", description = REPLACE) boolean replace,
             @Mixin ChangeOptions change) {
-        String path = AdminApi.path("tenants", tenant) + change.query() + "&replace=" + replace;
+        String path = AdminApi.path("tenants", tenant) + "?replace=" + replace + "&" + change.parameters();
         admin.onboarded(tenant, admin.api().put(path, definition.toJson()));
     }
 

@@ -102,7 +102,7 @@ class KeyCommandTest {
                 "limits set acme storageBytes=none      | PATCH /v1/tenants/acme {\"limits\":{\"storageBytes\":null}}",
                 "tenant put acme --queue jobs/mail:delayMs=5,orderByKey=true | PUT"
                         + " /v1/tenants/acme?replace=false&dryRun=false"
-                        + " {\"groups\":[{\"name\":\"jobs\",\"form\":\"work\","
+                        + " {\"groups\":[{\"name\":\"jobs\","
                         + "\"queues\":[{\"name\":\"mail\",\"delayMs\":5,\"orderByKey\":true}]}]}"
             })
     void asksForWhatItWasTold(String line, String request) {

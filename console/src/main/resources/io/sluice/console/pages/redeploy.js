@@ -45,7 +45,7 @@ export async function redeploy({ title, action, name }, method, path, body) {
  *
  * @param {string} tenant
  * @param {string} group
- * @param {{name: string, form: string, defaultSubscription: string} | undefined} queue
+ * @param {{name: string, form: string, defaultSubscription?: string} | undefined} queue
  */
 export function queueForm(tenant, group, queue) {
   if (!queue) return nothing;
@@ -60,7 +60,7 @@ export function queueForm(tenant, group, queue) {
         ${FORMS.filter((form) => form !== queue.form).map((form) => html`<option value=${form}>${form}</option>`)}
       </select></label>
       <label>Default subscription, the one that a work queue keeps
-        <input name="defaultSubscription" .value=${queue.defaultSubscription} autocomplete="off"></label>
+        <input name="defaultSubscription" .value=${queue.defaultSubscription ?? ""} autocomplete="off"></label>
       <button ?disabled=${ui.busy("form")}>Change form…</button>
     </form>${ui.trouble("form")}
   </details>`;

@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.rest;
 
 import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RedriveState;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.QueueCounters;
@@ -28,12 +29,16 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
 /** What the interface shows; numeric ids and log indexes stay inside. */
 final class Views {
     private static final double HUNDREDTHS = 100;
+
+    /** Later options are shown only if set: a script that sends all options back must work during an upgrade. */
+    private static final int ALWAYS_SHOWN_VERSION = 2;
 
     private Views() {}
 
@@ -89,8 +94,12 @@ final class Views {
 
     static JsonObject queue(QueueRecord queue) {
         JsonObject view = new JsonObject().put("name", queue.name()).put("status", queue.ready() ? "ready" : "pending");
-        QueueOption.ALL.forEach(
-                option -> view.put(option.label(), queue.options().json(option)));
+        for (QueueOption<?> option : QueueOption.ALL) {
+            if (QueueOptions.since(Set.of(option.label())) <= ALWAYS_SHOWN_VERSION) {
+                view.put(option.label(), queue.options().json(option));
+            }
+        }
+        queue.options().toMap().forEach(view::put);
         return queue.labels().isEmpty()
                 ? view
                 : view.put("labels", new JsonObject(new LinkedHashMap<>(queue.labels())));
