@@ -9,6 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.sluice.gateway.ClientTransport;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetServer;
 import io.vertx.junit5.ProvidedBy;
 import io.vertx.junit5.VertxProvider;
@@ -84,12 +85,14 @@ class BrokenConnectionsIT {
     @Test
     void anOpenedConnectionIsReset(@ProvidedBy(NodeVertx.class) Vertx vertx) throws Exception {
         try (ServerSocket peer = new ServerSocket(0, 1, InetAddress.getByName(HOST))) {
-            vertx.createNetClient()
-                    .connect(peer.getLocalPort(), HOST)
-                    .await(60, TimeUnit.SECONDS)
-                    .closeHandler(closed::complete);
+            NetClient client = vertx.createNetClient();
+            client.connect(peer.getLocalPort(), HOST)
+                    .map(socket -> socket.closeHandler(closed::complete))
+                    .await(60, TimeUnit.SECONDS);
             reset(peer.accept());
             assertClosedWithoutAnError();
+            // Also keeps it reachable: Vert.x closes a client that was garbage collected.
+            client.close().await(60, TimeUnit.SECONDS);
         }
     }
 }
