@@ -26,6 +26,9 @@ public final class HeavyTenants {
     private static final long BURST_NS = 500_000_000;
     private static final long MOST_DEBT_NS = 2 * BURST_NS;
 
+    /** One of a thousand floods may wait for seconds between its turns, and still holds credit. */
+    private static final long COUNTED_NS = 4_000_000_000L;
+
     /** Short pauses are put off until they add up to this, since timers count in milliseconds. */
     private static final long SHORTEST_PAUSE_NS = 2_000_000;
 
@@ -45,10 +48,14 @@ public final class HeavyTenants {
         /** In this period. */
         long bytes;
 
+        /** Until then its weight counts among those of heavy tenants. */
+        long countedUntilNs;
+
         int weight;
 
         Use(long nowNs) {
             coveredAtNs = nowNs;
+            countedUntilNs = nowNs;
         }
 
         long debtNs(long nowNs) {
@@ -86,6 +93,7 @@ public final class HeavyTenants {
         use.bytes += cost;
         use.coveredAtNs = nowNs + Math.min(debtNs, MOST_DEBT_NS);
         if (debtNs > BURST_NS) {
+            use.countedUntilNs = nowNs + COUNTED_NS;
             contention.foundHeavy(tenantId, nowNs);
         }
     }
@@ -95,7 +103,7 @@ public final class HeavyTenants {
         return use != null && use.debtNs(contention.nowNs()) > BURST_NS;
     }
 
-    /** The sum of the weights of the tenants that were heavy at the end of the last period. */
+    /** The sum of the weights of the tenants that were heavy within the last seconds. */
     public long heavyWeights() {
         return heavyWeights;
     }
@@ -115,10 +123,10 @@ public final class HeavyTenants {
         heavyWeights = 0;
         for (Use use : uses.values()) {
             coveredBytesPerSecond += Math.min(use.bytes / seconds, allowance * use.weight);
-            heavyWeights += use.debtNs(nowNs) > BURST_NS ? use.weight : 0;
+            heavyWeights += use.countedUntilNs - nowNs > 0 ? use.weight : 0;
             use.bytes = 0;
         }
-        uses.values().removeIf(use -> use.debtNs(nowNs) == 0);
+        uses.values().removeIf(use -> use.debtNs(nowNs) == 0 && use.countedUntilNs - nowNs <= 0);
         // Within a few periods this reaches the max-min fair share of what allowances may cover.
         double scale = ALL_ALLOWANCES_BYTES_PER_SECOND / Math.max(1, coveredBytesPerSecond);
         allowance = Math.min(ALLOWANCE_BYTES_PER_SECOND, allowance * scale);

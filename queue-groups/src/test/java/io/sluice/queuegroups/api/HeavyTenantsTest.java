@@ -66,6 +66,14 @@ final class HeavyTenantsTest {
     }
 
     @Test
+    void aFloodThatWaitsForItsTurnStillCounts() {
+        heavy.served(FLOOD, 1, 1_000_000);
+        nowNs += 3_000 * MILLI_NS;
+        heavy.served(LIGHT, 1, 1);
+        assertThat(heavy.heavyWeights()).isEqualTo(1);
+    }
+
+    @Test
     void tenantsThatSendLittleTakeNoAllowanceFromOthers() {
         tenTimesASecond(() -> {
             LongStream.range(1_000, 2_000).forEach(tenant -> heavy.served(tenant, 1, 256));
