@@ -28,6 +28,9 @@
     <module>console</module>
     <module>gateway</module>
     <module>adapters/sqs</module>
+    <module>adapters/amqp091</module>
+    <module>adapters/mqtt</module>
+    <module>adapters/amqp</module>
     <module>format0</module>
     <module>client</module>
     <module>local</module>
@@ -38,6 +41,7 @@
     <module>verification/benchmark</module>
     <module>verification/simulation</module>
     <module>verification/sqs</module>
+    <module>verification/protocols</module>
     <module>build/architecture</module>
     <module>verification/system-tests</module>
   </modules>
@@ -77,6 +81,14 @@
     <aws.version>2.59.7</aws.version>
     <lz4.version>1.13.0</lz4.version>
     <artemis.version>2.56.0</artemis.version>
+    <rabbitmq-client.version>5.38.0</rabbitmq-client.version>
+    <spring-rabbit.version>4.2.0</spring-rabbit.version>
+    <spring.version>7.1.0</spring.version>
+    <hivemq-client.version>1.4.2</hivemq-client.version>
+    <paho.version>1.2.5</paho.version>
+    <qpid-jms.version>2.10.0</qpid-jms.version>
+    <protonj2.version>1.5.0</protonj2.version>
+    <nimbus.version>10.10</nimbus.version>
     <picocli.version>4.7.7</picocli.version>
     <lit-html.version>3.3.2</lit-html.version>
     <uplot.version>1.6.30</uplot.version>
@@ -277,6 +289,21 @@
       </dependency>
       <dependency>
         <groupId>io.sluice</groupId>
+        <artifactId>sluice-gateway-amqp091</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.sluice</groupId>
+        <artifactId>sluice-gateway-mqtt</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.sluice</groupId>
+        <artifactId>sluice-gateway-amqp</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.sluice</groupId>
         <artifactId>sluice-archive</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -389,11 +416,6 @@
       </dependency>
       <dependency>
         <groupId>io.vertx</groupId>
-        <artifactId>vertx-mqtt</artifactId>
-        <version>${vertx.extras.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
         <artifactId>vertx-config</artifactId>
         <version>${vertx.extras.version}</version>
       </dependency>
@@ -406,11 +428,6 @@
         <groupId>io.vertx</groupId>
         <artifactId>vertx-auth-jwt</artifactId>
         <version>${vertx.extras.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-proton</artifactId>
-        <version>${vertx.openapi.version}</version>
       </dependency>
       <dependency>
         <groupId>io.vertx</groupId>
@@ -630,6 +647,70 @@
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>${jspecify.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.qpid</groupId>
+        <artifactId>protonj2</artifactId>
+        <version>${protonj2.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>nimbus-jose-jwt</artifactId>
+        <version>${nimbus.version}</version>
+      </dependency>
+
+      <!-- Clients of other brokers, for tests. Spring logs through jcl-over-slf4j. -->
+      <dependency>
+        <groupId>com.rabbitmq</groupId>
+        <artifactId>amqp-client</artifactId>
+        <version>${rabbitmq-client.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.amqp</groupId>
+        <artifactId>spring-rabbit</artifactId>
+        <version>${spring-rabbit.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>commons-logging</groupId>
+            <artifactId>commons-logging</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework</groupId>
+        <artifactId>spring-jms</artifactId>
+        <version>${spring.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>commons-logging</groupId>
+            <artifactId>commons-logging</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.hivemq</groupId>
+        <artifactId>hivemq-mqtt-client</artifactId>
+        <version>${hivemq-client.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.eclipse.paho</groupId>
+        <artifactId>org.eclipse.paho.client.mqttv3</artifactId>
+        <version>${paho.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.qpid</groupId>
+        <artifactId>qpid-jms-client</artifactId>
+        <version>${qpid-jms.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.qpid</groupId>
+        <artifactId>protonj2-client</artifactId>
+        <version>${protonj2.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.slf4j</groupId>
+        <artifactId>jcl-over-slf4j</artifactId>
+        <version>${slf4j.version}</version>
       </dependency>
 
       <!-- Tests and benchmarks -->

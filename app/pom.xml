@@ -62,6 +62,18 @@
     </dependency>
     <dependency>
       <groupId>io.sluice</groupId>
+      <artifactId>sluice-gateway-amqp091</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
+      <artifactId>sluice-gateway-mqtt</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
+      <artifactId>sluice-gateway-amqp</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
       <artifactId>sluice-format0</artifactId>
     </dependency>
     <dependency>
@@ -151,6 +163,9 @@
                     <include>io.sluice:sluice-tenant-manager</include>
                     <include>io.sluice:sluice-gateway</include>
                     <include>io.sluice:sluice-gateway-sqs</include>
+                    <include>io.sluice:sluice-gateway-amqp091</include>
+                    <include>io.sluice:sluice-gateway-mqtt</include>
+                    <include>io.sluice:sluice-gateway-amqp</include>
                     <include>io.sluice:sluice-format0</include>
                     <include>io.sluice:sluice-console</include>
                     <include>io.sluice:sluice-local:*:jar:test</include>

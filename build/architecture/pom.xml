@@ -68,6 +68,21 @@
     </dependency>
     <dependency>
       <groupId>io.sluice</groupId>
+      <artifactId>sluice-gateway-amqp091</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
+      <artifactId>sluice-gateway-mqtt</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
+      <artifactId>sluice-gateway-amqp</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
       <artifactId>sluice-format0</artifactId>
       <scope>test</scope>
     </dependency>
@@ -142,6 +157,9 @@
                     <include>io.sluice:sluice-tenant-manager:*:*:test</include>
                     <include>io.sluice:sluice-gateway:*:*:test</include>
                     <include>io.sluice:sluice-gateway-sqs:*:*:test</include>
+                    <include>io.sluice:sluice-gateway-amqp091:*:*:test</include>
+                    <include>io.sluice:sluice-gateway-mqtt:*:*:test</include>
+                    <include>io.sluice:sluice-gateway-amqp:*:*:test</include>
                     <include>io.sluice:sluice-format0:*:*:test</include>
                     <include>io.sluice:sluice-console:*:*:test</include>
                     <include>io.sluice:sluice-client:*:*:test</include>
