@@ -25,13 +25,20 @@ public final class CreditBudget {
     private final long loopBytes;
     private final LongSupplier heavyWeights;
     private final IntSupplier weight;
+    private final Runnable heldBack;
     private long usedBytes;
     private boolean wanted;
 
-    public CreditBudget(long loopBytes, LongSupplier heavyWeights, IntSupplier weight) {
+    public CreditBudget(long loopBytes, LongSupplier heavyWeights, IntSupplier weight, Runnable heldBack) {
         this.loopBytes = loopBytes;
         this.heavyWeights = heavyWeights;
         this.weight = weight;
+        this.heldBack = heldBack;
+    }
+
+    /** A producer has most of its credit under way. */
+    void usedUp() {
+        heldBack.run();
     }
 
     long shareBytes() {

@@ -68,7 +68,7 @@ public final class PublishWindow {
 
     /** For a producer that is not open yet: it takes nothing from its tenant. */
     public static PublishWindow none() {
-        CreditBudget nobody = new CreditBudget(0, () -> 0, () -> 1);
+        CreditBudget nobody = new CreditBudget(0, () -> 0, () -> 1, () -> {});
         return new PublishWindow(nobody, bytes -> true, () -> 0, () -> false, () -> false);
     }
 
@@ -114,6 +114,9 @@ public final class PublishWindow {
         // A producer with little under way does not cause the delay. A smaller window would punish it for what others
         // do.
         boolean used = unresolved() > window / 2;
+        if (used) {
+            tenant.usedUp();
+        }
         resolved += cost;
         if (outcomeTime.resolved(resolved) && used && isSlow() && window > least()) {
             narrowTo(Math.max(least(), window / 2));

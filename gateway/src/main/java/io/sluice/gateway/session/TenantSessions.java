@@ -44,8 +44,11 @@ final class TenantSessions {
     }
 
     private Tenant open(long tenantId, String name) {
-        CreditBudget windows =
-                new CreditBudget(CreditBudget.LOOP_BYTES, heavy::heavyWeights, () -> weights.applyAsInt(tenantId));
+        CreditBudget windows = new CreditBudget(
+                CreditBudget.LOOP_BYTES,
+                heavy::heavyWeights,
+                () -> weights.applyAsInt(tenantId),
+                () -> heavy.heldBack(tenantId));
         TenantFlow flow = new TenantFlow(admission.gate(tenantId), meters.tenant(tenantId, name), windows, timers);
         return new Tenant(flow, new LinkedHashSet<>());
     }

@@ -15,6 +15,7 @@ final class PublishWindowTest {
     private long heavyWeights;
     private boolean servesLight;
     private boolean small;
+    private int heldBackCount;
     private long freeBytes = UNLIMITED;
 
     private PublishWindow window(CreditBudget budget) {
@@ -29,11 +30,11 @@ final class PublishWindowTest {
     }
 
     private CreditBudget budget(int weight) {
-        return new CreditBudget(CreditBudget.LOOP_BYTES, () -> heavyWeights, () -> weight);
+        return new CreditBudget(CreditBudget.LOOP_BYTES, () -> heavyWeights, () -> weight, () -> heldBackCount++);
     }
 
     private CreditBudget budgetOf(long bytes) {
-        return new CreditBudget(2 * bytes, () -> 1, () -> 1);
+        return new CreditBudget(2 * bytes, () -> 1, () -> 1, () -> {});
     }
 
     /** Sends all that the credit allows, and has the outcomes after that time. */
@@ -84,6 +85,16 @@ final class PublishWindowTest {
         heavyWeights = 1;
         exhaust(first, 0, 10);
         assertThat(first.window()).as("the others rest").isEqualTo(4 << 20);
+    }
+
+    @Test
+    void onlyAProducerThatUsesItsCreditUpIsHeldBack() {
+        PublishWindow window = window();
+        window.sent(1024);
+        window.resolved(1024);
+        assertThat(heldBackCount).isZero();
+        exhaust(window, 0);
+        assertThat(heldBackCount).isEqualTo(1);
     }
 
     @Test

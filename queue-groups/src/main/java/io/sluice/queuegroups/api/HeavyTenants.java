@@ -79,15 +79,7 @@ public final class HeavyTenants {
             return;
         }
         long nowNs = contention.nowNs();
-        endPeriodIfDue(nowNs);
-        Use use = uses.get(tenantId);
-        if (use == null) {
-            use = new Use(nowNs);
-            uses.put(tenantId, use);
-        }
-        if (use.bytes == 0) {
-            use.weight = contention.weight(tenantId);
-        }
+        Use use = use(tenantId, nowNs);
         long cost = bytes + (long) requestCount * REQUEST_BYTES;
         long debtNs = use.debtNs(nowNs) + (long) (cost * SECOND_NS / (allowance * use.weight));
         use.bytes += cost;
@@ -103,7 +95,29 @@ public final class HeavyTenants {
         return use != null && use.debtNs(contention.nowNs()) > BURST_NS;
     }
 
-    /** The sum of the weights of the tenants that were heavy within the last seconds. */
+    /**
+     * The tenant wants more than it gets. Its weight counts although it may be within its allowance: a slow node serves
+     * less than all allowances cover.
+     */
+    public void heldBack(long tenantId) {
+        long nowNs = contention.nowNs();
+        use(tenantId, nowNs).countedUntilNs = nowNs + COUNTED_NS;
+    }
+
+    private Use use(long tenantId, long nowNs) {
+        endPeriodIfDue(nowNs);
+        Use use = uses.get(tenantId);
+        if (use == null) {
+            use = new Use(nowNs);
+            uses.put(tenantId, use);
+        }
+        if (use.bytes == 0) {
+            use.weight = contention.weight(tenantId);
+        }
+        return use;
+    }
+
+    /** The sum of the weights of the tenants that were heavy or held back within the last seconds. */
     public long heavyWeights() {
         return heavyWeights;
     }

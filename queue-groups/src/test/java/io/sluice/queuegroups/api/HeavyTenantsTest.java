@@ -66,6 +66,15 @@ final class HeavyTenantsTest {
     }
 
     @Test
+    void floodsCountOnANodeThatServesLessThanTheirAllowances() {
+        tenTimesASecond(() -> LongStream.range(1_000, 2_000).forEach(tenant -> {
+            heavy.served(tenant, 1, 500);
+            heavy.heldBack(tenant);
+        }));
+        assertThat(heavy.heavyWeights()).isEqualTo(1_000);
+    }
+
+    @Test
     void aFloodThatWaitsForItsTurnStillCounts() {
         heavy.served(FLOOD, 1, 1_000_000);
         nowNs += 3_000 * MILLI_NS;
