@@ -64,7 +64,7 @@ public final class BinaryProtocol implements GatewayProtocol {
         @Override
         public void accept(Wire wire) {
             LinkMeters meters = wire.subprotocol().isEmpty() ? tcpMeters : webSocketMeters;
-            BinaryLink link = new BinaryLink(wire, services.turn(), meters);
+            BinaryLink link = new BinaryLink(wire, services.output(wire, meters), meters);
             Dialect dialect = other == null ? null : other.dialects().apply(link::send);
             if (dialect != null) {
                 link.speak(dialect);

@@ -1,9 +1,11 @@
 package io.sluice.gateway.held;
 
+import io.sluice.gateway.spi.BatchSender;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;
 import io.sluice.gateway.spi.Inflow;
+import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.Timers;
 import io.sluice.gateway.spi.Turn;
 import io.sluice.protocol.frame.Confirm;
@@ -30,6 +32,8 @@ public final class HeldProducers implements HeldPublishers {
     private static final int REST_MS = 100;
     /** How late a publish may be rejected that waited too long, as a part of its time. */
     private static final int LATE_SHARE = 4;
+    /** Of publishes whose clients are gone. None of them was confirmed. */
+    private static final int MOST_ORPHANED_BYTES = 4 << 20;
 
     private final ClientConnection connection;
     private final Inflow inflow;
@@ -42,6 +46,7 @@ public final class HeldProducers implements HeldPublishers {
     private final Int2ObjectOpenHashMap<Opened> byHandle = new Int2ObjectOpenHashMap<>();
     private final RoomForecast room;
     private int heldBytes;
+    private long orphanedBytes;
     private boolean watching;
     /** Negative, so that the protocol's own requests may have all other ids. */
     private int lastRequestId;
@@ -81,12 +86,51 @@ public final class HeldProducers implements HeldPublishers {
 
     @Override
     public void publish(Producer producer, HeldPublish publish) {
-        HeldPublisher publisher = publishers.get(producer);
-        if (publisher == null) {
-            open(new Opening(producer, new HeldPublisher(this, connection, answers), null, false), publish);
-        } else {
+        publish(producer, publish, null);
+    }
+
+    /** @param share of the client if the publish may go in a batch, else null */
+    void publish(Producer producer, HeldPublish publish, @Nullable ClientShare share) {
+        HeldPublisher known = publishers.get(producer);
+        HeldPublisher publisher = known == null ? new HeldPublisher(this, connection, answers) : known;
+        if (share == null) {
             publisher.submit(publish);
+        } else {
+            publisher.gather(publish, share);
         }
+        if (known == null) {
+            open(new Opening(producer, publisher, null, false));
+        }
+    }
+
+    @Override
+    public BatchSender sender(Peer peer, Answers client) {
+        return new ClientShare(this, peer.inflow(), client);
+    }
+
+    /** Takes over what a client left waiting, or drops it. */
+    void clientClosed(ClientShare share, long bytes) {
+        boolean tooMuch = bytes > 0 && orphanedBytes >= MOST_ORPHANED_BYTES;
+        holdForClosedClient(bytes);
+        if (tooMuch) {
+            publishers.values().forEach(publisher -> publisher.drop(share));
+        }
+    }
+
+    void holdForClosedClient(long bytes) {
+        orphanedBytes += bytes;
+        inflow.hold(bytes);
+    }
+
+    boolean isIdle() {
+        return publishers.values().stream().allMatch(HeldPublisher::isIdle);
+    }
+
+    /** Rejects all that has no outcome. */
+    void connectionEnded(String message) {
+        List<HeldPublisher> all = List.copyOf(publishers.values());
+        publishers.clear();
+        all.forEach(publisher -> publisher.closed(message));
     }
 
     @Override
@@ -98,18 +142,15 @@ public final class HeldProducers implements HeldPublishers {
         if (before != null) {
             before.reopened();
         }
-        open(new Opening(producer, new HeldPublisher(this, connection, answers), id, true), null);
+        open(new Opening(producer, new HeldPublisher(this, connection, answers), id, true));
         return null;
     }
 
-    private void open(Opening request, @Nullable HeldPublish first) {
+    private void open(Opening request) {
         Producer producer = request.producer;
         publishers.put(producer, request.publisher);
         int requestId = nextRequestId();
         opening.put(requestId, request);
-        if (first != null) {
-            request.publisher.submit(first);
-        }
         connection.accept(new OpenProducer(requestId, false, producer.group(), producer.name()));
     }
 

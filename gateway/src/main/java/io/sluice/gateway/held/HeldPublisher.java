@@ -10,9 +10,12 @@ import io.sluice.protocol.frame.ProducerOpened;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.Ranges;
 import io.sluice.protocol.frame.Reject;
-import it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap;
+import it.unimi.dsi.fastutil.longs.Long2ObjectLinkedOpenHashMap;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One producer of {@link HeldPublishers}: keeps to its publish credit and holds what may not go yet, in order.
@@ -25,16 +28,19 @@ final class HeldPublisher {
     /** What the session may be sent beyond the credit of publishes that rather want to be rejected than to wait. */
     private static final int OVERDRAFT = 16 * 1024;
 
+    private static final int BATCH_BYTES = 64 * 1024;
+
     private final HeldProducers owner;
     private final ClientConnection connection;
     private final HeldPublishers.Answers answers;
     private final ArrayDeque<Held> held = new ArrayDeque<>();
-    private final Long2ObjectOpenHashMap<HeldPublish> unconfirmed = new Long2ObjectOpenHashMap<>();
+    private final Long2ObjectLinkedOpenHashMap<Held> unconfirmed = new Long2ObjectLinkedOpenHashMap<>();
     private boolean open;
     private boolean closing;
     private boolean forget;
     private boolean left;
     private boolean pumpScheduled;
+    private boolean rejectsOverRate;
     private int handle;
     private long nextSequence;
     /** In cost: {@link io.sluice.protocol.frame.PublishCredit#cost}. */
@@ -48,7 +54,33 @@ final class HeldPublisher {
         this.answers = answers;
     }
 
-    private record Held(HeldPublish publish, long sinceNs) {}
+    /** @param share of its client, if it came through a {@link io.sluice.gateway.spi.BatchSender} */
+    private record Held(
+            HeldPublish publish, long sinceNs, @Nullable ClientShare share) {}
+
+    private HeldPublishers.Answers answersOf(Held one) {
+        return one.share == null ? answers : one.share;
+    }
+
+    private void reject(Held one, ErrorCode code, String message, int retryAfterMs) {
+        answersOf(one).rejected(one.publish, code, message, retryAfterMs);
+    }
+
+    boolean isIdle() {
+        return held.isEmpty() && unconfirmed.isEmpty();
+    }
+
+    /** Holds a publish at least until the end of the turn. */
+    void gather(HeldPublish publish, ClientShare share) {
+        held.addLast(new Held(publish, 0, share));
+        share.hold(publish.heldBytes());
+        pumpLater();
+    }
+
+    void drop(ClientShare share) {
+        held.stream().filter(each -> share.equals(each.share)).forEach(each -> share.hold(-each.publish.heldBytes()));
+        held.removeIf(each -> share.equals(each.share));
+    }
 
     boolean isOpen() {
         return open;
@@ -57,9 +89,9 @@ final class HeldPublisher {
     void submit(HeldPublish publish) {
         boolean numbered = publish.sequence() != 0;
         if (open && held.isEmpty() && !pumpScheduled && mayGo(publish)) {
-            send(publish);
+            send(new Held(publish, 0, null));
         } else if ((!open || numbered || !publish.reject()) && owner.hold(publish)) {
-            held.addLast(new Held(publish, owner.nowNs()));
+            held.addLast(new Held(publish, owner.nowNs(), null));
         } else if (numbered) {
             // It may be stored already, and its number stays free if it is not.
             String full = owner.maxHeldBytes() + " bytes of this connection's publishes wait already: publish seq "
@@ -80,6 +112,7 @@ final class HeldPublisher {
     void opened(ProducerOpened opened) {
         open = true;
         handle = opened.handle();
+        rejectsOverRate = opened.rejectOverRate();
         nextSequence = opened.lastSequence() + 1;
         creditLimit = opened.creditLimit();
         closeWhenSent();
@@ -106,27 +139,39 @@ final class HeldPublisher {
         closeWhenSent();
     }
 
-    private HeldPublish release() {
-        HeldPublish publish = held.remove().publish;
-        owner.released(publish);
-        return publish;
+    private Held release() {
+        Held first = held.remove();
+        if (first.share == null) {
+            owner.released(first.publish);
+        } else {
+            first.share.hold(-first.publish.heldBytes());
+        }
+        return first;
     }
 
     /** Rejects what is held since then or longer. */
     void rejectHeldSince(long ns) {
-        while (!held.isEmpty() && held.element().sinceNs - ns <= 0) {
+        while (!held.isEmpty() && held.element().share == null && held.element().sinceNs - ns <= 0) {
             String over = "the tenant is over its publish rate, or the node has much to do";
-            answers.rejected(release(), ErrorCode.THROTTLED, over, owner.refuse());
+            reject(release(), ErrorCode.THROTTLED, over, owner.refuse());
         }
         closeWhenSent();
     }
 
-    private void send(HeldPublish publish) {
+    /** Returns the sequence that it gets. */
+    private long number(Held one) {
+        HeldPublish publish = one.publish;
         long sequence = publish.sequence() == 0 ? nextSequence : publish.sequence();
         nextSequence = sequence + 1;
         sent += publish.cost();
-        unconfirmed.put(sequence, publish);
-        int flags = (publish.reject() ? Publish.REJECT_OVER_RATE : 0) | (publish.mandatory() ? Publish.MANDATORY : 0);
+        unconfirmed.put(sequence, one);
+        return sequence;
+    }
+
+    private void send(Held first) {
+        HeldPublish publish = first.publish;
+        long sequence = number(first);
+        int flags = publish.flags();
         HeldPublish.Parts parts = publish.transaction();
         if (parts != null) {
             connection.accept(new Publish(
@@ -139,17 +184,46 @@ final class HeldPublisher {
                     parts.settlements()));
             return;
         }
-        Publish.Section section = new Publish.Section(publish.queue(), 1, publish.bytes());
-        connection.accept(
-                new Publish(handle, flags, sequence, List.of(section), publish.receipts(), publish.message()));
+        List<HeldPublish> batch = first.share == null || rejectsOverRate ? List.of(publish) : batch(publish);
+        ByteBuffer messages = HeldPublish.messagesOf(batch);
+        Publish.Section section = publish.target().resized(batch.size(), messages.remaining());
+        connection.accept(new Publish(handle, flags, sequence, List.of(section), publish.receipts(), messages));
+    }
+
+    /** The session refuses a PUBLISH as a whole. So a batch has one target, and no message that is too large. */
+    private List<HeldPublish> batch(HeldPublish first) {
+        int mostBytes = connection.maxMessageBytes();
+        List<HeldPublish> batch = new ArrayList<>();
+        batch.add(first);
+        long limit = isPlain(first, mostBytes) ? Math.min(creditLimit, sent - first.cost() + BATCH_BYTES) : 0;
+        while (!held.isEmpty()) {
+            HeldPublish next = held.element().publish;
+            if (sent + next.cost() > limit
+                    || !isPlain(next, mostBytes)
+                    || next.flags() != first.flags()
+                    || !next.target().equals(first.target())) {
+                break;
+            }
+            number(release());
+            batch.add(next);
+        }
+        return batch;
+    }
+
+    private static boolean isPlain(HeldPublish publish, int mostBytes) {
+        return publish.transaction() == null
+                && publish.receipts().isEmpty()
+                && publish.sequence() == 0
+                && !publish.reject()
+                && publish.bytes() <= mostBytes;
     }
 
     void confirmed(Ranges sequences) {
         for (int i = 0; i < sequences.count(); i++) {
             for (long sequence = sequences.first(i); sequence <= sequences.last(i); sequence++) {
-                HeldPublish publish = unconfirmed.remove(sequence);
-                if (publish != null) {
-                    answers.confirmed(publish);
+                Held one = unconfirmed.remove(sequence);
+                if (one != null) {
+                    answersOf(one).confirmed(one.publish);
                 }
             }
         }
@@ -159,9 +233,9 @@ final class HeldPublisher {
 
     void rejected(Reject reject) {
         for (long sequence = reject.firstSequence(); sequence <= reject.lastSequence(); sequence++) {
-            HeldPublish publish = unconfirmed.remove(sequence);
-            if (publish != null) {
-                answers.rejected(publish, reject.code(), reject.message(), reject.retryAfterMs());
+            Held one = unconfirmed.remove(sequence);
+            if (one != null) {
+                reject(one, reject.code(), reject.message(), reject.retryAfterMs());
             }
         }
         pumpLater();
@@ -205,14 +279,14 @@ final class HeldPublisher {
     void closed(String message) {
         open = false;
         String unknown = message + "; whether the message was stored is not known";
-        unconfirmed.values().forEach(publish -> answers.rejected(publish, ErrorCode.UNAVAILABLE, unknown, 0));
+        unconfirmed.values().forEach(one -> reject(one, ErrorCode.UNAVAILABLE, unknown, 0));
         unconfirmed.clear();
         rejectHeld(ErrorCode.UNAVAILABLE, message, 0);
     }
 
     private void rejectHeld(ErrorCode code, String message, int retryAfterMs) {
         while (!held.isEmpty()) {
-            answers.rejected(release(), code, message, retryAfterMs);
+            reject(release(), code, message, retryAfterMs);
         }
     }
 }

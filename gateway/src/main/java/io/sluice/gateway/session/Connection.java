@@ -12,6 +12,7 @@ import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.FrameType;
 import io.sluice.protocol.frame.GoAway;
+import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.spi.NodeClients;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -297,6 +298,16 @@ final class Connection implements ClientConnection {
     void lost() {
         loseSession();
         link.abort();
+    }
+
+    @Override
+    public int maxMessageBytes() {
+        if (opened == null) {
+            return 0;
+        }
+        TenantView tenant = loop.directory().tenant(opened.principal().tenantId());
+        long limit = tenant == null ? -1 : tenant.limits().messageBytes();
+        return (int) Math.min(opened.connected().maxMessageBytes(), limit < 0 ? Long.MAX_VALUE : limit);
     }
 
     boolean usesKey(String keyName) {

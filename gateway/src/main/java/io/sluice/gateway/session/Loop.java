@@ -3,21 +3,28 @@ package io.sluice.gateway.session;
 import io.sluice.config.SluiceConfig.GatewaySettings;
 import io.sluice.gateway.api.FailedLogins;
 import io.sluice.gateway.held.HeldProducers;
+import io.sluice.gateway.held.SharedProducers;
 import io.sluice.gateway.link.AcceptedSocket;
+import io.sluice.gateway.link.GatheredOutput;
+import io.sluice.gateway.link.PacedInput;
 import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.memory.MemoryWaiters;
 import io.sluice.gateway.shards.PullReceives;
 import io.sluice.gateway.shards.ReceiptSettles;
 import io.sluice.gateway.shards.ShardLink;
 import io.sluice.gateway.spi.Backlog;
+import io.sluice.gateway.spi.BatchSender;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientLink;
+import io.sluice.gateway.spi.FrameInput;
+import io.sluice.gateway.spi.FrameOutput;
 import io.sluice.gateway.spi.HeldPublishers;
 import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.Timers;
 import io.sluice.gateway.spi.Turn;
+import io.sluice.gateway.spi.Wire;
 import io.sluice.gateway.turn.TurnBacklog;
 import io.sluice.gateway.turn.TurnTasks;
 import io.sluice.protocol.MessageValidator;
@@ -25,6 +32,7 @@ import io.sluice.protocol.frame.GoAway;
 import io.sluice.queuegroups.api.HeavyTenants;
 import io.sluice.tenantmanager.api.Admission;
 import io.sluice.tenantmanager.api.ClusterKeys;
+import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.api.TenantView;
@@ -58,6 +66,7 @@ public final class Loop implements LoopServices {
     private final MessageValidator validator;
     private final MemoryWaiters memoryWaiters;
     private final Set<Connection> connections = new LinkedHashSet<>();
+    private final SharedProducers sharedProducers = new SharedProducers(this);
     private final long checkEveryMs;
     private @Nullable GoAway draining;
     private @Nullable GoAway isolation;
@@ -206,6 +215,21 @@ public final class Loop implements LoopServices {
     public HeldPublishers publishers(
             ClientConnection connection, Peer peer, HeldPublishers.Answers answers, HeldPublishers.Bounds bounds) {
         return new HeldProducers(connection, peer.inflow(), turn, timers, answers, bounds);
+    }
+
+    @Override
+    public BatchSender sharedSender(Credential credential, ClientLink client, HeldPublishers.Answers answers) {
+        return sharedProducers.sender(credential, client, answers);
+    }
+
+    @Override
+    public FrameInput input(Wire wire, ClientConnection connection, LinkMeters meters, FrameInput.Framing framing) {
+        return new PacedInput(wire, connection, meters, framing, backlog, timers);
+    }
+
+    @Override
+    public FrameOutput output(Wire wire, LinkMeters meters) {
+        return new GatheredOutput(wire, turn, meters);
     }
 
     @Override

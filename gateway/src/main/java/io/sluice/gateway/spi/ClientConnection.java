@@ -38,4 +38,9 @@ public interface ClientConnection {
 
     /** The socket is gone. */
     void closed();
+
+    /** The largest message in wire form that the node and the client's tenant allow now. */
+    default int maxMessageBytes() {
+        return Integer.MAX_VALUE;
+    }
 }

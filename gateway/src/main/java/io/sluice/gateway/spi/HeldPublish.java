@@ -4,6 +4,7 @@ import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.PublishCredit;
 import io.sluice.protocol.frame.TagSettlement;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,27 +12,50 @@ import org.jspecify.annotations.Nullable;
  * One publish of a client that knows no credit.
  *
  * @param id what the protocol calls it, or null
- * @param queue its name in the group
+ * @param target where it goes, as a section without messages
  * @param sequence given by the client, 0 where it gave none
- * @param reject whether it is rejected rather than held back when the tenant is over a rate
+ * @param flags of its {@link Publish}
  * @param receipts of pulled messages that are acked with it
  * @param message in wire form
- * @param mandatory whether it is rejected if no subscription wants it
- * @param transaction if set, {@code message} has the messages of all its sections, and {@code queue} is not used
+ * @param transaction if set, {@code message} has the messages of all its sections, and {@code target} is not used
  */
 public record HeldPublish(
         @Nullable Object id,
-        String queue,
+        Publish.Section target,
         long sequence,
-        boolean reject,
+        int flags,
         List<byte[]> receipts,
         ByteBuffer message,
-        boolean mandatory,
         @Nullable Parts transaction) {
     private static final int OVERHEAD_BYTES = 128;
 
     /** What a {@link Publish#TRANSACTION} has beyond a publish. */
     public record Parts(List<Publish.Section> sections, List<TagSettlement> settlements) {}
+
+    /**
+     * One for a queue of the group.
+     *
+     * @param reject whether it is rejected rather than held back when the tenant is over a rate
+     * @param mandatory whether it is rejected if no subscription wants it
+     */
+    public HeldPublish(
+            @Nullable Object id,
+            String queue,
+            long sequence,
+            boolean reject,
+            List<byte[]> receipts,
+            ByteBuffer message,
+            boolean mandatory,
+            @Nullable Parts transaction) {
+        this(
+                id,
+                new Publish.Section(queue, 0, 0),
+                sequence,
+                (reject ? Publish.REJECT_OVER_RATE : 0) | (mandatory ? Publish.MANDATORY : 0),
+                receipts,
+                message,
+                transaction);
+    }
 
     /** One that is not mandatory. */
     public HeldPublish(
@@ -49,6 +73,58 @@ public record HeldPublish(
         this(id, queue, sequence, reject, List.of(), message);
     }
 
+    /** One message that waits for credit. */
+    public static HeldPublish of(@Nullable Object id, Publish.Section target, int flags, ByteBuffer message) {
+        return new HeldPublish(id, target, 0, flags, List.of(), message, null);
+    }
+
+    /** Publishes, acks and settlements that take effect together or not at all; they have one outcome. */
+    public static HeldPublish atomic(
+            @Nullable Object id, List<HeldPublish> publishes, List<byte[]> receipts, List<TagSettlement> settlements) {
+        List<Publish.Section> sections = new ArrayList<>();
+        int count = 0;
+        int bytes = 0;
+        for (int i = 0; i < publishes.size(); i++) {
+            HeldPublish each = publishes.get(i);
+            count++;
+            bytes += each.bytes();
+            if (i + 1 == publishes.size() || !publishes.get(i + 1).target.equals(each.target)) {
+                sections.add(each.target.resized(count, bytes));
+                count = 0;
+                bytes = 0;
+            }
+        }
+        return new HeldPublish(
+                id, "", 0, false, receipts, messagesOf(publishes), false, new Parts(sections, settlements));
+    }
+
+    /** The messages of the publishes in one buffer. */
+    public static ByteBuffer messagesOf(List<HeldPublish> publishes) {
+        if (publishes.size() == 1) {
+            return publishes.get(0).message;
+        }
+        ByteBuffer all = ByteBuffer.allocate(
+                publishes.stream().mapToInt(HeldPublish::bytes).sum());
+        int at = 0;
+        for (HeldPublish each : publishes) {
+            all.put(at, each.message, each.message.position(), each.bytes());
+            at += each.bytes();
+        }
+        return all;
+    }
+
+    public String queue() {
+        return target.queue();
+    }
+
+    public boolean reject() {
+        return (flags & Publish.REJECT_OVER_RATE) != 0;
+    }
+
+    public boolean mandatory() {
+        return (flags & Publish.MANDATORY) != 0;
+    }
+
     public int bytes() {
         return message.remaining();
     }
@@ -58,11 +134,16 @@ public record HeldPublish(
         int parts = transaction == null ? 0 : transaction.sections.size() + transaction.settlements.size();
         return OVERHEAD_BYTES * (1 + parts)
                 + bytes()
-                + receipts.stream().mapToInt(each -> each.length).sum();
+                + (receipts.isEmpty()
+                        ? 0
+                        : receipts.stream().mapToInt(each -> each.length).sum());
     }
 
     /** What it uses of the publish credit. */
     public long cost() {
-        return PublishCredit.cost(bytes(), transaction == null ? 1 : Math.max(1, transaction.sections.size()));
+        int count = transaction == null
+                ? 1
+                : transaction.sections.stream().mapToInt(Publish.Section::count).sum();
+        return PublishCredit.cost(bytes(), Math.max(1, count));
     }
 }

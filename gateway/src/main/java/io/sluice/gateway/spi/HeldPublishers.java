@@ -36,6 +36,9 @@ public interface HeldPublishers {
         /** @param id of the request to open it, or null @param lastSequence highest one that has an outcome */
         default void opened(Producer producer, @Nullable Object id, long lastSequence) {}
 
+        /** A {@link BatchSender} became full, or has room again. It must not publish during this call. */
+        default void full(boolean full) {}
+
         /** A request to open a producer was refused. */
         default void refused(@Nullable Object id, Failure failure) {}
 
@@ -68,6 +71,9 @@ public interface HeldPublishers {
     /** Returns what is wrong, or null. */
     @Nullable
     String close(Producer producer, boolean forget);
+
+    /** Publishes in batches over these producers, without the {@link Bounds}. @param peer is charged for what waits */
+    BatchSender sender(Peer peer, Answers answers);
 
     /** Takes what the session says about these producers; returns false for a frame that is for the client. */
     boolean accept(Frame frame);

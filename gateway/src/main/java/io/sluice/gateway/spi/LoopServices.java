@@ -1,5 +1,6 @@
 package io.sluice.gateway.spi;
 
+import io.sluice.tenantmanager.api.Credential;
 import io.vertx.core.http.HttpServerRequest;
 
 /** What the gateway does for the protocols on one event loop. <em>Confined to:</em> the loop. */
@@ -31,6 +32,16 @@ public interface LoopServices {
      */
     HeldPublishers publishers(
             ClientConnection connection, Peer peer, HeldPublishers.Answers answers, HeldPublishers.Bounds bounds);
+
+    /**
+     * Publishes for a client that has logged in with this credential, over producers that it shares with the loop's
+     * other such clients. Together they use one more connection of the tenant.
+     */
+    BatchSender sharedSender(Credential credential, ClientLink client, HeldPublishers.Answers answers);
+
+    FrameInput input(Wire wire, ClientConnection connection, LinkMeters meters, FrameInput.Framing framing);
+
+    FrameOutput output(Wire wire, LinkMeters meters);
 
     /** Whether that queue gave the receipt to a client of the tenant. */
     boolean isReceiptOf(long tenantId, long queueId, byte[] receipt);

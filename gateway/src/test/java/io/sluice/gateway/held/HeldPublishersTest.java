@@ -2,6 +2,7 @@ package io.sluice.gateway.held;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.gateway.spi.BatchSender;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;
@@ -74,6 +75,11 @@ final class HeldPublishersTest {
 
         @Override
         public void closed() {}
+
+        @Override
+        public int maxMessageBytes() {
+            return 16_000;
+        }
     }
 
     private final class Answers implements HeldPublishers.Answers {
@@ -185,6 +191,37 @@ final class HeldPublishersTest {
         assertThat(retriesMs).isEmpty();
         loop.pass(WAIT_MS);
         assertThat(retriesMs).hasSize(4);
+        assertThat(wire.memory().received().usedBytes()).isZero();
+    }
+
+    private static HeldPublish to(String queue, int bytes) {
+        return new HeldPublish(null, queue, 0, false, MessageWriter.toBuffer(Message.of(new byte[bytes])));
+    }
+
+    @Test
+    void batchesEndAtAnotherQueueAndAtAMessageThatIsTooLarge() {
+        BatchSender sender = publishers.sender(wire, new Answers());
+        List.of(to("a", 1), to("a", 1), to("b", 1), to("b", 20_000), to("b", 1), to("b", 1))
+                .forEach(publish -> sender.publish("orders", publish));
+        open(1 << 20);
+        assertThat(sent).extracting(Publish::count).containsExactly(2, 1, 1, 2);
+        assertThat(sent).extracting(Publish::firstSequence).containsExactly(1L, 3L, 4L, 5L);
+    }
+
+    @Test
+    void senderBecomesFullInsteadOfRejectingAndOutlivesItsClient() {
+        FakeWire client = new FakeWire();
+        BatchSender sender = publishers.sender(client, new Answers());
+        for (int i = 0; i < 30; i++) {
+            sender.publish("orders", to("a", 10_000));
+        }
+        assertThat(sender.isFull()).isTrue();
+        sender.close();
+        assertThat(client.memory().received().usedBytes()).isZero();
+        assertThat(wire.memory().received().usedBytes()).isGreaterThan(300_000);
+        open(1 << 20);
+        assertThat(sent.stream().mapToInt(Publish::count).sum()).isEqualTo(30);
+        assertThat(retriesMs).isEmpty();
         assertThat(wire.memory().received().usedBytes()).isZero();
     }
 }

@@ -50,7 +50,12 @@ public record Publish(
      * @param count messages, at least 1
      * @param bytes of these messages
      */
-    public record Section(String queue, int count, int bytes) {}
+    public record Section(String queue, int count, int bytes) {
+        /** The same destination for other messages. */
+        public Section resized(int newCount, int newBytes) {
+            return new Section(queue, newCount, newBytes);
+        }
+    }
 
     /** One that acks nothing. */
     public Publish(int handle, int flags, long firstSequence, List<Section> sections, ByteBuffer messages) {

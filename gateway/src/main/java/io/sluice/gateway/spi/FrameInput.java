@@ -1,0 +1,42 @@
+package io.sluice.gateway.spi;
+
+import io.netty.buffer.ByteBuf;
+
+/**
+ * Cuts a client's bytes into frames that begin with their size. It keeps to the {@link Backlog}, charges the
+ * {@link Inflow}, and calls {@link ClientConnection#received}. Pass it to {@link Wire#open}.
+ *
+ * <p><em>Confined to:</em> the connection's event loop.
+ */
+public interface FrameInput extends WireReceiver {
+    /** The protocol's part. */
+    interface Framing {
+        /**
+         * Returns the size of the whole frame at the reader index, or 0 if more bytes are needed to tell. It must not
+         * move the buffer. For a size that is not allowed, it tells the client and calls {@link FrameInput#stop}.
+         */
+        int frameBytes(ByteBuf bytes);
+
+        /** One whole frame, valid only during the call. */
+        void frame(ByteBuf frame);
+
+        /** The socket is closed and its frames are served. {@link ClientConnection#closed} must follow. */
+        void ended();
+
+        /** Full size of the messages that are being gathered from several frames. It is charged in advance. */
+        default long announcedBytes() {
+            return 0;
+        }
+
+        /** The part of {@link #announcedBytes} that has arrived. */
+        default long gatheredBytes() {
+            return 0;
+        }
+    }
+
+    /** Serves no frame after the present one, and stops reading. Each pause needs its own {@code pause(false)}. */
+    void pause(boolean on);
+
+    /** Drops all further input. */
+    void stop();
+}
