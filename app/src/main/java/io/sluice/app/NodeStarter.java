@@ -16,6 +16,7 @@ import io.sluice.app.report.CatchUp;
 import io.sluice.app.report.ClusterReports;
 import io.sluice.app.report.LastReports;
 import io.sluice.app.report.LoadMeter;
+import io.sluice.app.start.AdapterPorts;
 import io.sluice.app.start.ClosingStack;
 import io.sluice.app.start.Endpoints;
 import io.sluice.app.start.Lost;
@@ -32,7 +33,6 @@ import io.sluice.format0.wire.Format0Dialect;
 import io.sluice.gateway.Gateway;
 import io.sluice.gateway.spi.GatewayProtocol;
 import io.sluice.gateway.spi.HttpRoutes;
-import io.sluice.gatewaysqs.SqsProtocol;
 import io.sluice.log.LogNodes;
 import io.sluice.log.api.LogNode;
 import io.sluice.log.api.LogNodeOptions;
@@ -58,9 +58,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
@@ -176,7 +174,13 @@ final class NodeStarter {
 
     private Endpoints endpoints(Gateway gateway) {
         int format0Port = gateway.tcpPort(Format0Dialect.NAME);
-        return Endpoints.of(config.node().id(), config.gateway(), gateway.tcpPort(), gateway.httpPort(), format0Port);
+        return Endpoints.of(
+                config.node().id(),
+                config.gateway(),
+                gateway.tcpPort(),
+                gateway.httpPort(),
+                format0Port,
+                gateway::tcpPort);
     }
 
     private MicrometerMeters registry() {
@@ -295,18 +299,12 @@ final class NodeStarter {
             OperatorRoutes routes)
             throws IOException {
         HttpRoutes http = config.admin().host().isEmpty() ? routes::all : routes::clients;
-        SqsProtocol sqs = new SqsProtocol(
-                tenants.directory(),
-                tenants.queueAdmin(),
-                clock::nowMs,
-                config.sqs().publicUrl());
-        List<GatewayProtocol> protocols = new ArrayList<>(List.of(sqs));
-        OptionalInt format0 = config.format0().portNumber();
-        format0.ifPresent(port -> protocols.add(Gateway.binary(Format0Dialect.at(port, cluster::format0Addresses))));
+        AdapterPorts ports = new AdapterPorts(config);
+        List<GatewayProtocol> protocols = new Adapters(config, tenants, cluster, clock, meters).protocols(ports);
         Gateway gateway = StartStep.await(
                 "binding %sgateway.tcpPort %d and gateway.httpPort %d on %s"
                         .formatted(
-                                format0.isEmpty() ? "" : "format0.port " + format0.getAsInt() + ", ",
+                                ports.describe(),
                                 config.gateway().tcpPort(),
                                 config.gateway().httpPort(),
                                 config.gateway().host()),

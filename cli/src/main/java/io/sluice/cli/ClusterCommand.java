@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -47,6 +48,18 @@ final class ClusterCommand implements Callable<Integer> {
             description = "first port: node n1 takes it and the four after it, n2 those from 10 higher on, and so on;"
                     + " 0 for any free ones (default: ${DEFAULT-VALUE})")
     private int firstPort;
+
+    @Option(
+            names = "--amqp-port",
+            paramLabel = "PORT",
+            description = "port of node n1 for AMQP, 10 higher for each further node; 0 for any free ones")
+    private @Nullable Integer amqpPort;
+
+    @Option(
+            names = "--mqtt-port",
+            paramLabel = "PORT",
+            description = "port of node n1 for MQTT, 10 higher for each further node; 0 for any free ones")
+    private @Nullable Integer mqttPort;
 
     @Option(names = "--data", defaultValue = "data/cluster", description = "data folder (default: ${DEFAULT-VALUE})")
     private Path data;
@@ -115,6 +128,8 @@ final class ClusterCommand implements Callable<Integer> {
         LocalNodeSpec node = LocalCluster.Spec.of(data.toAbsolutePath(), heap, count)
                 .node()
                 .withFlags(tls ? tlsFlags() : List.of())
+                .withFlags(amqpPort == null ? List.of() : List.of("--amqp-port=" + amqpPort))
+                .withFlags(mqttPort == null ? List.of() : List.of("--mqtt-port=" + mqttPort))
                 .withFlags(flags);
         return new LocalCluster.Spec(node, count, firstPort);
     }

@@ -179,14 +179,26 @@ final class Relations {
                 "cluster.gridPort",
                 config.cluster().host(),
                 config.cluster().gridPort());
-        int format0Port = config.format0().portNumber().orElse(0);
-        if (format0Port > MAX_PORT) {
-            problem("format0.port", "must be 0 to " + MAX_PORT + ", or off");
-        }
-        claim(listeners, "format0.port", config.gateway().host(), format0Port);
+        claimOptional(listeners, "format0.port", config.format0().port());
+        claimOptional(listeners, "amqp.port", config.amqp().port());
+        claimOptional(listeners, "amqp.tlsPort", config.amqp().tlsPort());
+        claimOptional(listeners, "mqtt.port", config.mqtt().port());
+        claimOptional(listeners, "mqtt.tlsPort", config.mqtt().tlsPort());
         if (!config.admin().host().isEmpty()) {
             claim(listeners, "admin.port", config.admin().host(), config.admin().port());
         }
+    }
+
+    private void claimOptional(Map<String, String> listeners, String path, String setting) {
+        SluiceConfig.portNumber(setting).ifPresent(port -> {
+            if (port > MAX_PORT) {
+                problem(path, "must be 0 to " + MAX_PORT + ", or off");
+            }
+            if (path.endsWith(".tlsPort") && !config.gateway().tls().enabled()) {
+                problem(path, "needs a certificate: set gateway.tls.cert and gateway.tls.key");
+            }
+            claim(listeners, path, config.gateway().host(), port);
+        });
     }
 
     private void claim(Map<String, String> listeners, String path, String host, int port) {

@@ -14,6 +14,8 @@ public record SluiceConfig(
         LogSettings log,
         GroupSettings groups,
         SqsSettings sqs,
+        AmqpSettings amqp,
+        MqttSettings mqtt,
         Format0Settings format0,
         MetricsSettings metrics,
         LoggingSettings logging) {
@@ -21,6 +23,11 @@ public record SluiceConfig(
     /** How many data shards fit such a heap with these settings. */
     public int mostShards(long heapBytes) {
         return Relations.mostShards(this, heapBytes);
+    }
+
+    /** The number in a setting for a port that may be off; empty while it is. */
+    public static OptionalInt portNumber(String setting) {
+        return setting.equals("off") ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(setting));
     }
 
     /** This process. */
@@ -151,7 +158,24 @@ public record SluiceConfig(
             String cert,
 
             @Setting(value = "", doc = "PEM file with the private key; empty for no TLS")
-            String key) {
+            String key,
+
+            @Setting(
+                    value = "all",
+                    oneOf = {"all", "dedicated"},
+                    doc = "dedicated: TLS only on amqp.tlsPort and mqtt.tlsPort; all: also on gateway.tcpPort,"
+                            + " gateway.httpPort and format0.port")
+            String ports) {
+
+        /** For all ports. */
+        public TlsSettings(String cert, String key) {
+            this(cert, key, "all");
+        }
+
+        /** Whether the ports of Sluice's own protocols and HTTP have TLS. */
+        public boolean onMainPorts() {
+            return enabled() && ports.equals("all");
+        }
 
         public boolean enabled() {
             return !cert.isEmpty();
@@ -378,6 +402,28 @@ public record SluiceConfig(
                     doc = "scheme, host and port of queue URLs; empty for those that the client used")
             String publicUrl) {}
 
+    /** Clients of AMQP 0-9-1 and 1.0. */
+    public record AmqpSettings(
+            @Setting(
+                    value = "off",
+                    pattern = "off|\\d{1,5}",
+                    doc = "port for AMQP 0-9-1 and 1.0 without TLS, usually 5672; 0 for any free port, off for none")
+            String port,
+
+            @Setting(value = "off", pattern = "off|\\d{1,5}", doc = "the same with gateway.tls, usually 5671")
+            String tlsPort) {}
+
+    /** Clients of MQTT. */
+    public record MqttSettings(
+            @Setting(
+                    value = "off",
+                    pattern = "off|\\d{1,5}",
+                    doc = "port for MQTT without TLS, usually 1883; 0 for any free port, off for none")
+            String port,
+
+            @Setting(value = "off", pattern = "off|\\d{1,5}", doc = "the same with gateway.tls, usually 8883")
+            String tlsPort) {}
+
     /** Binary clients of the release with format 0. */
     public record Format0Settings(
             @Setting(
@@ -388,7 +434,7 @@ public record SluiceConfig(
 
         /** Empty while it is off. */
         public OptionalInt portNumber() {
-            return port.equals("off") ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(port));
+            return SluiceConfig.portNumber(port);
         }
     }
 

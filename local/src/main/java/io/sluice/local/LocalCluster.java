@@ -50,7 +50,7 @@ public final class LocalCluster implements AutoCloseable {
      * How to start the nodes. Immutable.
      *
      * @param node what all have in common; each of several has its own folder in the data folder. {@link #NODE_ID} in
-     *     flags is the node's id
+     *     flags is the node's id. A port for AMQP or MQTT is that of the first node, and 10 higher for each further one
      * @param count nodes, 1 or at least 3
      * @param firstPort node {@code i} takes the five ports from {@code firstPort + 10 × i} on; 0 for any free ones
      * @param places where each node runs; empty for all on loopback
@@ -194,8 +194,9 @@ public final class LocalCluster implements AutoCloseable {
             flags.addAll(spec.place(i).flags());
             LocalNodeSpec all = spec.node();
             List<String> prefix = spec.place(i).prefix();
-            List<String> common =
-                    all.flags().stream().map(flag -> flag.replace(NODE_ID, id)).toList();
+            List<String> common = AdapterFlags.ofNode(all.flags(), i).stream()
+                    .map(flag -> flag.replace(NODE_ID, id))
+                    .toList();
             specs.add(new LocalNodeSpec(all.classPath(), all.heap(), data, all.jvmFlags(), common, prefix)
                     .withFlags(flags));
         }
@@ -232,7 +233,7 @@ public final class LocalCluster implements AutoCloseable {
         Path data = first.data().resolveSibling(id);
         writeToken(data, Files.readString(first.data().resolve("admin.token")));
         List<Integer> ports = FreePorts.choose(PORTS_PER_NODE);
-        List<String> flags = new ArrayList<>(first.flags());
+        List<String> flags = AdapterFlags.withFreePorts(first.flags());
         set(flags, "--node-id", id);
         for (int p = 0; p < PORTS_PER_NODE; p++) {
             set(flags, PORT_FLAGS.get(p), String.valueOf(ports.get(p)));
@@ -309,6 +310,11 @@ public final class LocalCluster implements AutoCloseable {
     /** {@code host:port} of the gateways' TCP listeners. */
     public List<String> tcp() {
         return nodes().stream().map(LocalNode::tcp).toList();
+    }
+
+    /** The {@link LocalNode#address} of each node. */
+    public List<String> addresses(String scheme) {
+        return nodes().stream().map(node -> node.address(scheme)).toList();
     }
 
     /** Ends a node at once (SIGKILL). */

@@ -141,6 +141,20 @@ public final class LocalNode implements AutoCloseable {
         return ready.getString("ws");
     }
 
+    /**
+     * {@code host:port} for clients of other brokers.
+     *
+     * @param scheme {@code amqp}, {@code amqps}, {@code mqtt} or {@code mqtts}
+     * @throws IllegalStateException if that port is off
+     */
+    public String address(String scheme) {
+        if (!ready.containsKey(scheme)) {
+            throw new IllegalStateException("the node has no port for " + scheme
+                    + ": open it with --amqp-port, --amqp-tls-port, --mqtt-port or --mqtt-tls-port");
+        }
+        return ready.getString(scheme);
+    }
+
     public Path data() {
         return data;
     }

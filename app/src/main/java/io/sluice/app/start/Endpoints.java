@@ -3,25 +3,53 @@ package io.sluice.app.start;
 import io.sluice.config.SluiceConfig.GatewaySettings;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.ToIntFunction;
 
 /**
  * Where clients reach this node, with the ports that were bound. Immutable.
  *
  * @param host as clients are told
  * @param format0Port 0 while it is off
+ * @param adapters {@code host:port} of each of {@link AdapterPorts#NAMES} that is open
  */
-public record Endpoints(String node, String host, int tcpPort, int httpPort, int format0Port, boolean tls) {
+public record Endpoints(
+        String node,
+        String host,
+        int tcpPort,
+        int httpPort,
+        int format0Port,
+        boolean tls,
+        Map<String, String> adapters) {
 
-    public static Endpoints of(String node, GatewaySettings gateway, int tcpPort, int httpPort, int format0Port) {
+    /** @param namedPorts the bound port of a name, or 0 */
+    public static Endpoints of(
+            String node,
+            GatewaySettings gateway,
+            int tcpPort,
+            int httpPort,
+            int format0Port,
+            ToIntFunction<String> namedPorts) {
         String host = gateway.advertisedHost().isEmpty() ? gateway.host() : gateway.advertisedHost();
         boolean any = host.equals("0.0.0.0") || host.equals("::");
+        String told = any ? "127.0.0.1" : host;
+        Map<String, String> adapters = new LinkedHashMap<>();
+        for (String name : AdapterPorts.NAMES) {
+            int port = namedPorts.applyAsInt(name);
+            if (port != 0) {
+                adapters.put(name, address(told, port));
+            }
+        }
         return new Endpoints(
                 node,
-                any ? "127.0.0.1" : host,
+                told,
                 tcpPort,
                 httpPort,
                 format0Port,
-                gateway.tls().enabled());
+                gateway.tls().onMainPorts(),
+                Collections.unmodifiableMap(adapters));
     }
 
     public String tcp() {
@@ -61,6 +89,7 @@ public record Endpoints(String node, String host, int tcpPort, int httpPort, int
         if (format0Port != 0) {
             json.put("format0", format0());
         }
+        adapters.forEach(json::put);
         return "ready " + json.encode();
     }
 }

@@ -38,6 +38,6 @@ class EndpointsTest {
                 .load(null, Map.of(), List.of(flags), Resources.ofHeap(512L << 20))
                 .config()
                 .gateway();
-        return Endpoints.of("n1", gateway, 40_000, 40_001, 0);
+        return Endpoints.of("n1", gateway, 40_000, 40_001, 0, name -> 0);
     }
 }

@@ -3,7 +3,6 @@ package io.sluice.gateway.link;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
-import io.netty.util.ReferenceCountUtil;
 import io.sluice.config.SluiceConfig.GatewaySettings;
 import io.sluice.gateway.api.Channels;
 import io.sluice.gateway.memory.ConnectionMemory;
@@ -16,6 +15,7 @@ import io.sluice.vertxaccess.VertxSockets;
 import io.vertx.core.Future;
 import io.vertx.core.net.NetSocket;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** A TCP socket, with or without TLS. */
 public final class TcpWire implements Wire {
@@ -24,6 +24,7 @@ public final class TcpWire implements Wire {
     private final ConnectionMemory memory;
     private final Inflow inflow;
     private final Outflow outflow;
+    private @Nullable WireReceiver receiver;
     private int stopCount;
 
     public TcpWire(NetSocket socket, ConnectionMemory memory, LongSupplier nowNs, GatewaySettings settings) {
@@ -46,16 +47,11 @@ public final class TcpWire implements Wire {
 
     @Override
     public void open(ClientConnection connection, WireReceiver receiver) {
+        this.receiver = receiver;
         outflow.whenWritable(connection::writable);
         ReadSizes.bound(channel(), inflow::mostReadBytes);
         // The plain handler would get a copy on the heap. The socket is never paused, so Vert.x queues none of these.
-        VertxSockets.readUncopied(socket, bytes -> {
-            try {
-                Guard.serve(this, () -> receiver.read((ByteBuf) bytes));
-            } finally {
-                ReferenceCountUtil.release(bytes);
-            }
-        });
+        VertxSockets.readUncopied(socket, bytes -> receive((ByteBuf) bytes));
         socket.closeHandler(end -> {
             inflow.close();
             receiver.closed();
@@ -64,6 +60,18 @@ public final class TcpWire implements Wire {
         socket.shutdownHandler(listenerEnds -> {});
         // The close handler follows.
         socket.exceptionHandler(cause -> {});
+    }
+
+    /** Gives the protocol what was read from the socket, and releases it. */
+    public void receive(ByteBuf bytes) {
+        WireReceiver open = receiver;
+        try {
+            if (open != null && bytes.isReadable()) {
+                Guard.serve(this, () -> open.read(bytes));
+            }
+        } finally {
+            bytes.release();
+        }
     }
 
     @Override

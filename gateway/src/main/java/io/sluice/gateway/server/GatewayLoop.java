@@ -9,6 +9,7 @@ import io.sluice.gateway.link.TcpWire;
 import io.sluice.gateway.link.WebSocketWire;
 import io.sluice.gateway.session.Loop;
 import io.sluice.gateway.session.NodeServices;
+import io.sluice.gateway.spi.Endpoint;
 import io.sluice.gateway.spi.GatewayProtocol;
 import io.sluice.gateway.spi.HttpRoutes;
 import io.sluice.gateway.spi.LoopProtocol;
@@ -58,7 +59,7 @@ public final class GatewayLoop extends VerticleBase {
         this.protocols = protocols;
     }
 
-    private record Listener(String protocol, NetServer server) {}
+    private record Listener(Endpoint.NamedPort port, NetServer server) {}
 
     @Override
     public Future<?> start() {
@@ -67,11 +68,11 @@ public final class GatewayLoop extends VerticleBase {
         own.put(NewClients.class, newClients);
         Loop created = new Loop(node, index, new VertxTimers(vertx), task -> own.runOnContext(nothing -> task.run()));
         loop = created;
-        Protocols open = new Protocols(protocols, created);
+        Protocols open = new Protocols(protocols, created, node.settings().tls().onMainPorts());
         List<Future<?>> listening = new ArrayList<>();
         listening.add(listenToHttp(created, open));
-        for (Protocols.Tcp protocol : open.tcp()) {
-            listening.add(listenToTcp(created, protocol, listening.size()));
+        for (List<Protocols.Tcp> sharing : open.tcp()) {
+            listening.add(listenToTcp(created, sharing, listening.size()));
         }
         return Future.all(listening);
     }
@@ -87,13 +88,16 @@ public final class GatewayLoop extends VerticleBase {
                 orShared(node.settings().httpPort(), 0), node.settings().host());
     }
 
-    private Future<?> listenToTcp(Loop own, Protocols.Tcp open, int number) {
-        NetServer server = vertx.createNetServer(ListenerOptions.tcp(node.settings()));
-        server.connectHandler(socket ->
-                accept(new TcpWire(socket, own.openMemory(), own.timers()::nowNs, node.settings()), open.protocol()));
-        tcp.add(new Listener(open.name(), server));
-        return server.listen(
-                orShared(open.endpoint().port(), number), node.settings().host());
+    private Future<?> listenToTcp(Loop own, List<Protocols.Tcp> sharing, int number) {
+        Endpoint.NamedPort port = sharing.get(0).endpoint();
+        NetServer server = vertx.createNetServer(ListenerOptions.tcp(node.settings(), port.tls()));
+        server.connectHandler(socket -> HeaderChoice.choose(socket, sharing, (protocol, read) -> {
+            TcpWire wire = new TcpWire(socket, own.openMemory(), own.timers()::nowNs, node.settings());
+            accept(wire, protocol);
+            wire.receive(read);
+        }));
+        tcp.add(new Listener(port, server));
+        return server.listen(orShared(port.port(), number), node.settings().host());
     }
 
     /** Vert.x lets the listeners of all loops share a random port only where they ask for the same negative one. */
@@ -156,10 +160,10 @@ public final class GatewayLoop extends VerticleBase {
         Guard.serve(wire, () -> protocol.accept(wire));
     }
 
-    /** The first TCP port of a protocol; 0 before the start, or if it has none. */
-    public int tcpPort(String protocol) {
+    /** A TCP port by its name or that of its protocol; 0 before the start, or if there is none. */
+    public int tcpPort(String name) {
         return tcp.stream()
-                .filter(each -> each.protocol.equals(protocol))
+                .filter(each -> each.port.name().equals(name))
                 .mapToInt(each -> each.server.actualPort())
                 .findFirst()
                 .orElse(0);
@@ -175,8 +179,10 @@ public final class GatewayLoop extends VerticleBase {
         ServerSSLOptions tls = ListenerOptions.tls(node.settings());
         tls.setKeyCertOptions(certificate);
         List<Future<?>> updates = new ArrayList<>();
-        tcp.forEach(each -> updates.add(each.server.updateSSLOptions(tls, true)));
-        if (http != null) {
+        tcp.stream()
+                .filter(each -> each.port.tls())
+                .forEach(each -> updates.add(each.server.updateSSLOptions(tls, true)));
+        if (http != null && node.settings().tls().onMainPorts()) {
             updates.add(http.updateSSLOptions(tls, true));
         }
         return Future.all(updates);

@@ -18,13 +18,13 @@ final class ListenerOptions {
 
     private ListenerOptions() {}
 
-    static NetServerOptions tcp(GatewaySettings settings) {
+    static NetServerOptions tcp(GatewaySettings settings, boolean tls) {
         NetServerOptions options = new NetServerOptions()
                 .setTcpNoDelay(true)
                 .setAcceptBacklog(BACKLOG)
                 .setSslHandshakeTimeout(settings.connectTimeoutMs())
                 .setSslHandshakeTimeoutUnit(TimeUnit.MILLISECONDS);
-        if (settings.tls().enabled()) {
+        if (tls) {
             options.setSsl(true).setKeyCertOptions(pem(settings));
         }
         return options;
@@ -51,7 +51,7 @@ final class ListenerOptions {
                 .setStrictThreadMode(true)
                 .setHttp2ClearTextEnabled(false)
                 .setUseAlpn(false);
-        if (settings.tls().enabled()) {
+        if (settings.tls().onMainPorts()) {
             options.setSsl(true).setKeyCertOptions(pem(settings));
         }
         return options;

@@ -7,7 +7,10 @@ import io.sluice.gateway.spi.LoopServices;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.ServerWebSocketHandshake;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The protocols of one event loop by their endpoints. <em>Confined to:</em> the loop. */
@@ -15,18 +18,20 @@ final class Protocols {
     private static final String VERSION_HEADER = "Sec-WebSocket-Version";
     private static final String SUBPROTOCOL_HEADER = "sec-websocket-protocol";
 
-    private final List<Tcp> tcp = new ArrayList<>();
+    private final boolean tls;
+    private final Map<String, List<Tcp>> tcp = new LinkedHashMap<>();
     private final List<WebSocket> webSockets = new ArrayList<>();
     private final List<Http> http = new ArrayList<>();
 
-    /** @param name of the protocol */
-    record Tcp(String name, Endpoint.Tcp endpoint, LoopProtocol protocol) {}
+    record Tcp(Endpoint.NamedPort endpoint, LoopProtocol protocol) {}
 
     record WebSocket(Endpoint.WebSocket endpoint, LoopProtocol protocol) {}
 
     record Http(Endpoint.Http endpoint, LoopProtocol protocol) {}
 
-    Protocols(List<GatewayProtocol> protocols, LoopServices services) {
+    /** @param tls whether an {@link Endpoint.Tcp} has it */
+    Protocols(List<GatewayProtocol> protocols, LoopServices services, boolean tls) {
+        this.tls = tls;
         for (GatewayProtocol protocol : protocols) {
             LoopProtocol here = protocol.open(services);
             protocol.endpoints().forEach(endpoint -> add(protocol.name(), endpoint, here));
@@ -35,7 +40,9 @@ final class Protocols {
 
     private void add(String name, Endpoint endpoint, LoopProtocol protocol) {
         if (endpoint instanceof Endpoint.Tcp port) {
-            tcp.add(new Tcp(name, port, protocol));
+            add(name, new Endpoint.NamedPort(name, port.port(), tls, header -> true), protocol);
+        } else if (endpoint instanceof Endpoint.NamedPort port) {
+            tcp.computeIfAbsent(port.name(), first -> new ArrayList<>()).add(new Tcp(port, protocol));
         } else if (endpoint instanceof Endpoint.Http requests) {
             http.add(new Http(requests, protocol));
         } else if (endpoint instanceof Endpoint.WebSocket socket) {
@@ -46,8 +53,9 @@ final class Protocols {
         }
     }
 
-    List<Tcp> tcp() {
-        return tcp;
+    /** The protocols of each port. */
+    Collection<List<Tcp>> tcp() {
+        return tcp.values();
     }
 
     List<String> subprotocols() {
@@ -61,8 +69,7 @@ final class Protocols {
     @Nullable
     WebSocket webSocket(String path, @Nullable String subprotocol) {
         for (WebSocket known : webSockets) {
-            if (known.endpoint.path().equals(path)
-                    && known.endpoint.subprotocol().equals(subprotocol)) {
+            if (known.endpoint.serves(path) && known.endpoint.subprotocol().equals(subprotocol)) {
                 return known;
             }
         }

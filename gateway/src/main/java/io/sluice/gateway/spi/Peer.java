@@ -1,6 +1,8 @@
 package io.sluice.gateway.spi;
 
 import io.sluice.gateway.memory.ConnectionMemory;
+import java.security.cert.X509Certificate;
+import java.util.List;
 
 /**
  * A client as the node counts it: its address, its place among the sessions, and its memory.
@@ -10,6 +12,11 @@ import io.sluice.gateway.memory.ConnectionMemory;
 public interface Peer {
     /** Address of the client without its port, for limits per address and for logs. */
     String remoteHost();
+
+    /** The chain that the client showed in the TLS handshake, its own first; or none. It is checked at login. */
+    default List<X509Certificate> certificates() {
+        return List.of();
+    }
 
     /** The client logged in; false if the node has no room for another session of its tenant. */
     boolean login(long tenantId, int weight);

@@ -19,6 +19,7 @@ public final class Tenant implements ExtensionContext.Store.CloseableResource, A
     private final String name;
     private final String key;
     private final Queue<SluiceClient> clients = new ConcurrentLinkedQueue<>();
+    private String managingKey = "";
 
     private Tenant(LocalCluster cluster, String name, String key) {
         this.cluster = cluster;
@@ -47,6 +48,31 @@ public final class Tenant implements ExtensionContext.Store.CloseableResource, A
     /** {@code host:port} of each node, for clients of the application under test. */
     public List<String> nodes() {
         return cluster.tcp();
+    }
+
+    /** A second key, which may also make and delete queues, as clients of AMQP and MQTT do. */
+    public synchronized String managingKey() throws IOException {
+        if (managingKey.isEmpty()) {
+            JsonObject wanted = JsonObject.of(
+                    "name", "managing", "permissions", JsonArray.of("publish:*/*", "consume:*/*", "manage:*/*"));
+            managingKey = new JsonObject(node().admin("POST", "/v1/tenants/" + name + "/keys", wanted.encode()))
+                    .getString("key");
+        }
+        return managingKey;
+    }
+
+    /** {@code amqp://TENANT:KEY@host:port} of a running node, with {@link #managingKey}. */
+    public String amqpUrl() throws IOException {
+        return url("amqp");
+    }
+
+    /** {@code mqtt://TENANT:KEY@host:port} of a running node, with {@link #managingKey}. */
+    public String mqttUrl() throws IOException {
+        return url("mqtt");
+    }
+
+    private String url(String scheme) throws IOException {
+        return scheme + "://" + name + ":" + managingKey() + "@" + node().address(scheme);
     }
 
     /** Makes a queue, for example {@code orders/created}, and its group if there is none. */

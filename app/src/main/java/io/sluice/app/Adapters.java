@@ -1,0 +1,33 @@
+package io.sluice.app;
+
+import io.sluice.app.cluster.ClusterOverview;
+import io.sluice.app.start.AdapterPorts;
+import io.sluice.config.SluiceConfig;
+import io.sluice.format0.wire.Format0Dialect;
+import io.sluice.gateway.Gateway;
+import io.sluice.gateway.spi.GatewayProtocol;
+import io.sluice.gatewaysqs.SqsProtocol;
+import io.sluice.metrics.Meters;
+import io.sluice.queuegroups.api.ClusterClock;
+import io.sluice.tenantmanager.TenantManager;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Makes the protocols that a node serves beside those of Sluice itself. */
+record Adapters(
+        SluiceConfig config, TenantManager tenants, ClusterOverview cluster, ClusterClock clock, Meters meters) {
+
+    /** Those that are switched on. */
+    List<GatewayProtocol> protocols(AdapterPorts ports) {
+        List<GatewayProtocol> all = new ArrayList<>();
+        all.add(new SqsProtocol(
+                tenants.directory(),
+                tenants.queueAdmin(),
+                clock::nowMs,
+                config.sqs().publicUrl()));
+        config.format0()
+                .portNumber()
+                .ifPresent(port -> all.add(Gateway.binary(Format0Dialect.at(port, cluster::format0Addresses))));
+        return all.stream().filter(protocol -> !protocol.endpoints().isEmpty()).toList();
+    }
+}
