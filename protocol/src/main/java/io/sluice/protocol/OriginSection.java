@@ -13,6 +13,10 @@ public record OriginSection(int protocol, byte[] metadata) {
     /** Messages of Amazon SQS. */
     public static final int SQS = 1;
 
+    public static final int AMQP_1 = 2;
+    public static final int MQTT = 3;
+    public static final int AMQP_091 = 4;
+
     /** A message of SQS may consist of attributes, up to 1 MiB. */
     public static final int MAX_METADATA_BYTES = 2 * 1024 * 1024;
 }

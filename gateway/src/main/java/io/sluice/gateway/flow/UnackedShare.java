@@ -25,7 +25,8 @@ public final class UnackedShare {
         if (prefetchCount <= count) {
             return Verdict.ADMITTED;
         }
-        Verdict verdict = gate.reserveMoreUnacked(prefetchCount - count);
+        Verdict verdict =
+                count == 0 ? gate.reserveUnacked(prefetchCount) : gate.reserveMoreUnacked(prefetchCount - count);
         if (!(verdict instanceof Verdict.Refused)) {
             count = prefetchCount;
         }

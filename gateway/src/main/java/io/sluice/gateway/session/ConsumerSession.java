@@ -14,6 +14,7 @@ import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.ConsumerClosed;
 import io.sluice.protocol.frame.Ranges;
 import io.sluice.protocol.frame.ResumeConsumer;
+import io.sluice.protocol.frame.SetPrefetch;
 import io.sluice.protocol.frame.Settled;
 import io.sluice.protocol.frame.Subscribed;
 import io.sluice.queuegroups.api.ConsumerAsk;
@@ -145,10 +146,16 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         deliveries.settled(count);
     }
 
-    void setPrefetch(Prefetch wanted) {
+    void setPrefetch(SetPrefetch request, Prefetch bounded) {
         if (state == State.ACTIVE) {
-            prefetch.change(wanted);
+            prefetch.change(request, bounded);
+            followPrefetch();
         }
+    }
+
+    private void followPrefetch() {
+        prefetch.grow(deliveries.unackedCount() + settles.openTags());
+        prefetch.answer(handle, deliveries.sentTag());
     }
 
     private void on(ShardEvent event) {
@@ -160,6 +167,9 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
             subscribed(subscribed);
         } else if (event instanceof ShardEvent.ConsumerState now) {
             compare(now);
+        } else if (event instanceof ShardEvent.PrefetchApplied applied && isCurrent(applied.epoch())) {
+            prefetch.applied(applied);
+            followPrefetch();
         } else if (event instanceof ShardEvent.ConsumerClosed closed) {
             if (state != State.ACTIVE || closed.epoch() == settles.epoch()) {
                 closedByShard(closed.code(), closed.message());
@@ -203,6 +213,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
             settled(new ShardEvent.Settled(sender, now.epoch(), now.settledFrames()));
             prefetch.compare(now);
             missing.compare(now);
+            followPrefetch();
             if (awaitsAnswer()) {
                 timer.requested();
             }
@@ -225,7 +236,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
                 prefetch.current().bytes(),
                 subscribed.ordersByKey(),
                 subscribed.bounds()));
-        deliveries.open(handle);
+        deliveries.open(handle, this::followPrefetch);
         if (resumed) {
             prefetch.send();
         }

@@ -20,6 +20,7 @@ final class Deliveries {
     private final Runnable drained;
     private final Runnable pump = this::pump;
     private final ArrayDeque<Delivered> held = new ArrayDeque<>();
+    private Runnable sent = () -> {};
     private int handle;
     private long receivedTag;
     private long sentTag;
@@ -39,7 +40,9 @@ final class Deliveries {
         sentTag = tag;
     }
 
-    void open(int consumerHandle) {
+    /** @param afterEach told when the client was sent a delivery */
+    void open(int consumerHandle, Runnable afterEach) {
+        sent = afterEach;
         handle = consumerHandle;
     }
 
@@ -151,7 +154,9 @@ final class Deliveries {
                 next.settledFrames(),
                 next.deadLetter(),
                 next.messages(),
-                next.firstOffset()));
+                next.firstOffset(),
+                next.failureCount()));
+        sent.run();
     }
 
     /**

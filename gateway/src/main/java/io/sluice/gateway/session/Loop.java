@@ -30,6 +30,7 @@ import io.sluice.gateway.turn.TurnTasks;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.frame.GoAway;
 import io.sluice.queuegroups.api.HeavyTenants;
+import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.tenantmanager.api.Admission;
 import io.sluice.tenantmanager.api.ClusterKeys;
 import io.sluice.tenantmanager.api.Credential;
@@ -244,6 +245,10 @@ public final class Loop implements LoopServices {
 
     ShardLink shards() {
         return shards;
+    }
+
+    ShardRouter router() {
+        return node.router();
     }
 
     PullReceives pulls() {

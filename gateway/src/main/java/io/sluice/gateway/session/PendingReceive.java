@@ -138,7 +138,8 @@ final class PendingReceive implements PullReceive.Client {
                         part.firstDeliveredMs(),
                         run.deadLetter(),
                         messages.slice(at, size),
-                        run.offsetOf(tag)));
+                        run.offsetOf(tag),
+                        run.failureCount()));
                 at += size;
             }
         }

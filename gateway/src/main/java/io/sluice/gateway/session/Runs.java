@@ -43,6 +43,7 @@ final class Runs {
                 run.settledFrames(),
                 run.deadLetter(),
                 messages,
-                run.offsetOf(firstTag));
+                run.offsetOf(firstTag),
+                run.failureCount());
     }
 }

@@ -7,6 +7,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Names;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.frame.Ack;
+import io.sluice.protocol.frame.Browse;
 import io.sluice.protocol.frame.CancelReceive;
 import io.sluice.protocol.frame.CloseProducer;
 import io.sluice.protocol.frame.Frame;
@@ -52,6 +53,7 @@ final class Session {
     private final Handles<ProducerSession> producers = new Handles<>(this::nextHandle);
     private final Handles<ConsumerSession> consumers = new Handles<>(this::nextHandle);
     private final PullSession pulls;
+    private final BrowseSession browsing;
     private final ReplySession replies;
     private final DurabilityNotices durabilities;
     private int lastHandle;
@@ -61,6 +63,7 @@ final class Session {
         this.scope = scope;
         this.earlierOrigin = earlierOrigin;
         this.pulls = new PullSession(scope);
+        this.browsing = new BrowseSession(scope);
         this.replies = new ReplySession(scope);
         this.durabilities = new DurabilityNotices(scope);
     }
@@ -80,6 +83,7 @@ final class Session {
             case ACK -> settle(((Ack) frame).handle(), Outcome.ACK, (Ack) frame);
             case NACK -> nack((Nack) frame);
             case UNSUBSCRIBE -> unsubscribe((Unsubscribe) frame);
+            case BROWSE -> browse((Browse) frame);
             case RECEIVE -> receive((Receive) frame);
             case SETTLE_RECEIPTS -> pulls.settle((SettleReceipts) frame);
             case CANCEL_RECEIVE -> pulls.cancel(((CancelReceive) frame).requestId());
@@ -141,10 +145,7 @@ final class Session {
         if (queue == null || !scope.supports(subscribe.requestId(), subscribe)) {
             return;
         }
-        if (subscribe.prefetchCount() < 1) {
-            scope.violated("SUBSCRIBE: prefetchCount must be at least 1");
-            return;
-        }
+
         String problem = subscribe.subscription().problem();
         if (problem != null) {
             scope.refuse(subscribe.requestId(), ErrorCode.FORBIDDEN, problem);
@@ -224,11 +225,12 @@ final class Session {
 
     private void setPrefetch(SetPrefetch wanted) {
         ConsumerSession consumer = find(consumers::get, wanted.handle(), "SET_PREFETCH");
-        if (consumer == null) {
+        if (consumer == null || !scope.supports(wanted.requestId(), wanted)) {
             return;
         }
         long others = prefetchBytes() - consumer.prefetchBytes();
         consumer.setPrefetch(
+                wanted,
                 Prefetch.bounded(wanted.prefetchCount(), wanted.prefetchBytes(), others, scope.loop.settings()));
     }
 
@@ -265,6 +267,13 @@ final class Session {
         ConsumerSession consumer = find(consumers::get, unsubscribe.handle(), "UNSUBSCRIBE");
         if (consumer != null && scope.supports(0, unsubscribe)) {
             consumer.unsubscribe(unsubscribe.delete());
+        }
+    }
+
+    private void browse(Browse browse) {
+        QueueRef queue = consumable(browse.requestId(), browse.queue());
+        if (queue != null && scope.supports(browse.requestId(), browse)) {
+            browsing.browse(browse, queue);
         }
     }
 

@@ -73,9 +73,9 @@ public final class ConsumerCommands implements SettleBatcher.Target {
         return new ConsumerAsk(queue.groupId(), sender, epoch, ConsumerAsk.NO_TAG, ConsumerAsk.NO_TAG);
     }
 
-    public void setPrefetch(Prefetch prefetch) {
+    public void setPrefetch(Prefetch prefetch, int number, boolean stop) {
         prefetches(prefetch);
-        send(new SetPrefetchCommand(prefetch.count(), prefetch.bytes())
+        send(new SetPrefetchCommand(prefetch.count(), prefetch.bytes(), number, stop)
                 .from(tenantId, queue.groupId(), origin, sender));
     }
 

@@ -55,6 +55,7 @@ public final class SettleBatcher {
     private long sentFrames;
     private long appliedFrames;
     private long unappliedAcks;
+    private long openTags;
 
     public SettleBatcher(Target target, int epoch) {
         this.target = target;
@@ -73,6 +74,11 @@ public final class SettleBatcher {
     /** Number of the last frame of the client that is applied. */
     public long appliedFrames() {
         return appliedFrames;
+    }
+
+    /** Messages that the client has settled and the shard has not. */
+    public long openTags() {
+        return openTags;
     }
 
     boolean isIdle() {
@@ -107,6 +113,7 @@ public final class SettleBatcher {
 
     public void add(Outcome outcome, long delayMs, long firstTag, long lastTag) {
         gatheredTags += lastTag - firstTag + 1;
+        openTags += lastTag - firstTag + 1;
         int lastIndex = gathered.size() - 1;
         if (lastIndex >= 0) {
             Settlement before = gathered.get(lastIndex);
@@ -165,6 +172,7 @@ public final class SettleBatcher {
                 head = pending.peekFirst()) {
             appliedFrames = head.lastFrame;
             unappliedAcks -= head.acks;
+            openTags -= head.acks;
             pending.removeFirst();
             news = true;
         }

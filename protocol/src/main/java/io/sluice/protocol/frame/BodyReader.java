@@ -49,6 +49,11 @@ final class BodyReader {
         return problem == null && at == end;
     }
 
+    /** Whether so many bytes follow. */
+    boolean has(int bytes) {
+        return end - at >= bytes;
+    }
+
     void fail(String message) {
         if (problem == null) {
             problem = message;
@@ -90,6 +95,10 @@ final class BodyReader {
     /** A field at the end that older peers do not send; 0 without it. */
     long optional64(String field) {
         return end - at < Long.BYTES ? 0 : i64(field);
+    }
+
+    int optional32(String field) {
+        return has(Integer.BYTES) ? u32(field) : 0;
     }
 
     long i64(String field) {

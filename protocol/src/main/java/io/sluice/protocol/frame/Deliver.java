@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *     queue with order by key, a later NACK may have taken them back
  * @param deadLetter where they come from, in a dead-letter queue; else null
  * @param firstOffset of the first in its stream; 0 in other forms. On the wire it follows the messages, unless it is 0
+ * @param failureCount earlier deliveries that failed. Unless it is 0, it follows the offset, which is then always sent
  */
 public record Deliver(
         int handle,
@@ -25,8 +26,23 @@ public record Deliver(
         long settledFrames,
         @Nullable DeadLetter deadLetter,
         ByteBuffer messages,
-        long firstOffset)
+        long firstOffset,
+        int failureCount)
         implements Carrier {
+    /** Of messages that never failed. */
+    public Deliver(
+            int handle,
+            long firstTag,
+            int count,
+            int deliveryCount,
+            long timestampMs,
+            long settledFrames,
+            @Nullable DeadLetter deadLetter,
+            ByteBuffer messages,
+            long firstOffset) {
+        this(handle, firstTag, count, deliveryCount, timestampMs, settledFrames, deadLetter, messages, firstOffset, 0);
+    }
+
     /** Of a queue that is no stream. */
     public Deliver(
             int handle,
@@ -37,7 +53,7 @@ public record Deliver(
             long settledFrames,
             @Nullable DeadLetter deadLetter,
             ByteBuffer messages) {
-        this(handle, firstTag, count, deliveryCount, timestampMs, settledFrames, deadLetter, messages, 0);
+        this(handle, firstTag, count, deliveryCount, timestampMs, settledFrames, deadLetter, messages, 0, 0);
     }
 
     /** @deprecated Name {@code settledFrames} and {@code deadLetter} too. */
@@ -66,7 +82,16 @@ public record Deliver(
         ByteBuffer messages = in.view("messages", bytes);
         long firstOffset = in.optional64("firstOffset");
         return new Deliver(
-                handle, firstTag, count, deliveryCount, timestampMs, settledFrames, deadLetter, messages, firstOffset);
+                handle,
+                firstTag,
+                count,
+                deliveryCount,
+                timestampMs,
+                settledFrames,
+                deadLetter,
+                messages,
+                firstOffset,
+                in.optional32("failureCount"));
     }
 
     @Override

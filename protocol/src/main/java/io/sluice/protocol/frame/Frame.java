@@ -10,6 +10,8 @@ import io.netty.buffer.ByteBuf;
  */
 public sealed interface Frame
         permits Ack,
+                Browse,
+                Browsed,
                 CancelReceive,
                 Carrier,
                 Close,
@@ -26,6 +28,7 @@ public sealed interface Frame
                 Nack,
                 OpenProducer,
                 OpenReplies,
+                PrefetchSet,
                 ProducerClosed,
                 ProducerOpened,
                 PublishCredit,

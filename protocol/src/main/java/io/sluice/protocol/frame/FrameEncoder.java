@@ -16,16 +16,19 @@ public final class FrameEncoder {
         if (frame instanceof Carrier carrier) {
             out.writeBytes(carrier.messages().duplicate());
         }
-        if (frame instanceof Deliver deliver && deliver.firstOffset() != 0) {
+        if (frame instanceof Deliver deliver && (deliver.firstOffset() != 0 || deliver.failureCount() != 0)) {
             out.writeLong(deliver.firstOffset());
-            out.setInt(start, out.getInt(start) + Long.BYTES);
+            if (deliver.failureCount() != 0) {
+                out.writeInt(deliver.failureCount());
+            }
+            out.setInt(start, out.writerIndex() - start - 4);
         }
     }
 
     /**
      * Appends the frame without its messages, though the length counts them: the caller sends
      * {@link Carrier#messages()} right after, without a copy. The same as {@link #encode} for a frame that carries
-     * none. The offset of a {@link Deliver} is left out.
+     * none. Offset and failure count of a {@link Deliver} are left out.
      */
     public static void encodeHead(Frame frame, ByteBuf out) {
         int start = out.writerIndex();

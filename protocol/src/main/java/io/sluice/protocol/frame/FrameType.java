@@ -19,6 +19,7 @@ public enum FrameType {
     RECEIVE(12, Sender.CLIENT, Receive::read),
     SETTLE_RECEIPTS(13, Sender.CLIENT, SettleReceipts::read),
     CANCEL_RECEIVE(14, Sender.CLIENT, CancelReceive::read),
+    BROWSE(21, Sender.CLIENT, Browse::read),
 
     OPEN_REPLIES(24, Sender.CLIENT, OpenReplies::read),
     REPLY(25, Sender.CLIENT, SendReply::read),
@@ -40,6 +41,8 @@ public enum FrameType {
     CLOSED(77, Sender.SERVER, in -> new Closed()),
     RECEIVED(78, Sender.SERVER, Received::read),
     RECEIPTS_SETTLED(79, Sender.SERVER, ReceiptsSettled::read),
+    PREFETCH_SET(86, Sender.SERVER, PrefetchSet::read),
+    BROWSED(87, Sender.SERVER, Browsed::read),
     REPLIES_OPENED(88, Sender.SERVER, RepliesOpened::read),
     REPLIED(89, Sender.SERVER, Replied::read),
     DURABILITY(90, Sender.SERVER, GroupDurability::read);

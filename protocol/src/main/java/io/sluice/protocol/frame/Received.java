@@ -21,6 +21,7 @@ public record Received(int requestId, List<Item> items) implements Frame {
      * @param firstDeliveredMs when it was first delivered to any client
      * @param deadLetter where it comes from, in a dead-letter queue; else null
      * @param offset in its stream; 0 in other forms. On the wire the offsets follow the list, unless all are 0
+     * @param failureCount earlier deliveries that failed. Unless all are 0, they follow the offsets, which are then sent
      * @param message its encoding, as in {@link Deliver}; must not be moved: duplicate it
      */
     public record Item(
@@ -30,7 +31,20 @@ public record Received(int requestId, List<Item> items) implements Frame {
             long firstDeliveredMs,
             @Nullable DeadLetter deadLetter,
             ByteBuffer message,
-            long offset) {
+            long offset,
+            int failureCount) {
+        /** Of a message that never failed. */
+        public Item(
+                byte[] receipt,
+                int deliveryCount,
+                long publishedMs,
+                long firstDeliveredMs,
+                @Nullable DeadLetter deadLetter,
+                ByteBuffer message,
+                long offset) {
+            this(receipt, deliveryCount, publishedMs, firstDeliveredMs, deadLetter, message, offset, 0);
+        }
+
         /** Of a queue that is no stream. */
         public Item(
                 byte[] receipt,
@@ -42,13 +56,17 @@ public record Received(int requestId, List<Item> items) implements Frame {
             this(receipt, deliveryCount, publishedMs, firstDeliveredMs, deadLetter, message, 0);
         }
 
-        private Item at(long newOffset) {
-            return new Item(receipt, deliveryCount, publishedMs, firstDeliveredMs, deadLetter, message, newOffset);
+        private Item with(long newOffset, int failures) {
+            return new Item(
+                    receipt, deliveryCount, publishedMs, firstDeliveredMs, deadLetter, message, newOffset, failures);
         }
     }
 
     static Frame read(BodyReader in) {
-        int requestId = in.u32("requestId");
+        return new Received(in.u32("requestId"), readItems(in));
+    }
+
+    static List<Item> readItems(BodyReader in) {
         int count = in.count16("items", Receive.MAX_MESSAGES, MIN_ITEM_BYTES);
         List<Item> items = new ArrayList<>(count);
         for (int i = 0; i < count && in.problem() == null; i++) {
@@ -60,8 +78,9 @@ public record Received(int requestId, List<Item> items) implements Frame {
                     DeadLetterField.read(in),
                     in.message()));
         }
-        items.replaceAll(item -> item.at(in.optional64("offset")));
-        return new Received(requestId, List.copyOf(items));
+        items.replaceAll(item -> item.with(in.optional64("offset"), 0));
+        items.replaceAll(item -> item.with(item.offset(), in.optional32("failureCount")));
+        return List.copyOf(items);
     }
 
     @Override
@@ -71,15 +90,23 @@ public record Received(int requestId, List<Item> items) implements Frame {
 
     @Override
     public void writeBody(ByteBuf out) {
-        out.writeInt(requestId).writeShort(items.size());
+        writeItems(items, out.writeInt(requestId));
+    }
+
+    static void writeItems(List<Item> items, ByteBuf out) {
+        out.writeShort(items.size());
         for (Item item : items) {
             BodyWriter.bytes(out, item.receipt());
             out.writeInt(item.deliveryCount()).writeLong(item.publishedMs()).writeLong(item.firstDeliveredMs());
             DeadLetterField.write(item.deadLetter(), out);
             out.writeBytes(item.message().duplicate());
         }
-        if (items.stream().anyMatch(item -> item.offset() != 0)) {
+        boolean failed = items.stream().anyMatch(item -> item.failureCount() != 0);
+        if (failed || items.stream().anyMatch(item -> item.offset() != 0)) {
             items.forEach(item -> out.writeLong(item.offset()));
+        }
+        if (failed) {
+            items.forEach(item -> out.writeInt(item.failureCount()));
         }
     }
 }

@@ -6,7 +6,7 @@ import io.sluice.protocol.SubscriptionSpec;
 /**
  * Client: wants to consume a queue; answered by {@link Subscribed} or {@link Failure}.
  *
- * @param prefetchCount most messages unacked at once, at least 1
+ * @param prefetchCount most messages unacked at once; 0 for none until a {@link SetPrefetch}
  * @param prefetchBytes most bytes unacked at once (one message may always be out), 0 for no bound
  * @param queue {@code group/queue}
  * @param subscription of a topic

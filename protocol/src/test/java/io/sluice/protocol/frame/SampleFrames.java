@@ -50,6 +50,7 @@ final class SampleFrames {
             case SETTLE_RECEIPTS ->
                 new SettleReceipts(
                         u31(), SettleReceipts.Action.values()[random.nextInt(5)], u31(), List.of(bytes(), bytes()));
+            case BROWSE -> new Browse(u31(), u63(), u31(), text(), text());
             case CANCEL_RECEIVE -> new CancelReceive(u31());
             case OPEN_REPLIES -> new OpenReplies(u31());
             case REPLY -> new SendReply(u31(), text(), messages(1));
@@ -89,6 +90,8 @@ final class SampleFrames {
             case PRODUCER_CLOSED -> new ProducerClosed(u31(), code(), text());
             case ERROR -> new Failure(u31(), code(), text());
             case GOAWAY -> new GoAway(code(), text(), List.of(text(), text()));
+            case PREFETCH_SET -> new PrefetchSet(u31(), u31(), u63());
+            case BROWSED -> new Browsed(u31(), u63(), List.of(item(), item()));
             case REPLIES_OPENED -> new RepliesOpened(u31(), text());
             case REPLIED -> new Replied(u63(), messages(1));
             case DURABILITY -> new GroupDurability(text(), Durability.ofWire(random.nextInt(4)));

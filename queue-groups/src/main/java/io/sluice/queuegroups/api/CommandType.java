@@ -33,7 +33,7 @@ public enum CommandType {
     SUBSCRIBE(19, 1, 3),
     UNSUBSCRIBE(20, 1, 3),
     SETTLE(21),
-    SET_PREFETCH(22),
+    SET_PREFETCH(22, 1, 3),
     DETACH_CONSUMER(23),
     ATTACH_CONSUMER(24),
     GATEWAY_LOST(25),
@@ -106,7 +106,7 @@ public enum CommandType {
     public boolean knows(int layout, int flags) {
         int known = switch (this) {
             case PUBLISH -> layout >= 3 ? ShardCommand.MANDATORY | 0b111 : 0b11;
-            case SUBSCRIBE, UNSUBSCRIBE, RELOCATE -> layout >= 3 ? 0b1 : 0;
+            case SUBSCRIBE, UNSUBSCRIBE, SET_PREFETCH, RELOCATE -> layout >= 3 ? 0b1 : 0;
             case RECEIVE -> layout >= 3 ? 0b11 : layout >= 2 ? 0b1 : 0;
             case CLOSE_PRODUCER, PICK_MESSAGES, SETTLE -> 0b1;
             default -> 0;

@@ -49,7 +49,8 @@ public sealed interface Effect
             long settledFrames,
             long bytes,
             @Nullable DeadLetter deadLetter,
-            long firstOffset)
+            long firstOffset,
+            int failureCount)
             implements Effect {
         /** Of a queue that is no stream. */
         public Deliver(
@@ -80,6 +81,7 @@ public sealed interface Effect
                     settledFrames,
                     bytes,
                     deadLetter,
+                    0,
                     0);
         }
     }

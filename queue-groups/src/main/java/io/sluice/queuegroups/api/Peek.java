@@ -6,8 +6,14 @@ package io.sluice.queuegroups.api;
  * @param after the {@link InspectedMessage#place} that was seen last, 0 to begin
  * @param most how many messages
  * @param content whether keys, headers and bodies are read as well
+ * @param whole whether long bodies stay uncut; from format version 3 on
  */
-public record Peek(long tenantId, long groupId, long queueId, Part part, long after, int most, boolean content) {
+public record Peek(
+        long tenantId, long groupId, long queueId, Part part, long after, int most, boolean content, boolean whole) {
+    public Peek(long tenantId, long groupId, long queueId, Part part, long after, int most, boolean content) {
+        this(tenantId, groupId, queueId, part, after, most, content, false);
+    }
+
     /** Part of a queue that is shown. */
     public enum Part {
         /** What a consumer could get, now or after a pause since it failed. */

@@ -73,7 +73,8 @@ public sealed interface ShardEvent extends Effect {
             long settledFrames,
             @Nullable DeadLetter deadLetter,
             ByteBuffer messages,
-            long firstOffset)
+            long firstOffset,
+            int failureCount)
             implements ShardEvent {
         /** Of a queue that is no stream. */
         public Delivered(
@@ -100,6 +101,7 @@ public sealed interface ShardEvent extends Effect {
                     settledFrames,
                     deadLetter,
                     messages,
+                    0,
                     0);
         }
 
@@ -108,6 +110,9 @@ public sealed interface ShardEvent extends Effect {
             return firstOffset == 0 ? 0 : firstOffset + tag - firstTag;
         }
     }
+
+    /** Follows the {@link ConsumerState} that answers a SET_PREFETCH with this number, and has its last tag. */
+    record PrefetchApplied(long sender, int epoch, int number, long lastTag) implements ShardEvent {}
 
     /** This consumer's settlements up to {@code settledFrames} are applied. */
     record Settled(long sender, int epoch, long settledFrames) implements ShardEvent {}

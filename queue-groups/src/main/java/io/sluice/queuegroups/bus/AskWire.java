@@ -46,7 +46,8 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
             Peek peek = look.peek();
             target.appendByte(LOOK).appendLong(peek.tenantId()).appendLong(peek.groupId());
             target.appendLong(peek.queueId()).appendLong(peek.after()).appendInt(peek.most());
-            target.appendByte((byte) peek.part().ordinal()).appendByte((byte) (peek.content() ? 1 : 0));
+            target.appendByte((byte) peek.part().ordinal())
+                    .appendByte((byte) (peek.whole() ? 2 : peek.content() ? 1 : 0));
         }
     }
 
@@ -100,7 +101,8 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
                 Peek.Part.values()[source.getByte(position + 36)],
                 source.getLong(position + 24),
                 source.getInt(position + 32),
-                source.getByte(position + 37) == 1);
+                source.getByte(position + 37) != 0,
+                source.getByte(position + 37) == 2);
     }
 
     private static MoveOrder order(Buffer source, int position) {

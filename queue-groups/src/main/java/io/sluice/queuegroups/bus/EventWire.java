@@ -100,6 +100,8 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
         } else if (event instanceof ConsumerState e) {
             start(out, 10, e).appendInt(e.epoch()).appendLong(e.lastTag()).appendLong(e.settledFrames());
             out.appendInt(e.prefetchCount()).appendLong(e.prefetchBytes()).appendByte((byte) (e.attached() ? 1 : 0));
+        } else if (event instanceof ShardEvent.PrefetchApplied e) {
+            start(out, 25, e).appendInt(e.epoch()).appendInt(e.number()).appendLong(e.lastTag());
         } else if (event instanceof ProducerLeft e) {
             start(out, 11, e);
         } else if (event instanceof ProducerOwned e) {
@@ -137,7 +139,8 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
                         in.u64(),
                         deadLetter(in),
                         ByteBuffer.wrap(in.bytes(in.i32())),
-                        in.at + Long.BYTES <= end ? in.u64() : 0);
+                        in.at + Long.BYTES <= end ? in.u64() : 0,
+                        in.at + Integer.BYTES <= end ? in.i32() : 0);
             case 3 -> new Settled(sender, in.i32(), in.u64());
             case 4 -> new Rejected(sender, in.u64(), in.u64(), ErrorCode.ofWire(in.u8()), in.text());
             case 5 -> new ProducerOpened(sender, in.i32(), in.u64());
@@ -150,6 +153,7 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
             case 12 -> new ProducerOwned(sender, in.text());
             case 13 -> received(sender, in);
             case 14 -> settled(sender, in);
+            case 25 -> new ShardEvent.PrefetchApplied(sender, in.i32(), in.i32(), in.u64());
             default -> null;
         };
     }
@@ -195,8 +199,11 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
         byte[] bytes = new byte[e.messages().remaining()];
         e.messages().duplicate().get(bytes);
         out.appendInt(bytes.length).appendBytes(bytes);
-        if (e.firstOffset() != 0) {
+        if (e.firstOffset() != 0 || e.failureCount() != 0) {
             out.appendLong(e.firstOffset());
+        }
+        if (e.failureCount() != 0) {
+            out.appendInt(e.failureCount());
         }
     }
 

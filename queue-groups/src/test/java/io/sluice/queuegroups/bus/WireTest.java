@@ -182,7 +182,7 @@ class WireTest {
                 List.of(new SubscriptionStats("name", "#", true, false, 4, 5, 6, 7, 8, 9, 10, "", 0)));
         assertThat(roundTrip(new SubscriptionsWire(), found)).isEqualTo(found);
         ShardEvent delivered =
-                new ShardEvent.Delivered(1, 2, 3, 4, 5, 6, 7, 8, 9, null, ByteBuffer.wrap(new byte[] {8, 9}), 10);
+                new ShardEvent.Delivered(1, 2, 3, 4, 5, 6, 7, 8, 9, null, ByteBuffer.wrap(new byte[] {8, 9}), 10, 0);
         EventBatch sent = new EventBatch(ORIGIN, 3, 4, 3, Sharing.UNKNOWN, List.of(delivered));
         assertThat(roundTrip(new EventWire(), sent)).isEqualTo(sent);
     }

@@ -120,9 +120,19 @@ final class SubscriberCommands {
         Subscriber subscriber = find(command);
         if (subscriber != null) {
             subscriber.prefetch(changed.prefetchCount(), changed.prefetchBytes());
+            if (changed.stop()) {
+                consumers.subscription(subscriber).stop(subscriber);
+            }
             consumers.subscription(subscriber).changed(subscriber);
             consumers.touch(subscriber);
-            context.emit(subscriber.client(), subscriber.state());
+            ShardEvent.ConsumerState state = subscriber.state();
+            context.emit(subscriber.client(), state);
+            if (changed.number() != 0) {
+                context.emit(
+                        subscriber.client(),
+                        new ShardEvent.PrefetchApplied(
+                                state.sender(), state.epoch(), changed.number(), state.lastTag()));
+            }
         }
     }
 

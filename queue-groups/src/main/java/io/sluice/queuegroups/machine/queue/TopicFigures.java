@@ -70,7 +70,7 @@ final class TopicFigures {
                 - subscription.redeliveries().timedMessages();
         delayed += subscription.redeliveries().timedMessages();
         unacked += subscription.unacked();
-        consumers += subscription.subscribers().size();
+        consumers += subscription.consumerCount();
         oldestMs = Math.min(oldestMs, subscription.oldestMs());
         failing += subscription.redeliveries().failingMessages();
         blockedKeys += subscription.redeliveries().blockedKeys();

@@ -340,7 +340,7 @@ final class TopicSubscription implements RedriveTarget {
                 match().filter(),
                 durable,
                 paused,
-                consumers == null ? 0 : consumers.subscribers().size(),
+                consumers == null ? 0 : consumers.consumerCount(),
                 unread().messages()
                         + (consumers == null ? 0 : consumers.redeliveries().messages()),
                 unread().bytes()

@@ -461,7 +461,7 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
                 holdings.messages() - delayed - unacked,
                 delayed,
                 unacked,
-                subscription.subscribers().size(),
+                subscription.consumerCount(),
                 holdings.bytes(),
                 oldestMs() == Run.NEVER ? 0 : context.nowMs() - oldestMs(),
                 subscription.redeliveries().failingMessages(),

@@ -78,7 +78,8 @@ final class CheckedOutMessages {
                         subscriber.settledFrames(),
                         run.bytes(),
                         deadLetters.describe(run),
-                        holdings.definition().isStream() ? run.position() : 0));
+                        holdings.definition().isStream() ? run.position() : 0,
+                        Math.min(lease.attempts().failures(), lease.attempts().deliveries() - 1)));
     }
 
     /** Sends again what lies above the tag, under the same tags. */

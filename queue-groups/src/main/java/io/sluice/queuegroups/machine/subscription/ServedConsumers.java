@@ -15,12 +15,14 @@ import org.jspecify.annotations.Nullable;
  * Which consumers of a subscription get messages: all, or one while the others stand by.
  *
  * <p><em>Invariants:</em> where one is served, there is exactly one that does not stand by, if there are any.
+ * Stopped consumers stand by in every mode, and do not count.
  */
 final class ServedConsumers {
     private final GroupContext context;
     private final Holdings holdings;
     private final Collection<Subscriber> all;
     private final Consumer<Subscriber> lineUp;
+    private int stoppedCount;
 
     /** @param all consumers, in the order in which they came @param lineUp gives one its turn that may have credit */
     ServedConsumers(GroupContext context, Holdings holdings, Collection<Subscriber> all, Consumer<Subscriber> lineUp) {
@@ -36,7 +38,7 @@ final class ServedConsumers {
 
     /** Whether there may be one more. @param refuse told why not */
     boolean admitsAnother(BiConsumer<ErrorCode, String> refuse) {
-        if (mode() == ConsumerMode.EXCLUSIVE && !all.isEmpty()) {
+        if (mode() == ConsumerMode.EXCLUSIVE && count() > 0) {
             refuse.accept(
                     ErrorCode.ALREADY_EXISTS, "there is a consumer, and the queue has consumerMode \"exclusive\"");
         } else if (hasExclusive()) {
@@ -50,20 +52,47 @@ final class ServedConsumers {
     }
 
     boolean hasExclusive() {
-        return all.size() == 1 && all.iterator().next().exclusive;
+        return count() == 1 && running().anyMatch(only -> only.exclusive);
+    }
+
+    int count() {
+        return all.size() - stoppedCount;
+    }
+
+    private Stream<Subscriber> running() {
+        return all.stream().filter(subscriber -> !subscriber.stopped);
+    }
+
+    /** After the consumers were restored or cleared. */
+    void recount() {
+        stoppedCount = all.size() - (int) running().count();
+    }
+
+    void stop(Subscriber subscriber) {
+        if (!subscriber.stopped) {
+            subscriber.stopped = true;
+            stoppedCount++;
+            replace(subscriber);
+            subscriber.standsBy = true;
+        }
     }
 
     /** Before a consumer is added. */
     void join(Subscriber subscriber) {
-        subscriber.standsBy = mode() != ConsumerMode.SHARED && !all.isEmpty();
+        subscriber.standsBy = mode() != ConsumerMode.SHARED && count() > 0;
     }
 
     /** After a consumer was removed. */
     void leave(Subscriber gone) {
+        stoppedCount -= gone.stopped ? 1 : 0;
+        replace(gone);
+    }
+
+    private void replace(Subscriber gone) {
         if (mode() != ConsumerMode.SHARED && !gone.standsBy) {
             // One whose connection was lost may never come back.
-            Subscriber next = first(all.stream().filter(Subscriber::attached));
-            serve(next == null ? first(all.stream()) : next);
+            Subscriber next = first(running().filter(Subscriber::attached));
+            serve(next == null ? first(running()) : next);
         }
     }
 
@@ -81,7 +110,7 @@ final class ServedConsumers {
     /** The mode may be another one. What a consumer has stays with it until it is settled. */
     void redefined() {
         if (mode() == ConsumerMode.SHARED) {
-            all.forEach(this::serve);
+            running().forEach(this::serve);
             return;
         }
         Subscriber served = first(all.stream().filter(subscriber -> !subscriber.standsBy));
@@ -91,7 +120,7 @@ final class ServedConsumers {
     void verify() {
         long served = all.stream().filter(subscriber -> !subscriber.standsBy).count();
         Check.same(
-                mode() == ConsumerMode.SHARED ? all.size() : Math.min(1, all.size()),
+                mode() == ConsumerMode.SHARED ? count() : Math.min(1, count()),
                 served,
                 "consumers that do not stand by");
     }

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Subscriber {
     private static final long ATTACHED = Long.MAX_VALUE;
+    private static final int EXCLUSIVE = 1;
+    private static final int STOPPED = 2;
 
     private final long queueId;
     private final long subscriptionId;
@@ -40,6 +42,9 @@ public final class Subscriber {
 
     /** Whether its subscription admits nobody else. */
     boolean exclusive;
+
+    /** Whether it only settles what it has. It then stands by for good. */
+    boolean stopped;
     /** Whether it gets nothing more until it has settled what it has. */
     boolean keptFree;
 
@@ -326,7 +331,7 @@ public final class Subscriber {
         out.varint(settledFrames);
         out.bool(standsBy);
         if (out.version() >= 3) {
-            out.bool(exclusive);
+            out.u8((exclusive ? EXCLUSIVE : 0) | (stopped ? STOPPED : 0));
         }
         leases.write(out);
     }
@@ -339,7 +344,9 @@ public final class Subscriber {
         subscriber.nextTag = in.varint();
         subscriber.settledFrames = in.varint();
         subscriber.standsBy = in.bool();
-        subscriber.exclusive = in.version() >= 3 && in.bool();
+        int flags = in.version() >= 3 ? in.u8() : 0;
+        subscriber.exclusive = (flags & EXCLUSIVE) != 0;
+        subscriber.stopped = (flags & STOPPED) != 0;
         Leases.read(in, subscriber::hold);
         return subscriber;
     }

@@ -150,13 +150,23 @@ public final class Subscription {
 
     /** Whether it may have one more consumer. @param refuse told why not */
     public boolean admitsAnother(SubscriptionSpec spec, BiConsumer<ErrorCode, String> refuse) {
-        if (spec.exclusive() && userCount() > 0) {
+        if (spec.exclusive() && userCount() > subscribers.size() - consumerCount()) {
             refuse.accept(
                     ErrorCode.ALREADY_EXISTS,
                     "others use the subscription, so this consumer cannot be exclusive: close them first");
             return false;
         }
         return served.admitsAnother(refuse);
+    }
+
+    /** Its consumers without the stopped ones. */
+    public int consumerCount() {
+        return served.count();
+    }
+
+    /** The consumer keeps what it has, and gets nothing more. */
+    public void stop(Subscriber subscriber) {
+        served.stop(subscriber);
     }
 
     /** Its consumers, and one more while pull receives wait or have messages. */
@@ -355,6 +365,7 @@ public final class Subscription {
             dispatcher.leave(subscriber);
         }
         subscribers.clear();
+        served.recount();
         screening().screenBy(KeyFilter.ALL, Selector.ALL);
         purge();
         dispatcher.loose().settle();
@@ -460,6 +471,7 @@ public final class Subscription {
             checkedOut.restore(holder);
             openPulls(holder).read(in);
         }
+        served.recount();
         timeouts.read(in, subscribers);
         dispatcher.read(in, subscribers);
         redeliveries.read(in, holdings::restore);

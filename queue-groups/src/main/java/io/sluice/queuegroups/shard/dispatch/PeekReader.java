@@ -85,7 +85,8 @@ public final class PeekReader {
                 EntryMessages entry = entry(index);
                 while (next < stored.size() && stored.get(next).index() == index && bytes < MOST_BYTES) {
                     StoredMessage message = stored.get(next++);
-                    ByteBuffer content = content(entry.slice(message.ordinal(), 1));
+                    ByteBuffer slice = entry.slice(message.ordinal(), 1);
+                    ByteBuffer content = peek.whole() ? copy(slice, slice.remaining()) : content(slice);
                     bytes += content.remaining();
                     add(message, content);
                 }
@@ -122,6 +123,10 @@ public final class PeekReader {
     /** A copy, so that the answer does not keep the entry in memory. */
     static ByteBuffer content(ByteBuffer message) {
         int end = Math.min(message.remaining(), MessageFormat.bodyPosition(message, 0) + MOST_BODY_BYTES);
+        return copy(message, end);
+    }
+
+    private static ByteBuffer copy(ByteBuffer message, int end) {
         return ByteBuffer.allocate(end).put(message.slice(0, end)).flip();
     }
 }

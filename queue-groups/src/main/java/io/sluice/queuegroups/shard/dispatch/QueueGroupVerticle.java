@@ -166,7 +166,8 @@ public final class QueueGroupVerticle extends VerticleBase {
                         deliver.settledFrames(),
                         deliver.deadLetter(),
                         messages,
-                        deliver.firstOffset()));
+                        deliver.firstOffset(),
+                        deliver.failureCount()));
     }
 
     /** Bodies cannot be had: the consumer is closed here and in the log. */

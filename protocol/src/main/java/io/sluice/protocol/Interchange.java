@@ -1,0 +1,101 @@
+package io.sluice.protocol;
+
+import io.netty.buffer.ByteBufUtil;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.UUID;
+import net.jpountz.lz4.LZ4Exception;
+import net.jpountz.lz4.LZ4Factory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parts of a message that travel between protocols: its body, its TTL, and its simple values as text headers.
+ *
+ * <p>The sender's gateway extracts them, and keeps everything else in an {@link OriginSection}. The gateway of another
+ * protocol builds its message from these parts alone. Stateless.
+ */
+public final class Interchange {
+    public static final String CORRELATION_ID = "correlation-id";
+    public static final String REPLY_TO = "reply-to";
+    public static final String CONTENT_TYPE = "content-type";
+    public static final String CONTENT_ENCODING = "content-encoding";
+    public static final String MESSAGE_ID = "message-id";
+
+    /** Longer names and values stay in the origin section only: some clients put stack traces into headers. */
+    public static final int MAX_VALUE_BYTES = 1024;
+
+    /** Larger bodies stay compressed, since a small message could otherwise fill the memory. */
+    public static final int MAX_UNCOMPRESSED_BYTES = 16 << 20;
+
+    private static final LZ4Factory LZ4 = LZ4Factory.fastestJavaInstance();
+
+    private Interchange() {}
+
+    /**
+     * Adds a header if the value is text, a number, a boolean, a UUID or bytes in UTF-8, and is short enough. Ignores
+     * any other value. {@link MessageWriter#problem} checks the bounds on all headers together.
+     */
+    public static void extract(Map<String, String> headers, String name, @Nullable Object value) {
+        String text = null;
+        if (value instanceof byte[] bytes) {
+            text = bytes.length > MAX_VALUE_BYTES ? null : utf8(bytes);
+        } else if (value instanceof CharSequence
+                || value instanceof Number
+                || value instanceof Boolean
+                || value instanceof Character
+                || value instanceof UUID) {
+            text = value.toString();
+        }
+        if (text != null && !name.isEmpty() && isShort(name) && isShort(text)) {
+            headers.put(name, text);
+        }
+    }
+
+    private static boolean isShort(String text) {
+        return text.length() <= MAX_VALUE_BYTES / 3 || ByteBufUtil.utf8Bytes(text) <= MAX_VALUE_BYTES;
+    }
+
+    /** The bytes as text, or null if they are not UTF-8. */
+    public static @Nullable String utf8(byte[] bytes) {
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        return Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes) ? text : null;
+    }
+
+    /**
+     * The body for a client that knows no LZ4: a view of the buffer, or a decompressed copy. A compressed body that is
+     * damaged or exceeds {@link #MAX_UNCOMPRESSED_BYTES} is returned as it is stored.
+     */
+    public static ByteBuffer body(ByteBuffer buffer, int position) {
+        if ((MessageFormat.flags(buffer, position) & MessageFormat.COMPRESSED_LZ4) != 0) {
+            byte[] plain = decompress(buffer, position, MAX_UNCOMPRESSED_BYTES);
+            if (plain != null) {
+                return ByteBuffer.wrap(plain);
+            }
+        }
+        int from = MessageFormat.bodyPosition(buffer, position);
+        return buffer.slice(from, position + MessageFormat.sizeBytes(buffer, position) - from);
+    }
+
+    /** The plain body of a compressed message; null if it is damaged or longer than {@code mostBytes}. */
+    public static byte @Nullable [] decompress(ByteBuffer buffer, int position, int mostBytes) {
+        int bytes = MessageFormat.uncompressedBytes(buffer, position);
+        if (bytes > mostBytes) {
+            return null;
+        }
+        try {
+            byte[] plain = new byte[bytes];
+            int written = LZ4.safeDecompressor().decompress(MessageReader.body(buffer, position), plain);
+            return written == bytes ? plain : null;
+        } catch (LZ4Exception e) {
+            return null;
+        }
+    }
+
+    /** What is left of the message's own TTL: at least 1, or 0 if it has none. Times are in ms since 1970. */
+    public static long remainingTtlMs(ByteBuffer buffer, int position, long publishedMs, long nowMs) {
+        long ttlMs = MessageFormat.ttlMs(buffer, position);
+        return ttlMs == 0 ? 0 : Math.max(1, ttlMs - Math.max(0, nowMs - publishedMs));
+    }
+}
