@@ -18,6 +18,7 @@ import io.sluice.protocol.frame.SetPrefetch;
 import io.sluice.protocol.frame.Settled;
 import io.sluice.protocol.frame.Subscribed;
 import io.sluice.queuegroups.api.ConsumerAsk;
+import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
@@ -259,9 +260,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
 
     private void failed(ShardEvent.Failed failed) {
         boolean unavailable = failed.code() == ErrorCode.UNAVAILABLE;
-        if (state == State.OPENING && resumed && unavailable) {
-            // The shard may be electing a leader, if it was the client's old node. Waiting for it keeps the client's
-            // unacked messages.
+        if (state == State.OPENING && unavailable && waitsForShard(failed)) {
             retry();
         } else if (state == State.OPENING) {
             scope.refuse(requestId, failed.code(), failed.message());
@@ -279,6 +278,11 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         } else {
             closedByShard(failed.code(), failed.message());
         }
+    }
+
+    /** The shard may be electing a leader. A resumed consumer waits longer, since that keeps its unacked messages. */
+    private boolean waitsForShard(ShardEvent.Failed failed) {
+        return resumed || (!backoff.outlastedElection() && !failed.message().equals(ShardCommand.TOO_NEW));
     }
 
     private void retry() {

@@ -7,6 +7,9 @@ public final class Backoff {
     private static final int FIRST_MS = 25;
     private static final int LONGEST_MS = 1_000;
 
+    /** Their pauses add up to 4.6 s. */
+    private static final int ATTEMPTS_OF_AN_ELECTION = 9;
+
     private int attempts;
     private boolean planned;
 
@@ -31,6 +34,11 @@ public final class Backoff {
     /** Attempts since the last success. */
     int attempts() {
         return attempts;
+    }
+
+    /** Whether the attempts since the last success took longer than a shard needs to find a new leader. */
+    public boolean outlastedElection() {
+        return attempts >= ATTEMPTS_OF_AN_ELECTION;
     }
 
     public void succeeded() {

@@ -10,6 +10,7 @@ import io.sluice.protocol.frame.CloseProducer;
 import io.sluice.protocol.frame.Confirm;
 import io.sluice.protocol.frame.ConsumerClosed;
 import io.sluice.protocol.frame.Deliver;
+import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.ProducerClosed;
 import io.sluice.protocol.frame.ProducerOpened;
@@ -154,6 +155,25 @@ final class LostMessagesTest extends ClientOfLossyShard {
         pass(2_000);
         assertThat(client.link.all(Subscribed.class)).hasSize(2);
         assertThat(harness.shards.consumers()).isEqualTo(2);
+    }
+
+    @Test
+    void subscribingWaitsForAnElection() {
+        harness.shards.lose(CommandType.SUBSCRIBE, 1_000);
+        client.send(new Subscribe(1, 5, 0, "orders/created"));
+        pass(3_000);
+        harness.shards.lose(CommandType.SUBSCRIBE, 0);
+        pass(2_000);
+        assertThat(client.link.all(Subscribed.class)).hasSize(1);
+        assertThat(client.link.all(Failure.class)).isEmpty();
+    }
+
+    @Test
+    void subscribingIsRefusedWithTheReasonOfAShardThatStaysAway() {
+        harness.shards.lose(CommandType.SUBSCRIBE, 1_000);
+        client.send(new Subscribe(1, 5, 0, "orders/created"));
+        pass(10_000);
+        assertThat(client.link.all(Failure.class)).extracting(Failure::message).containsExactly("no leader");
     }
 
     @Test

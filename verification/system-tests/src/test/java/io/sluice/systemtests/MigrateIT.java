@@ -88,6 +88,11 @@ class MigrateIT {
 
         try (LocalCluster today = TestCluster.start(3, fresh)) {
             today.kill(2);
+            for (String group : List.of("orders", "files")) {
+                Eventually.holds(
+                        () -> new TestCluster(today).leaderOf(0, "acme", group) != 2,
+                        () -> group + " has no new leader");
+            }
             compare(today.node(0), 3);
         }
     }
