@@ -110,6 +110,10 @@ public final class QueueOption<T> {
     public static final QueueOption<TextMap> SELECTORS =
             new QueueOption<>(V3, 26, "selectors", TextMap.class, TextMap.EMPTY, TextMap::parse);
 
+    /** The name that clients of another protocol use, if it is not valid here; see {@link MappedNames}. */
+    public static final QueueOption<String> ALIAS =
+            new QueueOption<>(V3, 27, "alias", String.class, "", Function.identity());
+
     /** Every option, by ascending tag. */
     public static final List<QueueOption<?>> ALL = List.of(
             MAX_MESSAGES,
@@ -136,7 +140,8 @@ public final class QueueOption<T> {
             MAX_AGE_MS,
             DEFAULT_SUBSCRIPTION,
             ORDER_BY,
-            SELECTORS);
+            SELECTORS,
+            ALIAS);
 
     private final int since;
     private final int tag;

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param expireAfterMs how long a durable one stays while nobody uses it; 0 leaves that as it is, at first for ever
  * @param exclusive whether this consumer must be the only one for as long as it stays
  * @param seek whether a subscription of a stream moves to {@code start} also if it exists
+ * @param presence not 0 if it is {@link #owned}; in a command, the sender of the connection's presence
  */
 public record SubscriptionSpec(
         String name,
@@ -24,7 +25,8 @@ public record SubscriptionSpec(
         StartPosition start,
         long expireAfterMs,
         boolean exclusive,
-        boolean seek) {
+        boolean seek,
+        long presence) {
     public static final SubscriptionSpec NONE = new SubscriptionSpec("", "", false);
 
     /** The {@link FormatVersion} that brought {@link #options}. */
@@ -37,36 +39,61 @@ public record SubscriptionSpec(
         this(name, filter, durable, "", StartPosition.DEFAULT, 0, false, false);
     }
 
+    /** One that no presence owns. */
+    public SubscriptionSpec(
+            String name,
+            String filter,
+            boolean durable,
+            String where,
+            StartPosition start,
+            long expireAfterMs,
+            boolean exclusive,
+            boolean seek) {
+        this(name, filter, durable, where, start, expireAfterMs, exclusive, seek, 0);
+    }
+
+    /**
+     * If SUBSCRIBE makes this durable subscription of a defined queue, it ends with the presence that the connection has
+     * in the group. Without a presence the request is refused. A presence owns at most 1,024 subscriptions.
+     */
+    public SubscriptionSpec owned() {
+        return withPresence(1);
+    }
+
+    public SubscriptionSpec withPresence(long value) {
+        return new SubscriptionSpec(name, filter, durable, where, start, expireAfterMs, exclusive, seek, value);
+    }
+
     public SubscriptionSpec withName(String value) {
-        return new SubscriptionSpec(value, filter, durable, where, start, expireAfterMs, exclusive, seek);
+        return new SubscriptionSpec(value, filter, durable, where, start, expireAfterMs, exclusive, seek, presence);
     }
 
     public SubscriptionSpec withFilter(String value) {
-        return new SubscriptionSpec(name, value, durable, where, start, expireAfterMs, exclusive, seek);
+        return new SubscriptionSpec(name, value, durable, where, start, expireAfterMs, exclusive, seek, presence);
     }
 
     public SubscriptionSpec withDurable(boolean value) {
-        return new SubscriptionSpec(name, filter, value, where, start, expireAfterMs, exclusive, seek);
+        return new SubscriptionSpec(name, filter, value, where, start, expireAfterMs, exclusive, seek, presence);
     }
 
     public SubscriptionSpec withWhere(String value) {
-        return new SubscriptionSpec(name, filter, durable, value, start, expireAfterMs, exclusive, seek);
+        return new SubscriptionSpec(name, filter, durable, value, start, expireAfterMs, exclusive, seek, presence);
     }
 
     public SubscriptionSpec withStart(StartPosition value) {
-        return new SubscriptionSpec(name, filter, durable, where, value, expireAfterMs, exclusive, seek);
+        return new SubscriptionSpec(name, filter, durable, where, value, expireAfterMs, exclusive, seek, presence);
     }
 
     public SubscriptionSpec withExpireAfterMs(long value) {
-        return new SubscriptionSpec(name, filter, durable, where, start, value, exclusive, seek);
+        return new SubscriptionSpec(name, filter, durable, where, start, value, exclusive, seek, presence);
     }
 
     public SubscriptionSpec withExclusive(boolean value) {
-        return new SubscriptionSpec(name, filter, durable, where, start, expireAfterMs, value, seek);
+        return new SubscriptionSpec(name, filter, durable, where, start, expireAfterMs, value, seek, presence);
     }
 
     public SubscriptionSpec withSeek(boolean value) {
-        return new SubscriptionSpec(name, filter, durable, where, start, expireAfterMs, exclusive, value);
+        return new SubscriptionSpec(name, filter, durable, where, start, expireAfterMs, exclusive, value, presence);
     }
 
     public boolean hasOptions() {
@@ -74,7 +101,8 @@ public record SubscriptionSpec(
                 || start.kind() != StartPosition.Kind.DEFAULT
                 || expireAfterMs != 0
                 || exclusive
-                || seek;
+                || seek
+                || presence != 0;
     }
 
     /** Whether it says more than a name. A pull receive then makes the subscription if that does not exist. */
@@ -90,6 +118,7 @@ public record SubscriptionSpec(
         set.put("expireAfterMs", expireAfterMs == 0 ? "" : Long.toString(expireAfterMs));
         set.put("exclusive", exclusive ? "true" : "");
         set.put("seek", seek ? "true" : "");
+        set.put("presence", presence == 0 ? "" : Long.toString(presence));
         set.values().removeIf(String::isEmpty);
         return new TextMap(set).toString();
     }
@@ -103,6 +132,7 @@ public record SubscriptionSpec(
                 case "where" -> spec.withWhere(value);
                 case "start" -> spec.withStart(StartPosition.parse(value));
                 case "expireAfterMs" -> spec.withExpireAfterMs(Long.parseLong(value));
+                case "presence" -> spec.withPresence(Long.parseLong(value));
                 case "seek" -> spec.withSeek(QueueOption.parseFlag(value));
                 case "exclusive" -> spec.withExclusive(QueueOption.parseFlag(value));
                 default -> throw new IllegalArgumentException("unknown subscription option " + option.getKey());

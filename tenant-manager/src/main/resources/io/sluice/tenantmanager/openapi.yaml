@@ -1903,8 +1903,14 @@ components:
           $ref: "#/components/schemas/MaxAgeMs"
         defaultSubscription:
           $ref: "#/components/schemas/DefaultSubscription"
+        alias:
+          $ref: "#/components/schemas/Alias"
         orderBy:
           $ref: "#/components/schemas/OrderBy"
+    Alias:
+      description: The name that clients of another protocol use. The name of the queue must be derived from it.
+      type: string
+      maxLength: 255
     AckTimeoutMs:
       description: >-
         Time that a consumer has for the oldest of its messages; then that one returns as failed. 0 for no limit.
@@ -2071,6 +2077,8 @@ components:
           $ref: "#/components/schemas/MaxAgeMs"
         defaultSubscription:
           $ref: "#/components/schemas/DefaultSubscription"
+        alias:
+          $ref: "#/components/schemas/Alias"
         orderBy:
           $ref: "#/components/schemas/OrderBy"
     KeyRotation:
@@ -2577,6 +2585,8 @@ components:
         maxAgeMs:
           type: integer
         defaultSubscription:
+          type: string
+        alias:
           type: string
         orderBy:
           type: string

@@ -20,8 +20,12 @@ public final class Features {
     /** The server takes {@link Publish#TRANSACTION}. */
     public static final long TRANSACTIONS = 256;
 
+    /** The server takes {@link Claim}, {@link ChangePresence} and {@link Declare}. */
+    public static final long PRESENCES = 4096;
+
     /** The bits that each format version brought, from version 1 on. */
-    private static final long[] BROUGHT = {SETTLED | LZ4, 0, REPLIES | DURABILITY | SUBSCRIPTION_OPTIONS | TRANSACTIONS
+    private static final long[] BROUGHT = {
+        SETTLED | LZ4, 0, REPLIES | DURABILITY | SUBSCRIPTION_OPTIONS | TRANSACTIONS | PRESENCES
     };
 
     private Features() {}

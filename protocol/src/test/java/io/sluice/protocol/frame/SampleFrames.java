@@ -4,14 +4,18 @@ import io.sluice.protocol.DeadLetter;
 import io.sluice.protocol.DeadLetterReason;
 import io.sluice.protocol.Durability;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.QueueBounds;
+import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 
 /** Random frames of every type. */
@@ -54,8 +58,36 @@ final class SampleFrames {
             case CANCEL_RECEIVE -> new CancelReceive(u31());
             case OPEN_REPLIES -> new OpenReplies(u31());
             case REPLY -> new SendReply(u31(), text(), messages(1));
+            case CLAIM, CLAIMED, CHANGE_PRESENCE, PRESENCE_CHANGED, PRESENCE_LOST, DECLARE, DECLARED ->
+                ofPresence(type);
             case HEARTBEAT -> new Heartbeat();
             default -> ofServer(type);
+        };
+    }
+
+    private Frame ofPresence(FrameType type) {
+        LocalQueueSpec spec = new LocalQueueSpec(
+                random.nextBoolean(),
+                random.nextBoolean(),
+                u63(),
+                QueueOptions.DEFAULT.with(QueueOption.ALIAS, text()),
+                text());
+        return switch (type) {
+            case CLAIM ->
+                new Claim(
+                        u31(),
+                        text(),
+                        text(),
+                        Claim.Mode.values()[random.nextInt(3)],
+                        u63(),
+                        spec.exclusive() ? null : new Claim.Will(text(), u63(), messages(1)));
+            case CLAIMED -> new Claimed(u31(), u63(), random.nextBoolean(), Map.of(text(), text()));
+            case CHANGE_PRESENCE -> new ChangePresence(u31(), text(), random.nextInt(4), u63(), Map.of(text(), text()));
+            case PRESENCE_CHANGED -> new PresenceChanged(u31());
+            case PRESENCE_LOST -> new PresenceLost(text(), code(), text());
+            case DECLARE ->
+                new Declare(u31(), Declare.Action.values()[random.nextInt(4)], text(), random.nextInt(4), spec);
+            default -> new Declared(u31(), random.nextBoolean(), random.nextBoolean(), u63(), u31(), spec);
         };
     }
 

@@ -1,5 +1,7 @@
 package io.sluice.tenantmanager.api;
 
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.RedriveState;
 import io.vertx.core.Future;
@@ -33,6 +35,15 @@ public interface QueueAdmin {
      * {@code ALREADY_EXISTS}.
      */
     Future<Verdict> create(Caller caller, QueueAddress queue, Settings settings);
+
+    /**
+     * Makes a group on disk, for a key that may manage it. A group that exists stays as it is, and is admitted for every
+     * key at no charge.
+     */
+    default Future<Verdict> createGroup(Caller caller, String group, GroupForm form) {
+        return Future.succeededFuture(
+                new Verdict.Refused(ErrorCode.FORBIDDEN, "", "make the group through the admin API", 0));
+    }
 
     /** Changes a queue that exists. */
     Future<Verdict> change(Caller caller, QueueAddress queue, Settings settings);

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.control;
 
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
@@ -84,6 +85,10 @@ final class QueueRules {
         }
         String name = group.name() + "/" + queue.name();
 
+        String alias = MappedNames.aliasProblem(queue.name(), options.get(QueueOption.ALIAS));
+        if (alias != null) {
+            return Refused.invalid(field + "alias", alias);
+        }
         Refused refused = FormRules.checkOptions(options, name, field);
         refused = refused == null ? StateRules.check(options, name, field) : refused;
         refused = refused == null ? OrderRules.check(group, queue, before, field) : refused;

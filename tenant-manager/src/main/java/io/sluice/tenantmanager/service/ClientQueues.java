@@ -3,6 +3,8 @@ package io.sluice.tenantmanager.service;
 import io.sluice.log.api.LogUnavailableException;
 import io.sluice.log.api.NotLeaderException;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.Names;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.tenantmanager.admission.OpenOperations;
 import io.sluice.tenantmanager.api.GroupView;
@@ -17,6 +19,7 @@ import io.sluice.tenantmanager.control.ControlResult;
 import io.sluice.tenantmanager.directory.TenantDirectory;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -54,6 +57,22 @@ public final class ClientQueues implements QueueAdmin {
     @Override
     public Future<Verdict> change(Caller caller, QueueAddress queue, Settings settings) {
         return put(caller, queue, settings, PutQueue.Mode.PATCH);
+    }
+
+    @Override
+    public Future<Verdict> createGroup(Caller caller, String group, GroupForm form) {
+        TenantView tenant = directory.tenant(caller.key().tenantId());
+        if (tenant != null && tenant.groups().containsKey(group)) {
+            return Future.succeededFuture(Verdict.ADMITTED);
+        }
+        String problem = Names.problem("group name", group);
+        Verdict allowed =
+                problem == null ? verdict(requester(caller).refuse(group, "*")) : refused(ErrorCode.BAD_FRAME, problem);
+        ControlCommand.GroupSpec spec =
+                new ControlCommand.GroupSpec(group, form == GroupForm.WORK ? null : form, List.of());
+        return allowed instanceof Verdict.Refused
+                ? Future.succeededFuture(allowed)
+                : perform(caller, new ControlCommand.PutGroup(caller.key().tenant(), spec, false, shards.count()));
     }
 
     private Future<Verdict> put(Caller caller, QueueAddress queue, Settings settings, PutQueue.Mode mode) {

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.DeadLetter;
+import io.sluice.protocol.MappedNames;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.Holdings;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
@@ -22,7 +23,9 @@ import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The queues of one group, which of them were deleted, and which may have something to give out. */
@@ -41,6 +44,11 @@ public final class Queues implements DeadLetters {
     private final Outboxes outboxes;
     private final Inboxes inboxes;
 
+    /** Control may define a name again before the shard has deleted its former queue. The later id counts. */
+    private final TreeMap<String, Long> byName = new TreeMap<>();
+
+    private LongConsumer removed = queueId -> {};
+
     public Queues(GroupContext context) {
         this.context = context;
         this.inboxes = new Inboxes(context, this);
@@ -51,6 +59,17 @@ public final class Queues implements DeadLetters {
     @Nullable
     public Queue find(long queueId) {
         return queues.find(queueId);
+    }
+
+    /** The queue with this name or alias. */
+    public @Nullable Queue named(String name) {
+        Long queueId = byName.get(MappedNames.queue(name));
+        return queueId == null ? null : queues.find(queueId);
+    }
+
+    /** Adds a listener that gets the id of each queue that has left. The id of a local queue may come back. */
+    public void whenRemoved(LongConsumer listener) {
+        removed = removed.andThen(listener);
     }
 
     /** Null where there is no such queue, or it has none. */
@@ -111,6 +130,7 @@ public final class Queues implements DeadLetters {
             Queue added = make(definition);
             added.redefine(definition);
             queues.put(definition.queueId(), added);
+            byName.merge(definition.name(), definition.queueId(), Math::max);
             deduplication.define(definition);
             touch(added);
         } else if (queue.definition().controlIndex() <= definition.controlIndex()) {
@@ -182,6 +202,8 @@ public final class Queues implements DeadLetters {
         deduplication.remove(queueId);
         inboxes.remove(queueId);
         queues.remove(queueId);
+        byName.remove(queue.definition().name(), queueId);
+        removed.accept(queueId);
         waiting.remove(queue);
         queue.changed();
         return queue;
@@ -385,6 +407,7 @@ public final class Queues implements DeadLetters {
         for (int left = in.count(); left > 0; left--) {
             Queue queue = readQueue(in);
             queues.put(queue.definition().queueId(), queue);
+            byName.merge(queue.definition().name(), queue.definition().queueId(), Math::max);
             deduplication.define(queue.definition());
             noteDue(queue);
         }
