@@ -1,0 +1,164 @@
+package io.sluice.protocols;
+
+import io.sluice.client.ClientOptions;
+import io.sluice.client.SluiceClient;
+import io.sluice.local.LocalCluster;
+import io.sluice.local.LocalNode;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.net.URI;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/** A tenant without limits, a key that may publish, consume and manage everywhere, and their nodes. */
+public final class Account implements AutoCloseable {
+    public static final String HOST = "127.0.0.1";
+
+    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private final LocalCluster cluster;
+    private final String name;
+    private final String key;
+    private final List<SluiceClient> clients = new CopyOnWriteArrayList<>();
+
+    Account(LocalCluster cluster, String name) throws IOException {
+        this.cluster = cluster;
+        this.name = name;
+        restore();
+        eventually(() -> admin("PUT", "", "{\"plan\":\"unlimited\"}"));
+        this.key = newKey("test", "publish:*/*", "consume:*/*", "manage:*/*");
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public String key() {
+        return key;
+    }
+
+    public LocalCluster cluster() {
+        return cluster;
+    }
+
+    /** The first one that runs. */
+    public LocalNode node() {
+        return cluster.nodes().stream().filter(LocalNode::alive).findFirst().orElseThrow();
+    }
+
+    /** Of {@link #node}. @param scheme {@code amqp} or {@code mqtt}; on the one node also with an {@code s} */
+    public int port(String scheme) {
+        return URI.create(url(scheme)).getPort();
+    }
+
+    public int port(String scheme, int node) {
+        return URI.create(url(scheme, cluster.node(node))).getPort();
+    }
+
+    /** For WebSockets. */
+    public int httpPort() {
+        return URI.create(node().http()).getPort();
+    }
+
+    /** {@code SCHEME://TENANT:KEY@host:port} of {@link #node}. */
+    public String url(String scheme) {
+        return url(scheme, node());
+    }
+
+    private String url(String scheme, LocalNode node) {
+        return scheme + "://" + name + ":" + key + "@" + node.address(scheme);
+    }
+
+    /** A request of the operator. @param path below the tenant's, for example {@code /groups/amqp} */
+    public JsonObject admin(String method, String path, String body) throws IOException {
+        return new JsonObject(node().admin(method, "/v1/tenants/" + name + path, body));
+    }
+
+    /** Returns its secret when all running nodes know it. */
+    public String newKey(String keyName, String... permissions) throws IOException {
+        String body = JsonObject.of("name", keyName, "permissions", List.of(permissions))
+                .encode();
+        String secret = admin("POST", "/keys", body).getString("key");
+        for (LocalNode node : cluster.nodes()) {
+            eventually(() -> !node.alive()
+                    || node.admin("GET", "/v1/tenants/" + name + "/keys", "").contains('"' + keyName + '"'));
+        }
+        return secret;
+    }
+
+    /** A client of Sluice's own protocol, which is closed after the test. */
+    public SluiceClient connect() {
+        SluiceClient client = SluiceClient.connect(ClientOptions.builder()
+                .seeds(cluster.tcp().toArray(String[]::new))
+                .tenant(name)
+                .key(key)
+                .build());
+        clients.add(client);
+        return client;
+    }
+
+    /** The index of the running node that leads a group's shard; waits for an election. */
+    public int leaderOf(String group) {
+        return eventually(() -> {
+            String shard = "shard-" + admin("GET", "/groups/" + group, "").getInteger("shard");
+            return new JsonObject(node().admin("GET", "/v1/cluster", ""))
+                    .getJsonArray("shards").stream()
+                            .map(JsonObject.class::cast)
+                            .filter(log -> log.getString("name").equals(shard)
+                                    && !log.getString("leader").isEmpty())
+                            .map(log -> cluster.index(log.getString("leader")))
+                            .filter(index -> cluster.node(index).alive())
+                            .findFirst()
+                            .orElse(null);
+        });
+    }
+
+    /** Returns the index of the killed node. */
+    public int killLeaderOf(String group) {
+        int leader = leaderOf(group);
+        kill(leader);
+        return leader;
+    }
+
+    public void kill(int node) {
+        cluster.kill(node);
+    }
+
+    /** Starts the killed nodes again, on their ports, and waits until all are ready. */
+    public void restore() throws IOException {
+        for (int i = 0; i < cluster.size(); i++) {
+            if (!cluster.node(i).alive()) {
+                cluster.start(i);
+            }
+        }
+        cluster.nodes().forEach(node -> eventually(() -> node.admin("GET", "/readyz", "")));
+    }
+
+    /** Asks for a minute, until the answer is neither null, nor false, nor an exception. */
+    public static <T> T eventually(Callable<T> question) {
+        long startNs = System.nanoTime();
+        Exception last = null;
+        while (System.nanoTime() - startNs < PATIENCE_NS
+                && !Thread.currentThread().isInterrupted()) {
+            try {
+                T answer = question.call();
+                if (answer != null && !answer.equals(false)) {
+                    return answer;
+                }
+            } catch (Exception e) {
+                last = e;
+            }
+            LockSupport.parkNanos(POLL_NS);
+        }
+        throw new AssertionError("the awaited answer did not come", last);
+    }
+
+    @Override
+    public void close() {
+        clients.forEach(SluiceClient::close);
+    }
+}

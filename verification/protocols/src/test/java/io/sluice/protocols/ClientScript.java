@@ -1,0 +1,142 @@
+package io.sluice.protocols;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * A running client outside the JVM, mostly a script in {@code src/test/clients}. Its test is skipped where the client is
+ * not installed.
+ *
+ * <p>Its environment has TENANT, KEY, AMQP_URL and MQTT_URL (with both in them), AMQP_NODES and MQTT_NODES
+ * ({@code host:port} of all nodes, with commas), WS_URL and CA_FILE; on the one node also AMQPS_URL and MQTTS_URL.
+ */
+public final class ClientScript implements AutoCloseable {
+    private static final Path SCRIPTS = Path.of("src", "test", "clients").toAbsolutePath();
+    private static final Path PACKAGES =
+            Path.of("../../target/tools/protocols/node_modules").toAbsolutePath();
+    private static final Path DEBIAN_MODULES = Path.of("/usr/lib/python3/dist-packages");
+    private static final int PATIENCE_S = 150;
+
+    private final Path folder = Files.createTempDirectory("sluice-script-");
+    private final Path log = folder.resolve("output");
+    private Process process;
+
+    private ClientScript() throws IOException {}
+
+    /** A script of one file that may import the packages of {@code package.json}. */
+    public static ClientScript node(Account account, String script, String... arguments) throws IOException {
+        assumeTrue(Files.exists(PACKAGES), "not tested: build/tools.sh has not installed the clients for Node.js");
+        ClientScript client = new ClientScript();
+        // Node.js looks for packages beside the script.
+        Files.createSymbolicLink(client.folder.resolve("node_modules"), PACKAGES);
+        Path copy = Files.copy(
+                SCRIPTS.resolve(script), client.folder.resolve(Path.of(script).getFileName()));
+        return client.start(account, List.of("node", copy.toString()), arguments);
+    }
+
+    /** @param module that it needs of Debian's Python, for example {@code pika} */
+    public static ClientScript python(Account account, String module, String script, String... arguments)
+            throws IOException {
+        assumeTrue(Files.exists(DEBIAN_MODULES.resolve(module)), "not tested: Debian's Python has no " + module);
+        return new ClientScript()
+                .start(
+                        account,
+                        List.of(
+                                "/usr/bin/python3",
+                                "-uB",
+                                SCRIPTS.resolve(script).toString()),
+                        arguments);
+    }
+
+    /** A program in {@code /usr/bin}. */
+    public static ClientScript program(Account account, String name, String... arguments) throws IOException {
+        Path program = Path.of("/usr/bin", name);
+        assumeTrue(Files.isExecutable(program), "not tested: there is no " + program);
+        return new ClientScript().start(account, List.of(program.toString()), arguments);
+    }
+
+    private ClientScript start(Account account, List<String> command, String... arguments) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(
+                Stream.concat(command.stream(), Stream.of(arguments)).toList());
+        Map<String, String> variables = builder.environment();
+        variables.putAll(Map.of(
+                "TENANT",
+                account.name(),
+                "KEY",
+                account.key(),
+                "WS_URL",
+                account.node().ws()));
+        variables.put("CA_FILE", NodeTls.CA_FILE.toString());
+        for (String scheme : List.of("amqp", "amqps", "mqtt", "mqtts")) {
+            if (account.node().readyLine().contains('"' + scheme + '"')) {
+                String prefix = scheme.toUpperCase(Locale.ROOT);
+                variables.put(prefix + "_URL", account.url(scheme));
+                variables.put(
+                        prefix + "_NODES", String.join(",", account.cluster().addresses(scheme)));
+            }
+        }
+        process = builder.directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        return this;
+    }
+
+    /** What it has written so far, errors included. */
+    public String output() throws IOException {
+        return new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
+    }
+
+    /** Waits until it has written this. */
+    public void await(String text) throws IOException {
+        try {
+            Account.eventually(() -> !process.isAlive() || output().contains(text));
+        } finally {
+            assertThat(output()).contains(text);
+        }
+    }
+
+    /** Writes a line to its input. */
+    public void tell(String line) throws IOException {
+        process.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
+        process.getOutputStream().flush();
+    }
+
+    /** Waits for the exit code 0, closes, and returns the output. */
+    public String finish() throws IOException, InterruptedException {
+        try {
+            process.getOutputStream().close();
+            boolean succeeded = process.waitFor(PATIENCE_S, TimeUnit.SECONDS) && process.exitValue() == 0;
+            assertThat(succeeded)
+                    .withFailMessage("the client failed or hangs:%n%s", output())
+                    .isTrue();
+            return output();
+        } finally {
+            close();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly();
+        if (Files.exists(folder)) {
+            try (Stream<Path> files = Files.walk(folder)) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.deleteIfExists(file);
+                }
+            }
+        }
+    }
+}

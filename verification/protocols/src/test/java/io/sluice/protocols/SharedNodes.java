@@ -1,0 +1,44 @@
+package io.sluice.protocols;
+
+import io.sluice.testkit.SluiceExtension;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.ParameterResolver;
+
+/**
+ * Gives each test a new {@link Account}, on nodes that all test classes of the JVM share.
+ *
+ * <p>A test gets the one node, or with {@link InCluster} the three. Killed nodes start again before the next test.
+ */
+public final class SharedNodes implements ParameterResolver {
+    private static final List<String> PLAIN = List.of("--amqp-port=0", "--mqtt-port=0", "--log-shards=2");
+    private static final SluiceExtension NODE = SluiceExtension.nodes(
+            1,
+            spec -> spec.withFlags(PLAIN)
+                    .withFlags(List.of("--amqp-tls-port=0", "--mqtt-tls-port=0", "--gateway-tls-ports=dedicated"))
+                    .withFlags(NodeTls.flags()));
+    private static final SluiceExtension CLUSTER = SluiceExtension.nodes(3, spec -> spec.withFlags(PLAIN));
+    private static final AtomicInteger TENANT_COUNT = new AtomicInteger();
+
+    @Override
+    public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
+        return parameter.getParameter().getType() == Account.class;
+    }
+
+    @Override
+    public Account resolveParameter(ParameterContext parameter, ExtensionContext context) {
+        SluiceExtension nodes = context.getTags().contains(InCluster.TAG) ? CLUSTER : NODE;
+        nodes.beforeAll(context.getRoot());
+        try {
+            Account account = new Account(nodes.cluster(), "t" + TENANT_COUNT.incrementAndGet());
+            context.getStore(ExtensionContext.Namespace.GLOBAL).put(account, account);
+            return account;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
