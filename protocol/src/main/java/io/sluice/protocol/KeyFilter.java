@@ -59,18 +59,6 @@ public final class KeyFilter {
 
     /** @param words of a filter @param key empty for none */
     public static boolean matches(List<String> words, String key) {
-        int at = key.isEmpty() ? 1 : 0;
-        for (String word : words) {
-            if (word.equals(ALL)) {
-                return true;
-            }
-            int separator = key.indexOf(SEPARATOR, at);
-            int end = separator < 0 ? key.length() : separator;
-            if (at > end || !(isAnyWord(word) || end - at == word.length() && key.startsWith(word, at))) {
-                return false;
-            }
-            at = end + 1;
-        }
-        return at > key.length();
+        return KeySyntax.DOTS.matches(words, key);
     }
 }

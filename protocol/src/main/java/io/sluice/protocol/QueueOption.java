@@ -106,6 +106,9 @@ public final class QueueOption<T> {
     public static final QueueOption<String> ORDER_BY =
             new QueueOption<>(V3, 24, "orderBy", String.class, "", Function.identity());
 
+    /** How a topic reads keys and filters. With {@code mqtt} it also keeps retained messages. */
+    public static final QueueOption<KeySyntax> KEY_SYNTAX =
+            new QueueOption<>(V3, 25, "keySyntax", KeySyntax.class, KeySyntax.DOTS, KeySyntax::ofLabel);
     /** Selectors of the {@link #SUBSCRIPTIONS} that have one, by name. */
     public static final QueueOption<TextMap> SELECTORS =
             new QueueOption<>(V3, 26, "selectors", TextMap.class, TextMap.EMPTY, TextMap::parse);
@@ -140,6 +143,7 @@ public final class QueueOption<T> {
             MAX_AGE_MS,
             DEFAULT_SUBSCRIPTION,
             ORDER_BY,
+            KEY_SYNTAX,
             SELECTORS,
             ALIAS);
 

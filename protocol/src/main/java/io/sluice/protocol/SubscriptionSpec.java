@@ -151,8 +151,13 @@ public record SubscriptionSpec(
                 : withDurable(!name.isEmpty()).problem();
     }
 
-    /** What is wrong with it, for people, or null. */
+    /** What is wrong with it, for people, or null. A filter with a slash may have either {@link KeySyntax}. */
     public @Nullable String problem() {
+        return problem(filter.contains("/") && KeyFilter.problem(filter) != null ? KeySyntax.MQTT : KeySyntax.DOTS);
+    }
+
+    /** The same for a queue with that syntax. */
+    public @Nullable String problem(KeySyntax syntax) {
         if (seek && start.kind() == StartPosition.Kind.DEFAULT) {
             return "seek needs a start: earliest, latest, an offset or a time";
         }
@@ -165,7 +170,7 @@ public record SubscriptionSpec(
         if (expireAfterMs > 0 && !durable) {
             return "expireAfterMs needs a durable subscription with a name: others end with their last consumer";
         }
-        String problem = filter.isEmpty() ? null : KeyFilter.problem(filter);
+        String problem = filter.isEmpty() ? null : syntax.problem(filter);
         problem = problem == null ? Selector.problem(where) : problem;
         if (problem != null || name.isEmpty()) {
             return problem == null && durable ? "a durable subscription needs a name" : problem;

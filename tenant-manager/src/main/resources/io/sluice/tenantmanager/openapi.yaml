@@ -602,10 +602,10 @@ paths:
           in: query
           description: "`ready` is what consumers could get, now or after a pause; `delayed` waits for its first
             delivery; `unacked` is what consumers have; `lanes` is the oldest ready message of each lane, which tells
-            how long that lane waits."
+            how long that lane waits; `retained` is what an MQTT topic keeps for new subscriptions."
           schema:
             type: string
-            enum: [ready, delayed, unacked, lanes]
+            enum: [ready, delayed, unacked, lanes, retained]
         - name: limit
           in: query
           description: Messages of a page; 20 unless said.
@@ -1907,10 +1907,17 @@ components:
           $ref: "#/components/schemas/Alias"
         orderBy:
           $ref: "#/components/schemas/OrderBy"
+        keySyntax:
+          $ref: "#/components/schemas/KeySyntax"
     Alias:
       description: The name that clients of another protocol use. The name of the queue must be derived from it.
       type: string
       maxLength: 255
+    KeySyntax:
+      description: >-
+        How a topic reads keys and filters: `a.*.#` or `a/+/#`. With `mqtt` it keeps retained messages. Cannot change.
+      type: string
+      enum: [dots, mqtt]
     AckTimeoutMs:
       description: >-
         Time that a consumer has for the oldest of its messages; then that one returns as failed. 0 for no limit.
@@ -2081,6 +2088,8 @@ components:
           $ref: "#/components/schemas/Alias"
         orderBy:
           $ref: "#/components/schemas/OrderBy"
+        keySyntax:
+          $ref: "#/components/schemas/KeySyntax"
     KeyRotation:
       type: object
       additionalProperties: false
@@ -2104,7 +2113,8 @@ components:
           items:
             type: string
             maxLength: 140
-            description: publish:GROUP/QUEUE or consume:GROUP/QUEUE, * for any characters.
+            description: publish:GROUP/QUEUE or consume:GROUP/QUEUE, * for any characters. With mqtt/topics:FILTER
+              in place of GROUP/QUEUE, it holds for those topics and for MQTT clients only.
     KeyPost:
       type: object
       additionalProperties: false
@@ -2119,7 +2129,8 @@ components:
           items:
             type: string
             maxLength: 160
-            description: publish:GROUP/QUEUE or consume:GROUP/QUEUE, * for any characters.
+            description: publish:GROUP/QUEUE or consume:GROUP/QUEUE, * for any characters. With mqtt/topics:FILTER
+              in place of GROUP/QUEUE, it holds for those topics and for MQTT clients only.
         signing:
           description: >-
             Makes a signing key: clients of AWS protocols show its access key id and sign each request with the secret.
@@ -2590,6 +2601,8 @@ components:
           type: string
         orderBy:
           type: string
+        keySyntax:
+          type: string
     QueueFigures:
       type: object
       properties:
@@ -2642,6 +2655,9 @@ components:
         outdated:
           type: integer
           description: Of a state queue, values that its subscriptions skipped since a newer one had come.
+        retained:
+          type: integer
+          description: Of a topic with `keySyntax` `mqtt`, its retained messages.
         deadLettered:
           type: integer
           description: Messages that went to the dead-letter queue since the queue exists.

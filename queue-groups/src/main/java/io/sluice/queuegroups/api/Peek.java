@@ -23,6 +23,8 @@ public record Peek(
         /** What consumers have and did not settle. */
         UNACKED,
         /** The oldest ready message of each lane, in a queue with {@code fairBy} or {@code priority}. */
-        LANES
+        LANES,
+        /** The retained messages of a topic with {@code keySyntax: mqtt}. */
+        RETAINED
     }
 }

@@ -20,4 +20,19 @@ public interface Permissions {
 
     /** Whether it may make and revoke keys. */
     boolean mayManageKeys();
+
+    /** The MQTT topics that it may publish to without {@link #mayPublish}. */
+    default TopicRules publishTopics() {
+        return TopicRules.NONE;
+    }
+
+    /** The MQTT topics that it may subscribe to without {@link #mayConsume}. */
+    default TopicRules consumeTopics() {
+        return TopicRules.NONE;
+    }
+
+    /** These permissions with all of {@link TopicRules#QUEUE} in place of single topics, for a caller that checks those. */
+    default Permissions withAllTopics() {
+        return this;
+    }
 }

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.control;
 
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.KeySyntax;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueOption;
@@ -92,6 +93,7 @@ final class QueueRules {
         Refused refused = FormRules.checkOptions(options, name, field);
         refused = refused == null ? StateRules.check(options, name, field) : refused;
         refused = refused == null ? OrderRules.check(group, queue, before, field) : refused;
+        refused = refused == null ? checkKeySyntax(queue, before, name, field) : refused;
         refused = refused == null ? checkSubscriptions(queue, before, name, field) : refused;
         refused = refused == null ? SelectorRules.check(queue, before, name, field) : refused;
         refused = refused == null ? checkDeadLetters(group, queue, field) : refused;
@@ -113,6 +115,21 @@ final class QueueRules {
         return null;
     }
 
+    private static @Nullable Refused checkKeySyntax(
+            QueueRecord queue, @Nullable QueueRecord before, String name, String field) {
+        KeySyntax syntax = queue.options().get(QueueOption.KEY_SYNTAX);
+        if (before != null && before.options().get(QueueOption.KEY_SYNTAX) != syntax) {
+            return Refused.conflict(
+                    field + "keySyntax",
+                    "keySyntax of queue " + name + " cannot change: delete the queue and make it anew");
+        }
+        return syntax == KeySyntax.DOTS || queue.form() == GroupForm.TOPIC
+                ? null
+                : Refused.invalid(
+                        field + "form",
+                        "queue " + name + " has keySyntax '" + syntax + "', so its form must be 'topic'");
+    }
+
     private static @Nullable Refused checkSubscriptions(
             QueueRecord queue, @Nullable QueueRecord before, String name, String field) {
         SortedMap<String, String> declared = queue.declaredSubscriptions();
@@ -122,7 +139,8 @@ final class QueueRules {
                     "queue " + name + " has form '" + queue.form() + "': only a topic has subscriptions with names");
         }
         for (Map.Entry<String, String> entry : declared.entrySet()) {
-            String problem = new SubscriptionSpec(entry.getKey(), entry.getValue(), true).problem();
+            String problem = new SubscriptionSpec(entry.getKey(), entry.getValue(), true)
+                    .problem(queue.options().get(QueueOption.KEY_SYNTAX));
             String known =
                     before == null ? null : before.declaredSubscriptions().get(entry.getKey());
             if (problem != null) {

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.directory;
 
 import io.sluice.tenantmanager.api.Permissions;
+import io.sluice.tenantmanager.api.TopicRules;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -21,6 +22,9 @@ public final class CompiledPermissions implements Permissions {
     private final Rule[] consume;
     private final Rule[] manage;
     private final boolean managesKeys;
+    private final TopicRules publishTopics;
+    private final TopicRules consumeTopics;
+    private final @Nullable Permissions withAllTopics;
 
     private record Rule(Glob group, Glob queue) {
         boolean matches(String groupName, String queueName) {
@@ -33,10 +37,17 @@ public final class CompiledPermissions implements Permissions {
         this.consume = rules("consume:", permissions);
         this.manage = rules("manage:", permissions);
         this.managesKeys = permissions.contains(KEYS);
+        this.publishTopics = TopicRules.of("publish:", permissions);
+        this.consumeTopics = TopicRules.of("consume:", permissions);
+        List<String> whole = permissions.stream().map(TopicRules::withoutFilter).toList();
+        this.withAllTopics = whole.equals(permissions) ? null : new CompiledPermissions(whole);
     }
 
     /** What is wrong with a permission and what would be right, or null. */
     public static @Nullable String problem(String permission) {
+        if (TopicRules.isRule(permission)) {
+            return TopicRules.problem(permission);
+        }
         return FORM.matcher(permission).matches() || permission.equals(KEYS)
                 ? null
                 : "'" + permission
@@ -53,7 +64,7 @@ public final class CompiledPermissions implements Permissions {
         List<Rule> rules = new ArrayList<>();
         for (String permission : permissions) {
             int slash = permission.indexOf('/');
-            if (permission.startsWith(verb) && slash > 0) {
+            if (permission.startsWith(verb) && slash > 0 && !TopicRules.isRule(permission)) {
                 Rule rule = new Rule(
                         new Glob(permission.substring(verb.length(), slash)),
                         new Glob(permission.substring(slash + 1)));
@@ -99,6 +110,21 @@ public final class CompiledPermissions implements Permissions {
     @Override
     public boolean mayManageKeys() {
         return managesKeys;
+    }
+
+    @Override
+    public TopicRules publishTopics() {
+        return publishTopics;
+    }
+
+    @Override
+    public TopicRules consumeTopics() {
+        return consumeTopics;
+    }
+
+    @Override
+    public Permissions withAllTopics() {
+        return withAllTopics == null ? this : withAllTopics;
     }
 
     private static boolean any(Rule[] rules, String group, String queue) {

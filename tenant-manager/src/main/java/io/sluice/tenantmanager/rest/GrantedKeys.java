@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.rest;
 
 import io.sluice.tenantmanager.api.Permissions;
 import io.sluice.tenantmanager.api.Principal;
+import io.sluice.tenantmanager.api.TopicRules;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +17,7 @@ final class GrantedKeys {
             return null;
         }
         return permissions.stream()
-                .filter(permission -> !covers(key.permissions(), permission))
+                .filter(permission -> !covers(key.permissions(), TopicRules.withoutFilter(permission)))
                 .findFirst()
                 .map(permission -> Problem.forbidden("key '" + key.keyName() + "' can't make or change a key that has "
                         + permission + ", which it does not have itself"))

@@ -3,10 +3,12 @@ package io.sluice.queuegroups.machine.context;
 import io.sluice.protocol.ConsumerMode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.KeyFilter;
+import io.sluice.protocol.KeySyntax;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueBounds;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.Retain;
 import io.sluice.protocol.Selector;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
@@ -80,6 +82,22 @@ public record QueueDefinition(
 
     public GroupForm form() {
         return options.get(QueueOption.FORM);
+    }
+
+    public KeySyntax keySyntax() {
+        return options.get(QueueOption.KEY_SYNTAX);
+    }
+
+    public boolean hasRetained() {
+        return keySyntax() == KeySyntax.MQTT;
+    }
+
+    /** What consumers are told as the offset of the run's first message; 0 for none. */
+    public long offsetOf(Run run) {
+        if (hasRetained()) {
+            return run.position() | (run.lane() == Run.RETAINED_LANE ? Retain.OFFSET_BIT : 0);
+        }
+        return isStream() ? run.position() : 0;
     }
 
     public boolean isStream() {

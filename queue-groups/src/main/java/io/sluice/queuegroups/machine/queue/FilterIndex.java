@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.KeyFilter;
+import io.sluice.protocol.KeySyntax;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -20,6 +21,16 @@ final class FilterIndex<T> {
     private final Node<T> root = new Node<>();
     /** The word being looked up. */
     private final Word probe = new Word();
+
+    private final KeySyntax syntax;
+
+    FilterIndex() {
+        this(KeySyntax.DOTS);
+    }
+
+    FilterIndex(KeySyntax syntax) {
+        this.syntax = syntax;
+    }
 
     /** What matches after the same words. */
     private static final class Node<T> {
@@ -49,12 +60,12 @@ final class FilterIndex<T> {
         private int hash;
 
         /** From the position on, up to a separator or the end. */
-        Word set(ByteBuffer source, int position, int end) {
+        Word set(ByteBuffer source, int position, int end, char separator) {
             buffer = source;
             from = position;
             hash = 1;
             int at = position;
-            for (; at < end && source.get(at) != KeyFilter.SEPARATOR; at++) {
+            for (; at < end && source.get(at) != separator; at++) {
                 hash = 31 * hash + source.get(at);
             }
             to = at;
@@ -80,14 +91,14 @@ final class FilterIndex<T> {
         }
     }
 
-    private static Word word(String text) {
+    private Word word(String text) {
         ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-        return new Word().set(bytes, 0, bytes.limit());
+        return new Word().set(bytes, 0, bytes.limit(), syntax.separator());
     }
 
     /** @param value null takes the filter out */
     void put(String filter, @Nullable T value) {
-        put(root, KeyFilter.words(filter), value);
+        put(root, syntax.words(filter), value);
     }
 
     private void put(Node<T> node, List<String> words, @Nullable T value) {
@@ -95,7 +106,7 @@ final class FilterIndex<T> {
             node.value = value;
         } else if (words.get(0).equals(KeyFilter.ALL)) {
             node.rest = value;
-        } else if (KeyFilter.isAnyWord(words.get(0))) {
+        } else if (syntax.isAnyWord(words.get(0))) {
             Node<T> next = node.anyWord == null ? new Node<>() : node.anyWord;
             put(next, words.subList(1, words.size()), value);
             node.anyWord = next.isEmpty() ? null : next;
@@ -113,6 +124,13 @@ final class FilterIndex<T> {
      * Adds what the filters stand for that match the key from {@code from} to {@code end}; without a key both are 0.
      */
     void match(ByteBuffer key, int from, int end, List<T> found) {
+        if (from < end && syntax.hides(key.get(from))) {
+            Node<T> named = root.words.get(probe.set(key, from, end, syntax.separator()));
+            if (named != null) {
+                match(named, key, probe.to + 1, end, found);
+            }
+            return;
+        }
         match(root, key, from == end ? end + 1 : from, end, found);
     }
 
@@ -127,7 +145,7 @@ final class FilterIndex<T> {
             }
             return;
         }
-        Word word = probe.set(key, at, end);
+        Word word = probe.set(key, at, end, syntax.separator());
         int next = word.to + 1;
         Node<T> same = node.words.get(word);
         if (same != null) {

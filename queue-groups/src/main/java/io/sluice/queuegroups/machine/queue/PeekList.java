@@ -5,6 +5,8 @@ import io.sluice.queuegroups.machine.store.Chunk;
 import io.sluice.queuegroups.machine.store.DeadLetterOrigin;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
+import io.sluice.queuegroups.machine.store.StateRow;
+import io.sluice.queuegroups.machine.store.StateTable;
 import io.sluice.queuegroups.machine.store.Ttl;
 import io.sluice.queuegroups.machine.subscription.Attempts;
 import io.sluice.queuegroups.machine.subscription.DeadLetters;
@@ -44,6 +46,22 @@ final class PeekList {
             }
             case UNACKED -> addLeased(subscription.holders());
             case LANES -> addFirstOfLanes(log);
+            case RETAINED -> {}
+        }
+        return found;
+    }
+
+    /** The current values. Their places are the numbers of their rows, from 1 on. */
+    static List<StoredMessage> ofTable(StateTable table, long after, int most) {
+        List<StoredMessage> found = new ArrayList<>();
+        for (long number = Math.max(0, after); number < table.end() && found.size() < most; number++) {
+            StateRow row = table.find((int) number);
+            if (row != null && !row.isDeleted()) {
+                Run run = row.run();
+                long expiryMs = run.expiryMs() == Run.NEVER ? 0 : run.expiryMs();
+                found.add(new StoredMessage(
+                        number + 1, run.index(), run.ordinal(), run.bytes(), 0, 0, run.publishedMs(), expiryMs, null));
+            }
         }
         return found;
     }

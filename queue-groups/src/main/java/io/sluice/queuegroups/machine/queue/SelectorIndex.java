@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.KeyFilter;
+import io.sluice.protocol.KeySyntax;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.Selector;
 import io.sluice.protocol.SelectorEvaluator;
@@ -132,18 +133,19 @@ final class SelectorIndex {
             if (found.steps() > MOST_STEPS) {
                 found.skippedCount++;
             } else if ((match.isDecidedByIndex() || found.evaluator.matches(match.selector()))
-                    && hasKey(match.filter(), entry, message, found)) {
+                    && hasKey(line, entry, message, found)) {
                 found.lines.add(line);
             }
         }
     }
 
-    private static boolean hasKey(String filter, ByteBuffer entry, int message, Matches found) {
-        if (filter.equals(KeyFilter.ALL)) {
+    private static boolean hasKey(TopicLine line, ByteBuffer entry, int message, Matches found) {
+        KeySyntax syntax = line.definition().keySyntax();
+        if (line.filter.equals(KeyFilter.ALL) && syntax == KeySyntax.DOTS) {
             return true;
         }
         String key = MessageFormat.key(entry, message);
         found.ownSteps += MATCH_STEPS + key.length() / 4;
-        return KeyFilter.matches(KeyFilter.words(filter), key);
+        return syntax.matches(syntax.words(line.filter), key);
     }
 }

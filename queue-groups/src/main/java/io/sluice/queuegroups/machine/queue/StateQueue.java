@@ -23,7 +23,6 @@ import io.sluice.queuegroups.machine.store.StateTable;
 import io.sluice.queuegroups.machine.subscription.DeadLetters;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -384,16 +383,7 @@ public final class StateQueue implements Queue {
         if (part != Peek.Part.READY) {
             return topic.peek(part, after, most);
         }
-        List<StoredMessage> found = new ArrayList<>();
-        for (long number = Math.max(0, after); number < table.end() && found.size() < most; number++) {
-            StateRow row = table.find((int) number);
-            if (row != null && !row.isDeleted()) {
-                Run run = row.run();
-                found.add(new StoredMessage(
-                        number + 1, run.index(), run.ordinal(), run.bytes(), 0, 0, run.publishedMs(), 0, null));
-            }
-        }
-        return found;
+        return PeekList.ofTable(table, after, most);
     }
 
     @Override

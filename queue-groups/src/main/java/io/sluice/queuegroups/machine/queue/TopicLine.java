@@ -78,7 +78,7 @@ final class TopicLine {
             Positions positions,
             Function<TopicLine, List<LineReader>> readers) {}
 
-    private QueueDefinition definition() {
+    QueueDefinition definition() {
         return holdings.definition();
     }
 

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.queue;
 
+import io.sluice.protocol.KeySyntax;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateMap;
@@ -24,7 +25,7 @@ final class TopicLines {
     private final TopicLine.Shared shared;
     private final Map<LineMatch, TopicLine> byFilter = new TreeMap<>(LineMatch.ORDER);
     private final StateMap<TopicLine> byId = new StateMap<>();
-    private final FilterIndex<TopicLine> index = new FilterIndex<>();
+    private final FilterIndex<TopicLine> index;
     private final SelectorIndex selectors = new SelectorIndex();
 
     /** What {@link #select} found for the command being applied, by the offsets of its messages. Not state. */
@@ -35,6 +36,7 @@ final class TopicLines {
 
     TopicLines(TopicLine.Shared shared) {
         this.shared = shared;
+        this.index = new FilterIndex<>(shared.holdings().definition().keySyntax());
     }
 
     /** Messages that go to the same lines. */
@@ -148,7 +150,9 @@ final class TopicLines {
     /** Divides messages where those that follow go to other lines. */
     List<Routed> route(List<NewRun> newRuns, ByteBuffer entry) {
         List<Routed> routed = new ArrayList<>(newRuns.size());
-        boolean byKey = byFilter.size() > 1 || !byFilter.isEmpty() && !byFilter.containsKey(LineMatch.ALL);
+        boolean byKey = shared.holdings().definition().keySyntax() != KeySyntax.DOTS
+                || byFilter.size() > 1
+                || !byFilter.isEmpty() && !byFilter.containsKey(LineMatch.ALL);
         for (NewRun newRun : newRuns) {
             if (byKey) {
                 route(newRun, entry, routed);
@@ -165,8 +169,9 @@ final class TopicLines {
         List<TopicLine> lines = linesOf(entry, at);
         int same = 1;
         for (int i = 1; i < newRun.run().count(); i++) {
+            int before = at;
             at += MessageFormat.sizeBytes(entry, at);
-            List<TopicLine> next = linesOf(entry, at);
+            List<TopicLine> next = selectors.isEmpty() && haveSameKey(entry, before, at) ? lines : linesOf(entry, at);
             if (!next.equals(lines)) {
                 routed.add(new Routed(rest.part(entry, same, true), lines));
                 rest = rest.part(entry, same, false);
@@ -176,6 +181,20 @@ final class TopicLines {
             same++;
         }
         routed.add(new Routed(rest, lines));
+    }
+
+    /** For neighbours. A device sends many messages under one key. */
+    private static boolean haveSameKey(ByteBuffer entry, int first, int second) {
+        if ((MessageFormat.flags(entry, first) & MessageFormat.flags(entry, second) & MessageFormat.HAS_KEY) == 0) {
+            return false;
+        }
+        int size = Math.min(second - first, MessageFormat.sizeBytes(entry, second));
+        int at = MessageFormat.FIXED_BYTES;
+        int end = at + 2 + (at + 2 <= size ? StateUpdate.keyBytes(entry, first) : 0);
+        while (at < Math.min(end, size) && entry.get(first + at) == entry.get(second + at)) {
+            at++;
+        }
+        return at == end;
     }
 
     private List<TopicLine> linesOf(ByteBuffer entry, int message) {

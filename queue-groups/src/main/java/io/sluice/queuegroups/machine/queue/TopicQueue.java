@@ -59,6 +59,7 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
     private final TopicLines lines;
     private final TopicSubscriptions subscriptions;
     private final Changes.Place place;
+    private final @Nullable RetainedMessages retainedMessages;
     /** Of lines and subscriptions. */
     private final DueTimes due = new DueTimes();
 
@@ -72,6 +73,7 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
         this.context = context;
         this.holdings = new Holdings(context.ledger(), definition);
         this.deadLetters = deadLetters;
+        this.retainedMessages = definition.hasRetained() ? new RetainedMessages(context) : null;
         this.shared = cursors == null ? new SharedRuns(context.ledger()) : cursors.leased;
         this.lines = new TopicLines(new TopicLine.Shared(context, holdings, positions, this::readersOf));
         this.subscriptions = new TopicSubscriptions(
@@ -198,7 +200,18 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
 
     @Override
     public @Nullable Subscription join(SubscriptionSpec spec, String keyName, BiConsumer<ErrorCode, String> refuse) {
-        TopicSubscription joined = subscriptions.join(spec, keyName, refuse);
+        RetainedMessages wanted =
+                spec.start().equals(StartPosition.EARLIEST) && spec.where().isEmpty() ? retainedMessages : null;
+        boolean begins = wanted != null && (spec.seek() || !has(spec.name()));
+        TopicSubscription joined = subscriptions.join(
+                wanted == null ? spec : spec.withStart(StartPosition.LATEST).withSeek(false), keyName, refuse);
+        if (wanted != null
+                && begins
+                && joined != null
+                && joined.match().selector().isAll()) {
+            wanted.begin(joined);
+        }
+
         return joined == null ? null : joined.subscription();
     }
 
@@ -267,7 +280,12 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
             if (fitting == 0) {
                 return taken;
             }
-            publish(rest.part(entry, fitting, true), routed.lines());
+            NewRun part = rest.part(entry, fitting, true);
+            publish(part, routed.lines());
+            if (retainedMessages != null) {
+                retainedMessages.offer(part, entry);
+            }
+
             taken += fitting;
             rest = taken < count ? rest.part(entry, fitting, false) : rest;
         }
@@ -293,6 +311,10 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
 
     @Override
     public void purge(PendingReleases releases) {
+        if (retainedMessages != null) {
+            retainedMessages.clear(releases);
+        }
+
         for (TopicLine line : lines.all()) {
             holdings.dropped(line.delayedMessages(), DropReason.PURGED);
             line.releaseDelayedLater(releases);
@@ -317,6 +339,10 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
 
     @Override
     public void leave(PendingReleases releases) {
+        if (retainedMessages != null) {
+            retainedMessages.clear(releases);
+        }
+
         subscriptions.leave();
         lines.all().forEach(line -> line.releaseLater(releases));
     }
@@ -337,7 +363,9 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
 
     /** Gives a subscription its turn. @return runs that it looked at */
     private int serve(TopicSubscription next, int most) {
-        int steps = next.subscription().dispatch(most);
+        int steps = retainedMessages == null || next.scan == null
+                ? next.subscription().dispatch(most)
+                : retainedMessages.serve(next, most);
         subscriptions.served(next);
         trim(next.line);
         return steps;
@@ -359,6 +387,10 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
     @Override
     public void tick(WorkBudget budget) {
         subscriptions.expire(budget, this::trim);
+        if (retainedMessages != null) {
+            retainedMessages.tick(budget);
+        }
+
         for (long id : due.dueById(context.nowMs())) {
             TopicSubscription subscription = subscriptions.find(id);
             if (subscription == null) {
@@ -378,13 +410,18 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
 
     @Override
     public long nextDueMs() {
-        return Math.min(due.nextMs(), subscriptions.nextExpiryMs());
+        long dueMs = Math.min(due.nextMs(), subscriptions.nextExpiryMs());
+        return retainedMessages == null ? dueMs : Math.min(dueMs, retainedMessages.nextDueMs());
     }
 
     @Override
     public void rewrite(Predicate<Chunk> wanted, Predicate<Run> wantedRun, RunDeque.Rewriter rewriter) {
         lines.all().forEach(line -> line.rewrite(wanted, wantedRun, rewriter));
         shared.rewrite(rewriter);
+        if (retainedMessages != null) {
+            retainedMessages.table().rewrite(wanted, wantedRun, rewriter);
+        }
+
         for (TopicSubscription subscription : subscriptions.active()) {
             subscription
                     .subscription()
@@ -395,27 +432,39 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
     @Override
     public void forEachRun(Predicate<Chunk> wanted, Consumer<Run> visitor) {
         shared.forEach(visitor);
+        if (retainedMessages != null) {
+            retainedMessages.table().forEach(wanted, row -> visitor.accept(row.run()));
+        }
+
         lines.all().forEach(line -> line.forEachRun(wanted, visitor));
     }
 
     @Override
     public long heapBytes() {
-        return lines.view().stream().mapToLong(TopicLine::heapBytes).sum();
+        return lines.view().stream().mapToLong(TopicLine::heapBytes).sum()
+                + (retainedMessages == null ? 0 : retainedMessages.heapBytes());
     }
 
     @Override
     public long heldMessages() {
         return shared.messages()
+                + (retainedMessages == null ? 0 : retainedMessages.table().keyCount())
                 + lines.view().stream().mapToLong(TopicLine::messages).sum();
     }
 
     @Override
     public List<StoredMessage> peek(Peek.Part part, long after, int most) {
+        if (retainedMessages != null && part == Peek.Part.RETAINED) {
+            return PeekList.ofTable(retainedMessages.table(), after, most);
+        }
         return new PeekList(deadLetters, definition().ttl(), after, most).ofTopic(part, lines.all(), subscriptions());
     }
 
     @Override
     public QueueDetails describe(QueueDetails details) {
+        if (retainedMessages != null) {
+            return details.with("retained", retainedMessages.table().keyCount());
+        }
         if (!definition().isStream()) {
             return details;
         }
@@ -474,6 +523,10 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
     public void verify() {
         lines.all().forEach(line -> due.verify(line.id, line.nextDueMs(), context.nowMs()));
         subscriptions.verify();
+        if (retainedMessages != null) {
+            retainedMessages.verify();
+        }
+
         shared.verify(subscriptions.held());
         for (TopicLine line : lines.all()) {
             line.verify(readersOf(line));
@@ -486,6 +539,9 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
         out.varint(positions.next());
         lines.write(out);
         subscriptions.write(out);
+        if (retainedMessages != null) {
+            retainedMessages.table().write(out);
+        }
     }
 
     static TopicQueue read(StateReader in, QueueDefinition definition, GroupContext context, DeadLetters deadLetters) {
@@ -499,6 +555,10 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
         positions.restore(in.varint());
         lines.read(in);
         subscriptions.read(in);
+        if (retainedMessages != null) {
+            retainedMessages.read(in);
+        }
+
         lines.all().forEach(this::noteDue);
     }
 }

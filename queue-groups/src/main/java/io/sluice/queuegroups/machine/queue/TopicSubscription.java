@@ -2,6 +2,7 @@ package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.ConsumerMode;
 import io.sluice.protocol.KeyFilter;
+import io.sluice.protocol.KeySyntax;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.Selector;
@@ -45,11 +46,15 @@ final class TopicSubscription implements RedriveTarget {
     private static final int PAUSED = 2;
     private static final int ACTIVE = 4;
     private static final int SCREENED = 64;
+    private static final int SCANS = 1024;
     private static final int HEAP_BYTES_OF_ONE = 1_024;
     private static final int EXPIRES = 32;
 
     final String name;
     final TopicLine line;
+    /** Null unless it has retained messages left to read. */
+    @Nullable
+    RetainedScan scan;
 
     /** What it wants of the line, if it was made in a stream; null if it wants what the line takes. */
     private final @Nullable LineMatch screened;
@@ -241,7 +246,13 @@ final class TopicSubscription implements RedriveTarget {
             active.consumers.dispatcher().pauseAlone(paused);
             shared.activeIds().add(id);
             if (screened != null || line.match.selector().readsBody()) {
-                active.consumers.screening().screenBy(match().filter(), match().selector());
+                active.consumers
+                        .screening()
+                        .screenBy(
+                                shared.topic().definition().keySyntax() == KeySyntax.DOTS
+                                        ? match().filter()
+                                        : KeyFilter.ALL,
+                                match().selector());
             }
         }
         return active;
@@ -327,6 +338,13 @@ final class TopicSubscription implements RedriveTarget {
         subscription().redeliveries().add(new Waiting(placed, Attempts.NONE, notBeforeMs));
     }
 
+    /** A retained message goes before all that it has not read. */
+    void takeCopy(Run run) {
+        Run placed = line.place(run);
+        active().holdings.restore(placed);
+        subscription().redeliveries().add(new Waiting(placed, Attempts.NONE, 0));
+    }
+
     /** Whether it ends now. */
     boolean isAbandoned() {
         return !durable && subscription().subscribers().isEmpty();
@@ -363,6 +381,7 @@ final class TopicSubscription implements RedriveTarget {
 
     /** Drops everything that no consumer has. */
     void purge() {
+        scan = null;
         long count = unread().skipAll();
         countLeft(count);
         if (active != null) {
@@ -431,6 +450,7 @@ final class TopicSubscription implements RedriveTarget {
         out.varint(id());
         out.string(name);
         out.varint((durable ? DURABLE : 0)
+                | (scan != null ? SCANS : 0)
                 | (paused ? PAUSED : 0)
                 | (screened != null ? SCREENED : 0)
                 | (expireAfterMs > 0 ? EXPIRES : 0)
@@ -448,6 +468,9 @@ final class TopicSubscription implements RedriveTarget {
         if (expireAfterMs > 0) {
             out.varint(expireAfterMs);
             out.i64(expiryMs);
+        }
+        if (scan != null) {
+            scan.write(out);
         }
         if (active != null) {
             active.consumers.write(out);
@@ -471,6 +494,7 @@ final class TopicSubscription implements RedriveTarget {
             subscription.expireAfterMs = in.varint();
             subscription.expiryMs = in.i64();
         }
+        subscription.scan = (flags & SCANS) == 0 ? null : RetainedScan.read(in);
         if ((flags & ACTIVE) != 0) {
             subscription.subscription().read(in);
         }

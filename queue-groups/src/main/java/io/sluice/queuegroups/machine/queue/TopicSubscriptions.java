@@ -178,7 +178,7 @@ final class TopicSubscriptions {
 
     private @Nullable TopicSubscription create(
             SubscriptionSpec spec, String keyName, BiConsumer<ErrorCode, String> refuse) {
-        String problem = spec.problem();
+        String problem = spec.problem(shared.topic().definition().keySyntax());
         int most = shared.context().limits().maxSubscriptionsPerTenant();
         if (problem != null) {
             refuse.accept(ErrorCode.FORBIDDEN, problem);

@@ -42,6 +42,8 @@ public record Run(
     public static final long VERSION_1 = -1;
     /** In place of the key of messages that may have any key. */
     public static final int UNKNOWN_KEY = Integer.MIN_VALUE;
+    /** Marks the copy of a retained message in a topic, which has no lanes. */
+    public static final int RETAINED_LANE = -1;
 
     public long endPosition() {
         return position + count;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateRow implements Comparable<StateRow> {
     /** With its array and its entry in the table's index. */
-    private static final int HEAP_BYTES = 136;
+    private static final int HEAP_BYTES = 144;
 
     final byte[] key;
     private final int hash;
@@ -22,6 +22,7 @@ public final class StateRow implements Comparable<StateRow> {
     private int ordinal;
     private int bytes;
     private long publishedMs;
+    private long expiryMs;
 
     StateRow(byte[] key) {
         this.key = key;
@@ -72,7 +73,7 @@ public final class StateRow implements Comparable<StateRow> {
                 ordinal,
                 1,
                 bytes,
-                Run.NEVER,
+                expiryMs,
                 publishedMs,
                 publishedMs,
                 number + 1,
@@ -88,6 +89,7 @@ public final class StateRow implements Comparable<StateRow> {
         ordinal = message.ordinal();
         bytes = (int) message.bytes();
         publishedMs = message.publishedMs();
+        expiryMs = message.expiryMs();
     }
 
     @Override

@@ -78,7 +78,7 @@ final class CheckedOutMessages {
                         subscriber.settledFrames(),
                         run.bytes(),
                         deadLetters.describe(run),
-                        holdings.definition().isStream() ? run.position() : 0,
+                        holdings.definition().offsetOf(run),
                         Math.min(lease.attempts().failures(), lease.attempts().deliveries() - 1)));
     }
 

@@ -1,0 +1,100 @@
+package io.sluice.protocol;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** How a topic divides keys and filters into words. In both, {@code #} comes last and stands for any further words. */
+public enum KeySyntax {
+    /** The rule of {@link KeyFilter}. */
+    DOTS(KeyFilter.SEPARATOR, "*"),
+    /** Slashes separate, {@code +} stands for one word, and a leading wildcard does not match a leading {@code $}. */
+    MQTT('/', "+");
+
+    private static final int MAX_BYTES = 255;
+    private static final int MAX_LEVELS = 32;
+    /** Each level doubles the filters that a message may have to visit. */
+    private static final int MAX_LEVELS_WITH_PLUS = 10;
+
+    private final char separator;
+    private final String anyWord;
+
+    KeySyntax(char separator, String anyWord) {
+        this.separator = separator;
+        this.anyWord = anyWord;
+    }
+
+    public char separator() {
+        return separator;
+    }
+
+    public boolean isAnyWord(String word) {
+        return word.equals(anyWord);
+    }
+
+    public List<String> words(String filter) {
+        return this == DOTS ? KeyFilter.words(filter) : List.of(filter.split("/", -1));
+    }
+
+    /** Whether a key that begins with this character matches only filters that name its first word. */
+    public boolean hides(int firstChar) {
+        return this == MQTT && firstChar == '$';
+    }
+
+    /** What is wrong with a filter, for people, or null. */
+    public @Nullable String problem(String filter) {
+        if (this == DOTS || filter.isEmpty() || filter.getBytes(UTF_8).length > MAX_BYTES) {
+            return KeyFilter.problem(filter);
+        }
+        List<String> words = words(filter);
+        if (words.size() > (words.contains(anyWord) ? MAX_LEVELS_WITH_PLUS : MAX_LEVELS)) {
+            return "filter \"" + filter + "\" has " + words.size() + " levels; the most are " + MAX_LEVELS + ", or "
+                    + MAX_LEVELS_WITH_PLUS + " with \"+\"";
+        }
+        for (int i = 0; i < words.size(); i++) {
+            String word = words.get(i);
+            if (word.contains(KeyFilter.ALL) && !(word.equals(KeyFilter.ALL) && i == words.size() - 1)) {
+                return "filter \"" + filter + "\": \"#\" must be the last level";
+            }
+            if (word.contains(anyWord) && !isAnyWord(word)) {
+                return "filter \"" + filter + "\": \"+\" stands for a whole level";
+            }
+        }
+        return null;
+    }
+
+    /** @param words of a filter @param key empty for none */
+    public boolean matches(List<String> words, String key) {
+        if (!key.isEmpty()
+                && hides(key.charAt(0))
+                && (isAnyWord(words.get(0)) || words.get(0).equals(KeyFilter.ALL))) {
+            return false;
+        }
+        int at = key.isEmpty() ? 1 : 0;
+        for (String word : words) {
+            if (word.equals(KeyFilter.ALL)) {
+                return true;
+            }
+            int next = key.indexOf(separator, at);
+            int end = next < 0 ? key.length() : next;
+            if (at > end || !(isAnyWord(word) || end - at == word.length() && key.startsWith(word, at))) {
+                return false;
+            }
+            at = end + 1;
+        }
+        return at > key.length();
+    }
+
+    /** Its name in JSON and in the log. */
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** @throws IllegalArgumentException for a label that this release does not know */
+    static KeySyntax ofLabel(String label) {
+        return valueOf(label.toUpperCase(Locale.ROOT));
+    }
+}

@@ -1,0 +1,91 @@
+package io.sluice.tenantmanager.api;
+
+import io.sluice.protocol.KeyFilter;
+import io.sluice.protocol.KeySyntax;
+import io.sluice.protocol.QueueAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The MQTT topics that a key may use for one purpose, from permissions such as {@code
+ * publish:mqtt/topics:devices/{clientId}/#}. Immutable.
+ *
+ * @param filters the levels of each
+ */
+public record TopicRules(List<List<String>> filters) {
+    /** The queue whose keys are a tenant's MQTT topics. */
+    public static final QueueAddress QUEUE = new QueueAddress("mqtt", "topics");
+
+    public static final TopicRules NONE = new TopicRules(List.of());
+
+    private static final Pattern FORM = Pattern.compile("(publish|consume):mqtt/topics:(.*)");
+    private static final String CLIENT_ID = "{clientId}";
+    private static final String KEY = "{key}";
+
+    public static boolean isRule(String permission) {
+        return FORM.matcher(permission).matches();
+    }
+
+    /** For a rule, the permission for the whole queue; any other permission as it is. */
+    public static String withoutFilter(String permission) {
+        return FORM.matcher(permission).replaceFirst("$1:mqtt/topics");
+    }
+
+    private static String filter(String rule) {
+        return rule.split(":", 3)[2];
+    }
+
+    /** What is wrong with a permission that {@link #isRule}, or null. */
+    public static @Nullable String problem(String rule) {
+        for (String level : KeySyntax.MQTT.words(filter(rule))) {
+            if (level.contains("{") && !level.equals(CLIENT_ID) && !level.equals(KEY)) {
+                return "'" + rule + "' has the level '" + level + "': write {clientId} or {key}, as a whole level";
+            }
+        }
+        return KeySyntax.MQTT.problem(filter(rule));
+    }
+
+    /** @param verb {@code publish:} or {@code consume:} */
+    public static TopicRules of(String verb, List<String> permissions) {
+        return new TopicRules(permissions.stream()
+                .filter(each -> each.startsWith(verb) && isRule(each))
+                .map(each -> KeySyntax.MQTT.words(filter(each)))
+                .toList());
+    }
+
+    /** Fills in the variables. A client id that is no plain level gets nothing from the filters that name it. */
+    public TopicRules forClient(String clientId, String keyName) {
+        boolean plain = !clientId.startsWith("$") && clientId.chars().noneMatch(c -> c == '/' || c == '+' || c == '#');
+        Map<String, String> values = Map.of(CLIENT_ID, clientId, KEY, keyName);
+        return new TopicRules(filters.stream()
+                .filter(levels -> plain || !levels.contains(CLIENT_ID))
+                .map(levels -> levels.stream()
+                        .map(level -> values.getOrDefault(level, level))
+                        .toList())
+                .toList());
+    }
+
+    /** Whether a filter names the key, which then stands for one device. */
+    public boolean namesKey() {
+        return filters.stream().anyMatch(levels -> levels.contains(KEY));
+    }
+
+    /** Whether one rule matches the topic, or every topic of a valid filter. */
+    public boolean covers(String topicOrFilter) {
+        for (List<String> levels : filters) {
+            // As text, "+" matches wildcards only. So does "#", but a "+" in its place would allow less.
+            if (KeySyntax.MQTT.matches(levels, topicOrFilter)
+                    && (!topicOrFilter.endsWith(KeyFilter.ALL)
+                            || levels.contains(KeyFilter.ALL)
+                                    && levels.size()
+                                            <= KeySyntax.MQTT
+                                                    .words(topicOrFilter)
+                                                    .size())) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
