@@ -23,6 +23,10 @@ final class RedriveArguments {
     @Nullable
     List<Long> positions;
 
+    @Option(names = "--where", paramLabel = "SELECTOR", description = "only the messages that match")
+    @Nullable
+    String where;
+
     /** As the admin interface takes it. */
     ObjectNode order() {
         if (perSecond != null && perSecond < 1 || count != null && count < 1) {
@@ -45,6 +49,6 @@ final class RedriveArguments {
         if (perSecond != null) {
             order.put("messagesPerSecond", perSecond);
         }
-        return order;
+        return where == null ? order : order.put("where", where);
     }
 }

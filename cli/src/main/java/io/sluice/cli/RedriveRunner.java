@@ -37,7 +37,10 @@ final class RedriveRunner {
                 told = System.nanoTime();
                 long moved = progress.path("moved").asLong();
                 long ms = TimeUnit.NANOSECONDS.toMillis(told - begun);
-                admin.say(moved == movedThen ? stalled(moved, wanted) : soFar(moved, wanted, ms));
+                admin.say(
+                        order.has("where")
+                                ? matched(moved) + " so far"
+                                : moved == movedThen ? stalled(moved, wanted) : soFar(moved, wanted, ms));
                 movedThen = moved;
             }
             pause();
@@ -45,7 +48,8 @@ final class RedriveRunner {
         }
         Runtime.getRuntime().removeShutdownHook(onSignal);
         long moved = progress.path("moved").asLong();
-        String text = end(moved, wanted, progress.path("stopped").asBoolean());
+        boolean stopped = progress.path("stopped").asBoolean();
+        String text = order.has("where") && !stopped ? matched(moved) : end(moved, wanted, stopped);
         admin.done(AdminApi.JSON.createObjectNode().put("moved", moved).put("left", wanted - moved), text);
     }
 
@@ -94,5 +98,9 @@ final class RedriveRunner {
             Thread.currentThread().interrupt();
             throw new CliException("stopped");
         }
+    }
+
+    private static String matched(long moved) {
+        return "sent back " + moved + " messages that match";
     }
 }

@@ -80,7 +80,16 @@ public final class ManagedQueue {
 
     /** Starts a redrive, which goes on in the server. Returns how many messages are to go. */
     public long redrive(RedriveOptions options) {
-        JsonObject order = new JsonObject().put("messages", options.count());
+        return begin(new JsonObject(), options);
+    }
+
+    /** The same for the messages that match a selector. Returns how many go at most. */
+    public long redriveWhere(String selector, RedriveOptions options) {
+        return begin(new JsonObject().put("where", selector), options);
+    }
+
+    private long begin(JsonObject order, RedriveOptions options) {
+        order.put("messages", options.count());
         if (options.perSecond() != 0) {
             order.put("messagesPerSecond", options.perSecond());
         }

@@ -2928,6 +2928,10 @@ components:
           minimum: 1
           maximum: 1000000
           description: As fast as possible unless said.
+        where:
+          type: string
+          minLength: 1
+          description: A selector; only the messages that match go. The answer's `messages` is then an upper bound.
         positions:
           $ref: "#/components/schemas/Positions"
     Redriven:

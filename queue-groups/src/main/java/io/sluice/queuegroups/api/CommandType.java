@@ -18,7 +18,7 @@ public enum CommandType {
     DELETE_QUEUE(3),
     DELETE_GROUP(4),
     PURGE_QUEUE(5),
-    REDRIVE(6),
+    REDRIVE(6, 1, 3),
     CHANGE_SUBSCRIPTION(7),
     PICK_MESSAGES(8),
     SEEK(12, 3),
@@ -106,7 +106,7 @@ public enum CommandType {
     public boolean knows(int layout, int flags) {
         int known = switch (this) {
             case PUBLISH -> layout >= 3 ? ShardCommand.MANDATORY | 0b111 : 0b11;
-            case SUBSCRIBE, UNSUBSCRIBE, SET_PREFETCH, RELOCATE -> layout >= 3 ? 0b1 : 0;
+            case SUBSCRIBE, UNSUBSCRIBE, SET_PREFETCH, REDRIVE, RELOCATE -> layout >= 3 ? 0b1 : 0;
             case RECEIVE -> layout >= 3 ? 0b11 : layout >= 2 ? 0b1 : 0;
             case CLOSE_PRODUCER, PICK_MESSAGES, SETTLE -> 0b1;
             default -> 0;

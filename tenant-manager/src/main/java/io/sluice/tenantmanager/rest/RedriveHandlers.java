@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.rest;
 
+import io.sluice.protocol.Selector;
 import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.service.Redrives;
 import io.sluice.tenantmanager.service.Redrives.Order;
@@ -28,7 +29,8 @@ final class RedriveHandlers {
                 body.getString("to"),
                 body.getLong("messages", Long.MAX_VALUE),
                 body.getInteger("messagesPerSecond", 0),
-                positions(body));
+                positions(body),
+                where(body));
         answer(
                 request,
                 from -> redrives.send(from, order, request.requester()),
@@ -68,5 +70,19 @@ final class RedriveHandlers {
         return positions.stream()
                 .map(position -> ((Number) position).longValue())
                 .toList();
+    }
+
+    private Selector where(JsonObject body) {
+        String text = body.getString("where", "");
+        String problem = Selector.problem(text);
+        if (!text.isEmpty() && body.containsKey("positions")) {
+            problem = "positions name the messages already: leave one of the two out";
+        } else if (!text.isEmpty() && state.cluster().version() < 3) {
+            problem = "needs format version 3: finish the upgrade of all nodes";
+        }
+        if (problem != null) {
+            throw new RequestReader.InvalidRequest("where", problem);
+        }
+        return Selector.parse(text);
     }
 }

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.service;
 
 import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.Selector;
 import io.sluice.queuegroups.api.RedriveStatus;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.QueueAdmin.LastRedrive;
@@ -33,7 +34,7 @@ public final class ClientRedrives {
 
     /** @return why not, or null */
     Future<@Nullable Refused> begin(Requester requester, QueueAddress from, String to, int perSecond) {
-        Order order = new Order(to.isEmpty() ? null : to, Long.MAX_VALUE, perSecond, List.of());
+        Order order = new Order(to.isEmpty() ? null : to, Long.MAX_VALUE, perSecond, List.of(), Selector.ALL);
         return change(requester, from, source -> redrives.send(source, order, requester));
     }
 

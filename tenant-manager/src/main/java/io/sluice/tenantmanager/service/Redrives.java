@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.service;
 
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.Selector;
 import io.sluice.queuegroups.api.RedriveStatus;
 import io.sluice.queuegroups.api.command.PickMessagesCommand;
 import io.sluice.queuegroups.api.command.RedriveCommand;
@@ -53,8 +54,9 @@ public final class Redrives {
      * @param most so many of the oldest
      * @param perSecond 0 for as fast as possible
      * @param positions only these, at once; empty for the oldest
+     * @param where only those that match
      */
-    public record Order(@Nullable String to, long most, int perSecond, List<Long> positions) {}
+    public record Order(@Nullable String to, long most, int perSecond, List<Long> positions, Selector where) {}
 
     /** @param refused null where it was done @param messages that go, or went */
     public record Outcome(@Nullable Refused refused, long messages) {}
@@ -74,10 +76,13 @@ public final class Redrives {
         QueueRecord to = order.to() == null ? null : from.group().queues().get(order.to());
         long toQueueId = to == null ? 0 : to.id();
         Future<Outcome> sent = order.positions().isEmpty()
-                ? begin(from, new RedriveCommand(from.queue().id(), toQueueId, order.most(), order.perSecond()))
+                ? begin(
+                        from,
+                        new RedriveCommand(
+                                from.queue().id(), toQueueId, order.most(), order.perSecond(), order.where()))
                 : pick(from, new PickMessagesCommand(from.queue().id(), false, toQueueId, order.positions()));
         String where = order.to() == null ? "to where they came from" : "to " + order.to();
-        return answer(from, requester, sent, "redrive", where);
+        return answer(from, requester, sent, "redrive", order.where().isAll() ? where : where + ", by a selector");
     }
 
     /** Why messages may not go there, or null. */

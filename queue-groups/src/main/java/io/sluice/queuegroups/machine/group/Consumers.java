@@ -101,6 +101,10 @@ public final class Consumers {
                 remove(subscriber);
                 subscription.announceClosed(subscriber, ErrorCode.FORBIDDEN, why);
             }
+            Pulls pulls = subscription.pulls();
+            if (pulls != null) {
+                pulls.closeSelective(ErrorCode.FORBIDDEN, why);
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.group;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Selector;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.PublishCommand.Ack;
@@ -57,13 +58,17 @@ final class PullCommands {
         if (request.maxMessages() == 0) {
             pulls.cancel(client);
         } else {
-            pulls.ask(new PullRequest(
-                    client,
-                    request.maxMessages(),
-                    Math.max(1, request.maxBytes()),
-                    context.nowMs() + request.waitMs(),
-                    request.leaseMs(),
-                    request.visibility()));
+            // In the other forms, the selector belongs to the subscription.
+            boolean own = pulls.subscription().dispatcher().servesSelectors();
+            pulls.ask(
+                    new PullRequest(
+                            client,
+                            request.maxMessages(),
+                            Math.max(1, request.maxBytes()),
+                            context.nowMs() + request.waitMs(),
+                            request.leaseMs(),
+                            request.visibility()),
+                    own ? Selector.parse(request.spec().where()) : Selector.ALL);
         }
     }
 

@@ -1,10 +1,15 @@
 package io.sluice.queuegroups.machine.queue;
 
+import io.sluice.protocol.Selector;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
+import io.sluice.queuegroups.machine.subscription.RedriveScreen;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import io.sluice.queuegroups.machine.subscription.Waiting;
+import java.util.Collection;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +39,32 @@ final class LooseMessages {
                         run -> pass.wants(run.position(), run.endPosition()),
                         pass,
                         new WorkBudget(Integer.MAX_VALUE));
+    }
+
+    /** Begins a search of the messages before that position, and ends the last one. Null if all match. */
+    @Nullable
+    RedriveScreen search(Selector selector, long end) {
+        return subscription.screening().screenRedrive(selector, (start, most) -> between(start, end, most));
+    }
+
+    private Collection<Run> between(long start, long end, int mostCount) {
+        TreeMap<Long, Run> first = new TreeMap<>();
+        Predicate<Run> wantsMore = run -> {
+            if (Math.max(start, run.position()) >= end) {
+                return false;
+            }
+            if (run.endPosition() > start) {
+                first.put(run.position(), run);
+            }
+            return first.size() <= mostCount || first.pollLastEntry().getKey() != run.position();
+        };
+        for (Waiting waiting : subscription.redeliveries().all()) {
+            if (!wantsMore.test(waiting.run())) {
+                break;
+            }
+        }
+        log.ready().lines().forEach(line -> line.visit(chunk -> chunk.endPosition() > start, wantsMore));
+        return first.values();
     }
 
     boolean inOrder() {

@@ -94,7 +94,7 @@ final class PeekList {
 
     /** In one line, what waits for redelivery lies before all that is ready for the first time. */
     private void addReady(QueueLog log, Subscription subscription) {
-        if (log.lanes() != null) {
+        if (log.lanes() != null || subscription.screening().takenEnd() > 0) {
             addLanes(log, subscription);
             return;
         }

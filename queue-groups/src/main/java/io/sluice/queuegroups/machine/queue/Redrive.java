@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.RedriveState;
+import io.sluice.protocol.Selector;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.RedriveStatus;
 import io.sluice.queuegroups.api.command.RedriveCommand;
@@ -11,6 +12,7 @@ import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.subscription.DeadLetters;
+import io.sluice.queuegroups.machine.subscription.RedriveScreen;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +51,8 @@ final class Redrive {
     private long rateMoved;
     /** {@link Run#NEVER} while there is nothing to do. */
     private long dueMs = Run.NEVER;
+    /** Set while one with a selector runs. */
+    private @Nullable RedriveScreen screen;
 
     Redrive(GroupContext context, Holdings holdings, LooseMessages loose, DeadLetters others) {
         this.context = context;
@@ -70,10 +74,16 @@ final class Redrive {
         rateFromMs = context.nowMs();
         rateMoved = 0;
         dueMs = wanted == 0 ? Run.NEVER : context.nowMs();
+        screen = loose.search(wanted == 0 ? Selector.ALL : order.where(), end);
         return wanted;
     }
 
+    void endSearch() {
+        screen = loose.search(Selector.ALL, 0);
+    }
+
     void stop() {
+        endSearch();
         stoppedEarly |= dueMs != Run.NEVER;
         dueMs = Run.NEVER;
     }
@@ -102,7 +112,15 @@ final class Redrive {
         loose.rewrite(step);
         moved += step.moved;
         rateMoved += step.moved;
-        if (moved == wanted || !step.stopped || step.passed > MOST_PASSED) {
+        if (moved < wanted && !step.stopped && screen != null && (screen.isSearching() || screen.searchOn())) {
+            dueMs = context.nowMs() + PAUSE_MS;
+            // The time of the search earns no burst.
+            if (perSecond > 0 && nextAllowedMs() < context.nowMs()) {
+                rateFromMs = context.nowMs();
+                rateMoved = 0;
+            }
+        } else if (moved == wanted || !step.stopped || step.passed > MOST_PASSED) {
+            endSearch();
             dueMs = Run.NEVER;
         } else if (step.full) {
             rateFromMs = context.nowMs() + FULL_PAUSE_MS;
@@ -149,11 +167,24 @@ final class Redrive {
 
         @Override
         public boolean wants(long startPosition, long endOfRun) {
-            return !stopped && endOfRun > nextPosition && startPosition < endPosition;
+            return !stopped
+                    && endOfRun > nextPosition
+                    && startPosition < endPosition
+                    && (screen == null || screen.hasMatchIn(startPosition, endOfRun));
         }
 
         @Override
         public void rewrite(Run run, Consumer<Run> stays) {
+            Run rest = run;
+            while (screen != null && !stopped && screen.alikeCount(rest) < rest.count()) {
+                int count = screen.alikeCount(rest);
+                rewriteAlike(rest.first(count), stays);
+                rest = rest.after(count);
+            }
+            rewriteAlike(rest, stays);
+        }
+
+        private void rewriteAlike(Run run, Consumer<Run> stays) {
             if (!wants(run.position(), run.endPosition())) {
                 stays.accept(run);
             } else if (holdings.expired(run, context.nowMs())) {
@@ -208,6 +239,11 @@ final class Redrive {
             out.varint(rateFromMs);
             out.varint(rateMoved);
             out.i64(dueMs);
+            if (screen != null) {
+                screen.write(out);
+            } else if (out.version() >= 3) {
+                out.string("");
+            }
         }
     }
 
@@ -224,6 +260,10 @@ final class Redrive {
             rateFromMs = in.varint();
             rateMoved = in.varint();
             dueMs = in.i64();
+            screen = loose.search(Selector.parse(in.version() >= 3 ? in.string() : ""), endPosition);
+            if (screen != null) {
+                screen.read(in);
+            }
         }
     }
 }

@@ -135,6 +135,7 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
 
     @Override
     public Queue reform(QueueDefinition definition, Consumer<Subscription> closing, PendingReleases releases) {
+        redrive.endSearch();
         TopicQueue topic = new TopicQueue(context, definition(), deadLetters);
         topic.inherit(log.handOver(subscription, nextId), QueueHandover.name(definition));
         return topic;
@@ -183,7 +184,7 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
         } else if (!where.isEmpty() && !subscription.screening().hasRoomFor(Selector.parse(where))) {
             refuse.accept(
                     ErrorCode.QUOTA_EXCEEDED,
-                    "the consumers of " + queue + " have " + Screening.MOST_SELECTIONS
+                    "the clients of " + queue + " have " + Screening.MOST_SELECTIONS
                             + " distinct selectors: close some, or use a topic");
         } else {
             return true;
@@ -193,11 +194,9 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
 
     @Override
     public @Nullable Subscription pullFrom(SubscriptionSpec spec, BiConsumer<ErrorCode, String> refuse) {
-        if (spec.where().isEmpty()) {
-            return Queue.super.pullFrom(spec, refuse);
-        }
-        refuse.accept(ErrorCode.FORBIDDEN, "a pull receive from a work queue cannot have a selector: use a consumer");
-        return null;
+        return spec.where().isEmpty() || admitsSelector(spec.where(), refuse)
+                ? Queue.super.pullFrom(spec.withWhere(""), refuse)
+                : null;
     }
 
     /** It is the only one. */
@@ -434,6 +433,7 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
     @Override
     public void leave(PendingReleases releases) {
         log.releaseLater(releases);
+        redrive.endSearch();
         subscription.leave();
     }
 

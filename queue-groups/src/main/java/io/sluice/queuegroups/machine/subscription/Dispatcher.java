@@ -107,7 +107,9 @@ public final class Dispatcher {
     long nextDueMs() {
         long dueMs = paused() ? Run.NEVER : Math.min(suspects.nextDueMs(), loose.nextDueMs());
         long graceMs = screening.isStalled() ? Screening.PULL_GRACE_MS : 0;
-        return pending ? context.nowMs() : pulls == null ? dueMs : Math.min(dueMs, pulls.nextDueMs(graceMs));
+        return pending
+                ? context.nowMs()
+                : pulls == null ? dueMs : Math.min(Math.min(dueMs, screening.nextDueMs()), pulls.nextDueMs(graceMs));
     }
 
     /** Messages that were given out before the queue ordered by key must be settled before any other follows. */
@@ -178,12 +180,18 @@ public final class Dispatcher {
     int dispatch(int most) {
         int granted = context.shard().grantSteps(most);
         stepsLeft = granted;
+        if (pulls != null && !pending) {
+            screening.endPastWaits(pulls);
+        }
         if (anyPullWaits()) {
             dispatchPulls();
         } else {
             giveOut();
         }
         screening.plan(source, isAsked(), paused());
+        if (pulls != null && !pending) {
+            screening.endSearchedWaits(pulls, source);
+        }
         context.shard().tookSteps(granted - stepsLeft);
         loose.dispatched((isAsked() || screening.isAsked()) && !source.isEmpty() && !paused());
         return granted - stepsLeft;
@@ -210,7 +218,7 @@ public final class Dispatcher {
             return;
         }
         if (screening.isAsked()) {
-            stepsLeft = Math.max(0, screening.serve(source, loose, stepsLeft));
+            stepsLeft = Math.max(0, screening.serve(source, loose, pulls, stepsLeft));
             pending = stepsLeft == 0;
         }
         if (pulls != null) {
@@ -230,7 +238,7 @@ public final class Dispatcher {
     private void servePulls(Pulls requests) {
         boolean more = requests.anyWaits();
         while (more) {
-            requests.beginTurn();
+            requests.beginTurn(requests.unselective());
             Waiting suspect = redeliveries.firstSuspect();
             if (suspect == null) {
                 serve(requests.holder(), Integer.MAX_VALUE);
@@ -240,7 +248,7 @@ public final class Dispatcher {
                 checkedOut.give(
                         requests.holder(), suspect.run(), suspect.attempts().together());
             }
-            more = requests.endTurn() && requests.anyWaits();
+            more = requests.endTurn(requests.unselective()) && requests.anyWaits();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.subscription;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Selector;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardEvent.Received;
@@ -15,13 +16,9 @@ import io.sluice.queuegroups.machine.store.DeadLetterOrigin;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.subscription.PullAnswers.Answer;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +33,6 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Invariants:</em> the holder has credit only while the {@link Dispatcher} serves a request.
  */
 public final class Pulls {
-    private static final Comparator<PullRequest> BY_END = Comparator.comparingLong(PullRequest::untilMs)
-            .thenComparingLong(request -> request.client().origin())
-            .thenComparingLong(request -> request.client().sender());
 
     /** Set in tags that contain the time of their delivery. Those of format version 1 count from 1. */
     private static final long TIMED_TAG = 1L << 52;
@@ -51,10 +45,8 @@ public final class Pulls {
     private final CheckedOutMessages checkedOut;
     private final Subscriber holder;
     private final PullAnswers answers = new PullAnswers();
-    /** In the order in which they came. */
-    private final Map<ClientKey, PullRequest> waiting = new LinkedHashMap<>();
-
-    private final TreeSet<PullRequest> byEnd = new TreeSet<>(BY_END);
+    /** Those without a selector. The others wait in their {@link Selection}. */
+    private final WaitingPulls waiting = new WaitingPulls();
     /** Of each origin. */
     private final TreeMap<Long, Long> lastNumbers = new TreeMap<>();
 
@@ -79,22 +71,22 @@ public final class Pulls {
         return holder;
     }
 
-    /** A request that is new, or may have lost its answer. */
-    public void ask(PullRequest request) {
+    /** A request that is new, or may have lost its answer. @param selector its own, in a work queue */
+    public void ask(PullRequest request, Selector selector) {
         ClientKey client = request.client();
         Answer answer = answers.find(client);
         if (answer != null) {
             holder.attach(client, 0);
             checkedOut.repeat(holder, answer.firstTag(), answer.lastTag());
             tell(answer);
-        } else if (isNew(client) && waiting.size() >= context.limits().maxConsumersPerQueue()) {
+        } else if (isNew(client) && waitingCount() >= context.limits().maxConsumersPerQueue()) {
             refuse(client, ErrorCode.QUOTA_EXCEEDED, "too many pull receives wait in this queue");
         } else if (isNew(client) && !subscription.isShared()) {
             refuse(client, ErrorCode.FORBIDDEN, "the queue serves one consumer, and a pull receive has none");
         } else if (isNew(client)) {
             lastNumbers.put(client.origin(), client.sender());
-            add(request);
-        } else if (!waiting.containsKey(client)) {
+            (selector.isAll() ? waiting : subscription.screening().pullsOf(selector)).add(request);
+        } else if (lines().stream().noneMatch(line -> line.contains(client))) {
             tellNothing(client);
         }
     }
@@ -104,23 +96,26 @@ public final class Pulls {
         return last == null || last < client.sender();
     }
 
-    private void add(PullRequest request) {
-        waiting.put(request.client(), request);
-        byEnd.add(request);
+    private List<WaitingPulls> lines() {
+        List<WaitingPulls> lines = new ArrayList<>(1);
+        lines.add(waiting);
+        subscription.screening().forEachPulls(lines::add);
+        return lines;
     }
 
-    private void remove(PullRequest request) {
-        waiting.remove(request.client());
-        byEnd.remove(request);
+    /** Requests with and without a selector. */
+    int waitingCount() {
+        return waiting.size() + subscription.screening().pullCount();
+    }
+
+    WaitingPulls unselective() {
+        return waiting;
     }
 
     /** Nobody waits for the answer any more. What it gave out returns without a failure. */
     public void cancel(ClientKey client) {
         lastNumbers.merge(client.origin(), client.sender(), Math::max);
-        PullRequest request = waiting.get(client);
-        if (request != null) {
-            remove(request);
-        }
+        lines().forEach(line -> line.remove(client));
         Answer answer = answers.find(client);
         if (answer != null) {
             answers.forget(answer.firstTag());
@@ -175,8 +170,7 @@ public final class Pulls {
 
     /** These gateways are gone, and who waited for them. What clients have stays theirs until its lease ends. */
     public void lose(Predicate<ClientKey> lost) {
-        waiting.keySet().removeIf(lost);
-        byEnd.removeIf(request -> lost.test(request.client()));
+        lines().forEach(line -> line.removeIf(lost));
         lastNumbers.keySet().removeIf(origin -> lost.test(new ClientKey(origin, 0)));
     }
 
@@ -184,32 +178,33 @@ public final class Pulls {
         lastNumbers.keySet().forEach(visitor::accept);
     }
 
+    /** Whether a request without a selector waits. */
     boolean anyWaits() {
         return !waiting.isEmpty();
     }
 
     /** Whether there are requests, and no wait ends before that time. */
     boolean allWaitUntil(long atMs) {
-        return anyWaits() && byEnd.first().untilMs() >= atMs;
+        return anyWaits() && waiting.dueMs(0) >= atMs;
     }
 
     /** The next request has its turn: the holder gets its credit. */
-    void beginTurn() {
+    void beginTurn(WaitingPulls line) {
         if (context.shard().version() >= 2) {
             holder.skipTo(firstTagAt(context.nowMs()));
         }
-        holder.beginTurn(waiting.values().iterator().next(), context.nowMs());
+        holder.beginTurn(line.first(), context.nowMs());
     }
 
     /** Answers the request if it was given something. @return whether it was */
-    boolean endTurn() {
-        PullRequest request = waiting.values().iterator().next();
+    boolean endTurn(WaitingPulls line) {
+        PullRequest request = line.first();
         long firstTag = Objects.requireNonNull(holder.turn()).firstTag();
         holder.endTurn();
         if (firstTag > holder.lastTag()) {
             return false;
         }
-        remove(request);
+        line.remove(request.client());
         Answer answer = new Answer(request.client(), firstTag, holder.lastTag());
         answers.add(answer);
         tell(answer);
@@ -235,7 +230,7 @@ public final class Pulls {
         return earlierMs > 0 ? earlierMs : lease.attempts().pulledMs();
     }
 
-    private void tellNothing(ClientKey client) {
+    void tellNothing(ClientKey client) {
         context.emit(client, new Received(client.sender(), subscription.id(), List.of()));
     }
 
@@ -245,11 +240,7 @@ public final class Pulls {
 
     /** Answers those with nothing whose wait ended by that time. */
     void endWaits(long byMs) {
-        while (!byEnd.isEmpty() && byEnd.first().untilMs() <= byMs) {
-            PullRequest request = byEnd.first();
-            remove(request);
-            tellNothing(request.client());
-        }
+        waiting.expire(byMs, this::tellNothing);
     }
 
     /** Takes back messages whose lease is over: they count as failed. */
@@ -266,7 +257,7 @@ public final class Pulls {
     long nextDueMs(long graceMs) {
         Lease lease = holder.firstToEnd();
         long endMs = lease == null ? Run.NEVER : lease.endMs();
-        return byEnd.isEmpty() ? endMs : Math.min(endMs, byEnd.first().untilMs() + graceMs);
+        return Math.min(endMs, waiting.dueMs(graceMs));
     }
 
     /** Drops what clients have. */
@@ -284,23 +275,25 @@ public final class Pulls {
 
     /** The queue goes. */
     void close(ErrorCode code, String why) {
-        waiting.keySet().forEach(client -> refuse(client, code, why));
-        waiting.clear();
-        byEnd.clear();
+        waiting.clear(client -> refuse(client, code, why));
+        closeSelective(code, why);
+    }
+
+    /** Refuses the requests that have a selector. */
+    public void closeSelective(ErrorCode code, String why) {
+        subscription.screening().closePulls(client -> refuse(client, code, why));
     }
 
     void verify() {
         answers.verify(holder);
         Check.that(!holder.hasCredit(), "pull receives have credit out of their turn");
-        Check.same(waiting.size(), byEnd.size(), "pull receives that wait");
-        Check.that(byEnd.containsAll(waiting.values()), "a pull receive waits without an end");
+        lines().forEach(WaitingPulls::verify);
     }
 
     void write(StateWriter out) {
         holder.write(out);
         answers.write(out);
-        out.varint(waiting.size());
-        waiting.values().forEach(request -> request.write(out));
+        waiting.write(out);
         out.varint(lastNumbers.size());
         lastNumbers.forEach((origin, number) -> {
             out.i64(origin);
@@ -311,9 +304,7 @@ public final class Pulls {
     /** All but the holder. */
     void read(StateReader in) {
         answers.read(in);
-        for (int left = in.count(); left > 0; left--) {
-            add(PullRequest.read(in));
-        }
+        waiting.read(in);
         for (int left = in.count(); left > 0; left--) {
             lastNumbers.put(in.i64(), in.varint());
         }

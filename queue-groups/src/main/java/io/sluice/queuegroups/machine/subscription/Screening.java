@@ -13,26 +13,34 @@ import io.sluice.queuegroups.machine.store.LineReader;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
 import io.sluice.queuegroups.machine.store.Source;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The selectors of one subscription that the leader evaluates: one for all that it reads from a line, or those of a
- * work queue's consumers.
+ * work queue's consumers, pull receives and redrive.
  *
  * <p><em>Invariants:</em> a consumer with a selector gets only messages that a SCREEN has named. After a dispatch, a
  * sieve asks for a SCREEN if a client waits for messages that were not examined.
  */
 public final class Screening {
-    /** Distinct selectors among the consumers of a work queue. */
+    /** Distinct selectors among the clients of a work queue. */
     public static final int MOST_SELECTIONS = 256;
 
     /** How long after the end of its wait a pull receive stays while the leader searches a backlog. */
     static final long PULL_GRACE_MS = 5_000;
 
     private static final int SELECTIONS_PER_STEP = 16;
+    /** How long after the wait of its last pull receive a selector keeps its place in the backlog, and how many do. */
+    private static final long KEPT_MS = 30_000;
+
+    private static final int MOST_KEPT = 16;
+    private static final int REDRIVE_SIEVE = 1;
 
     private final Parts parts;
     private final TreeMap<Integer, Selection> selections = new TreeMap<>();
@@ -41,6 +49,8 @@ public final class Screening {
     private final PositionSpan offered = new PositionSpan();
 
     private @Nullable LineScreen screen;
+    /** Its redrive writes and reads it. */
+    private @Nullable RedriveScreen redrive;
 
     /** Whether the last dispatch stopped at a message of the line that was not examined. */
     private boolean stalled;
@@ -113,9 +123,11 @@ public final class Screening {
         return takenEnd;
     }
 
-    /** Whether a consumer with a selector may have credit. */
+    /** Whether a client with a selector may want messages. */
     boolean isAsked() {
-        return !selections.isEmpty() && selections.values().stream().anyMatch(selection -> !selection.line.isEmpty());
+        return !selections.isEmpty()
+                && selections.values().stream()
+                        .anyMatch(selection -> !selection.line.isEmpty() || !selection.pulls.isEmpty());
     }
 
     private @Nullable Selection find(Selector selector) {
@@ -126,11 +138,99 @@ public final class Screening {
     }
 
     public boolean hasRoomFor(Selector selector) {
-        return selections.size() < MOST_SELECTIONS || find(selector) != null;
+        return selections.values().stream().filter(each -> !each.isIdle()).count() < MOST_SELECTIONS
+                || find(selector) != null;
     }
 
     /** Before a new consumer of a work queue is added to the subscription. */
     public void select(Subscriber subscriber, Selector selector) {
+        selection(selector).join(subscriber);
+    }
+
+    /** Where a new pull receive with that selector waits. */
+    WaitingPulls pullsOf(Selector selector) {
+        Selection selection = selection(selector);
+        selection.keptUntilMs = parts.context.nowMs() + KEPT_MS;
+        return selection.pulls;
+    }
+
+    void forEachPulls(Consumer<WaitingPulls> visitor) {
+        selections.values().forEach(selection -> visitor.accept(selection.pulls));
+    }
+
+    int pullCount() {
+        return selections.isEmpty()
+                ? 0
+                : selections.values().stream()
+                        .mapToInt(each -> each.pulls.size())
+                        .sum();
+    }
+
+    void closePulls(Consumer<ClientKey> closed) {
+        for (Selection selection : selections.values()) {
+            selection.pulls.clear(closed);
+            selection.keptUntilMs = 0;
+        }
+        closeIdle();
+    }
+
+    /** Before a dispatch. Only a search lets a request stay beyond its wait. */
+    void endPastWaits(Pulls pulls) {
+        for (Selection selection : selections.values()) {
+            if (!selection.pulls.isEmpty()) {
+                selection.keptUntilMs = parts.context.nowMs() + KEPT_MS;
+            }
+            if (!selection.isSearching()) {
+                selection.pulls.expire(parts.context.nowMs() - 1, pulls::tellNothing);
+            }
+        }
+    }
+
+    /** After {@link #plan}. */
+    void endSearchedWaits(Pulls pulls, Source source) {
+        for (Selection selection : selections.values()) {
+            long searchedMs = selection.advanceGoal(((RunDeque) source).endPosition(), parts.context.nowMs());
+            selection.pulls.expire(searchedMs, pulls::tellNothing);
+        }
+        closeIdle();
+    }
+
+    private void closeIdle() {
+        if (selections.isEmpty()) {
+            return;
+        }
+        List<Selection> idle = selections.values().stream()
+                .filter(Selection::isIdle)
+                .sorted(Comparator.comparingLong(each -> -each.keptUntilMs))
+                .toList();
+        for (int i = 0; i < idle.size(); i++) {
+            Selection selection = idle.get(i);
+            if (i >= MOST_KEPT || selection.keptUntilMs <= parts.context.nowMs()) {
+                selection.ready.ask(false);
+                selection.returned.ask(false);
+                selections.remove(selection.number);
+            }
+        }
+    }
+
+    long nextDueMs() {
+        long dueMs = Run.NEVER;
+        for (Selection selection : selections.values()) {
+            dueMs = Math.min(dueMs, selection.nextDueMs());
+        }
+        return dueMs;
+    }
+
+    /** Replaces the search of an earlier redrive. @return null for a selector that matches all */
+    public @Nullable RedriveScreen screenRedrive(Selector selector, RedriveScreen.Backlog backlog) {
+        if (redrive != null) {
+            redrive.sieve.ask(false);
+        }
+        redrive = selector.isAll() ? null : new RedriveScreen(selector, newSieve(REDRIVE_SIEVE), backlog);
+        return redrive;
+    }
+
+    private Selection selection(Selector selector) {
         if (selections.isEmpty()) {
             offered.clear();
         }
@@ -139,7 +239,7 @@ public final class Screening {
         while (known == null && selections.containsKey(free)) {
             free++;
         }
-        (known == null ? open(free, selector) : known).join(subscriber);
+        return known == null ? open(free, selector) : known;
     }
 
     private Selection open(int number, Selector selector) {
@@ -153,19 +253,20 @@ public final class Screening {
         if (selection != null) {
             selection.line.remove(subscriber);
             selection.members.remove(subscriber);
-            if (selection.members.isEmpty()) {
-                selection.ready.ask(false);
-                selection.returned.ask(false);
-                selections.remove(selection.number);
-            }
+            closeIdle();
         }
     }
 
-    /** Serves the consumers with selectors. @return the steps that are left */
-    int serve(Source source, LooseRuns loose, int steps) {
+    /** Serves the clients with selectors. @return the steps that are left */
+    int serve(Source source, LooseRuns loose, @Nullable Pulls pulls, int steps) {
 
         SelectiveDelivery delivery = new SelectiveDelivery(parts, loose, steps);
-        selections.values().forEach(selection -> delivery.serve(selection, (RunDeque) source));
+        for (Selection selection : selections.values()) {
+            if (pulls != null) {
+                delivery.servePulls(selection, (RunDeque) source, pulls);
+            }
+            delivery.serve(selection, (RunDeque) source);
+        }
         takenEnd = Math.max(takenEnd, delivery.takenEnd());
         parts.context.shard().touched(selections.size() / SELECTIONS_PER_STEP);
         return delivery.stepsLeft();
@@ -193,6 +294,9 @@ public final class Screening {
 
     @Nullable
     ScreenTask task(int sieve, Source source) {
+        if (redrive != null && sieve == REDRIVE_SIEVE) {
+            return redrive.task();
+        }
         Selection selection = selections.get(sieve / 2);
         if (selection != null) {
             return selection.task(sieve, (RunDeque) source);
@@ -204,6 +308,8 @@ public final class Screening {
         Selection selection = selections.get(command.sieve() / 2);
         if (selection != null) {
             selection.sieve(command.sieve()).accept(command);
+        } else if (redrive != null && command.sieve() == REDRIVE_SIEVE) {
+            redrive.sieve.accept(command);
         } else if (screen != null && command.sieve() == 0) {
             screen.sieve().accept(command);
         }

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consumers of a work queue that have the same selector.
+ * The consumers and pull receives of a work queue that have the same selector.
  *
  * <p>Ready messages are examined once, in order. Returned ones are examined in passes; those that return during a pass
  * belong to the next one. Ready messages wait for the end of a pass, and have their turn before the next begins.
@@ -34,6 +34,14 @@ final class Selection {
     final Set<Subscriber> line = new LinkedHashSet<>(2);
 
     final PositionSpan nextPass = new PositionSpan();
+    final WaitingPulls pulls = new WaitingPulls();
+    /** Until then it stays without clients, so that the next pull receive continues its search; else 0. */
+    long keptUntilMs;
+
+    /** The end of the ready messages at {@link #goalMs}. New messages must not keep a search going for ever. */
+    private long goalEnd;
+
+    private long goalMs;
 
     private final RedeliveryQueue redeliveries;
     private long passEnd;
@@ -65,6 +73,29 @@ final class Selection {
         return null;
     }
 
+    boolean isIdle() {
+        return members.isEmpty() && pulls.isEmpty();
+    }
+
+    boolean isSearching() {
+        return ready.asks() || returned.asks();
+    }
+
+    /** After {@link #plan}: pull receives whose wait ended by the returned time may be told that there is nothing. */
+    long advanceGoal(long readyEnd, long nowMs) {
+        long searchedMs = isSearching() ? nowMs - Screening.PULL_GRACE_MS : nowMs;
+        if (!returned.asks() && (!ready.asks() || ready.cursor() >= goalEnd)) {
+            searchedMs = Math.max(searchedMs, goalMs - 1);
+            goalEnd = readyEnd;
+            goalMs = nowMs;
+        }
+        return searchedMs;
+    }
+
+    long nextDueMs() {
+        return isIdle() ? keptUntilMs : pulls.dueMs(isSearching() ? Screening.PULL_GRACE_MS : 0);
+    }
+
     boolean isInPass() {
         Waiting next = redeliveries.from(returned.cursor());
         return returned.hasMatches() || next != null && Math.max(returned.cursor(), next.position()) < passEnd;
@@ -77,7 +108,7 @@ final class Selection {
             passEnd = nextPass.end();
             nextPass.clear();
         }
-        boolean wanted = !paused && next() != null;
+        boolean wanted = !paused && (next() != null || !pulls.isEmpty());
         returned.ask(wanted && !returned.hasMatches() && isInPass());
         ready.ask(wanted && !ready.hasMatches() && ready.cursor() < readyEnd);
     }
@@ -104,6 +135,10 @@ final class Selection {
         returned.write(out);
         nextPass.write(out);
         out.varint(passEnd);
+        pulls.write(out);
+        out.varint(keptUntilMs);
+        out.varint(goalEnd);
+        out.varint(goalMs);
         for (Set<Subscriber> subscribers : List.of(members, line)) {
             out.varint(subscribers.size());
             subscribers.forEach(subscriber -> subscriber.client().write(out));
@@ -115,6 +150,10 @@ final class Selection {
         returned.read(in);
         nextPass.read(in);
         passEnd = in.varint();
+        pulls.read(in);
+        keptUntilMs = in.varint();
+        goalEnd = in.varint();
+        goalMs = in.varint();
         for (int left = in.count(); left > 0; left--) {
             join(Objects.requireNonNull(subscribers.get(ClientKey.read(in))));
         }

@@ -6,8 +6,9 @@ import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** One dispatch for consumers with selectors: takes their matches out of the middle of a work queue. */
+/** One dispatch for clients with selectors: takes their matches out of the middle of a work queue. */
 final class SelectiveDelivery {
     private static final int MAX_TURN = 256;
 
@@ -19,6 +20,8 @@ final class SelectiveDelivery {
     private int stepsLeft;
     private int passedCount;
     private long takenEnd;
+    /** Set during the turn of a pull receive. */
+    private @Nullable Subscriber holder;
 
     SelectiveDelivery(Screening.Parts parts, LooseRuns loose, int steps) {
         this.parts = parts;
@@ -36,6 +39,17 @@ final class SelectiveDelivery {
         return takenEnd;
     }
 
+    void servePulls(Selection selection, RunDeque ready, Pulls pulls) {
+        holder = pulls.holder();
+        boolean more = selection.ready.hasMatches() || selection.returned.hasMatches();
+        while (more && !selection.pulls.isEmpty()) {
+            pulls.beginTurn(selection.pulls);
+            serve(selection, ready);
+            more = pulls.endTurn(selection.pulls);
+        }
+        holder = null;
+    }
+
     void serve(Selection selection, RunDeque ready) {
         while (selection.returned.hasMatches() && canGive(selection, selection.returned)) {
             serveReturned(selection);
@@ -46,7 +60,9 @@ final class SelectiveDelivery {
     }
 
     private boolean canGive(Selection selection, Sieve sieve) {
-        return stepsLeft > 0 && selection.next() != null && (sieve == selection.returned || !loose.full());
+        return stepsLeft > 0
+                && (holder == null ? selection.next() != null : holder.hasCredit())
+                && (sieve == selection.returned || !loose.full());
     }
 
     private void serveReturned(Selection selection) {
@@ -121,21 +137,24 @@ final class SelectiveDelivery {
             parts.holdings().drop(run.first(matchCount), DropReason.EXPIRED);
             return matchCount;
         }
+        if (holder != null) {
+            return checkOut(holder, run, matchCount, attempts.together());
+        }
         Subscriber free = attempts.alone()
                 ? selection.line.stream().filter(Subscriber::isFree).findFirst().orElse(null)
                 : null;
         Subscriber taker = free == null ? Objects.requireNonNull(selection.next()) : free;
         int share = Math.max(1, Math.min(MAX_TURN, matchCount / selection.line.size()));
-        Run given = run.first(Math.min(share, taker.room(run)));
-        parts.checkedOut()
-                .give(
-                        taker,
-                        parts.holdings()
-                                .definition()
-                                .ordering(given, parts.context().shard()),
-                        free == null ? attempts.together() : attempts);
         selection.line.remove(taker);
         selection.line.add(taker);
+        return checkOut(taker, run, share, free == null ? attempts.together() : attempts);
+    }
+
+    private int checkOut(Subscriber taker, Run run, int most, Attempts attempts) {
+        Run given = run.first(Math.min(most, taker.room(run)));
+        Run ordered =
+                parts.holdings().definition().ordering(given, parts.context().shard());
+        parts.checkedOut().give(taker, ordered, attempts);
         takenEnd = Math.max(takenEnd, given.endPosition());
         return given.count();
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * so a late or repeated SCREEN changes nothing.
  */
 final class Sieve {
-    private static final int MOST_RUNS = 2_048;
+    static final int MOST_RUNS = 2_048;
 
     private final GroupContext context;
     private final ScreenRequests.Address address;
@@ -46,6 +46,10 @@ final class Sieve {
     /** The first position that was not examined. */
     long cursor() {
         return cursor;
+    }
+
+    boolean asks() {
+        return asks;
     }
 
     void restart(long position) {
@@ -104,6 +108,12 @@ final class Sieve {
     boolean hasMatchIn(long start, long end) {
         Map.Entry<Long, Long> next = matches.higherEntry(start);
         return next != null && next.getValue() < end;
+    }
+
+    /** The next position behind this one at which a range of matches starts or ends. */
+    long edgeAfter(long position) {
+        Map.Entry<Long, Long> next = matches.higherEntry(position);
+        return next == null ? Long.MAX_VALUE : next.getValue() > position ? next.getValue() : next.getKey();
     }
 
     /** Forgets the matches before the position. */

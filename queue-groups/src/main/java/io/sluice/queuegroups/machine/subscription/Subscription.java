@@ -172,7 +172,7 @@ public final class Subscription {
     /** Its consumers, and one more while pull receives wait or have messages. */
     public int userCount() {
         return subscribers.size()
-                + (pulls != null && (pulls.anyWaits() || pulls.holder().leaseCount() > 0) ? 1 : 0);
+                + (pulls != null && (pulls.waitingCount() > 0 || pulls.holder().leaseCount() > 0) ? 1 : 0);
     }
 
     /** Releases the message of that key which waits for redelivery, if a newer one replaces it. */
@@ -365,6 +365,7 @@ public final class Subscription {
             dispatcher.leave(subscriber);
         }
         subscribers.clear();
+        screening().closePulls(client -> {});
         served.recount();
         screening().screenBy(KeyFilter.ALL, Selector.ALL);
         purge();

@@ -1,0 +1,92 @@
+package io.sluice.queuegroups.machine.subscription;
+
+import io.sluice.queuegroups.machine.context.ClientKey;
+import io.sluice.queuegroups.machine.state.Check;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.store.Run;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Pull receives that wait for the same messages, in the order of their arrival. */
+final class WaitingPulls {
+    private static final Comparator<PullRequest> BY_END = Comparator.comparingLong(PullRequest::untilMs)
+            .thenComparingLong(request -> request.client().origin())
+            .thenComparingLong(request -> request.client().sender());
+
+    private final Map<ClientKey, PullRequest> byClient = new LinkedHashMap<>();
+    private final TreeSet<PullRequest> byEnd = new TreeSet<>(BY_END);
+
+    void add(PullRequest request) {
+        byClient.put(request.client(), request);
+        byEnd.add(request);
+    }
+
+    void remove(ClientKey client) {
+        PullRequest request = byClient.remove(client);
+        if (request != null) {
+            byEnd.remove(request);
+        }
+    }
+
+    void removeIf(Predicate<ClientKey> lost) {
+        byClient.keySet().removeIf(lost);
+        byEnd.removeIf(request -> lost.test(request.client()));
+    }
+
+    /** Removes the requests whose wait ended by that time. */
+    void expire(long byMs, Consumer<ClientKey> ended) {
+        while (!isEmpty() && byEnd.first().untilMs() <= byMs) {
+            ClientKey client = byEnd.first().client();
+            remove(client);
+            ended.accept(client);
+        }
+    }
+
+    void clear(Consumer<ClientKey> ended) {
+        byClient.keySet().forEach(ended);
+        byClient.clear();
+        byEnd.clear();
+    }
+
+    boolean contains(ClientKey client) {
+        return byClient.containsKey(client);
+    }
+
+    boolean isEmpty() {
+        return byClient.isEmpty();
+    }
+
+    int size() {
+        return byClient.size();
+    }
+
+    PullRequest first() {
+        return byClient.values().iterator().next();
+    }
+
+    /** The earliest end of a wait plus the grace; {@link Run#NEVER} without a request. */
+    long dueMs(long graceMs) {
+        return isEmpty() ? Run.NEVER : byEnd.first().untilMs() + graceMs;
+    }
+
+    void verify() {
+        Check.same(byClient.size(), byEnd.size(), "pull receives that wait");
+        Check.that(byEnd.containsAll(byClient.values()), "a pull receive waits without an end");
+    }
+
+    void write(StateWriter out) {
+        out.varint(size());
+        byClient.values().forEach(request -> request.write(out));
+    }
+
+    void read(StateReader in) {
+        for (int left = in.count(); left > 0; left--) {
+            add(PullRequest.read(in));
+        }
+    }
+}
