@@ -152,6 +152,8 @@ export interface RequestOptions extends PublishOptions {
 export interface Transaction {
   /** Messages whose handlers are still running. Their queues must be in one shard. */
   ack?: Message[];
+  /** Fails with NO_ROUTE if no subscription wants one of the messages. All queues must be in one shard. */
+  mandatory?: boolean;
   /** Messages for any queues of the tenant, each as `group/queue`. */
   publish?: (Omit<PublishOptions, "overRate" | "mandatory"> & {
     queue: string;

@@ -94,17 +94,17 @@ class Client {
   }
 
   /** Acks and publishes all, or nothing. Fulfilled once that is on disk. */
-  async transaction({ ack = [], publish = [] }) {
+  async transaction({ ack = [], publish = [], mandatory = false }) {
     const acked = ack.map((message) => deliveries.get(message));
     if (acked.some((delivery) => delivery?.client !== this)) {
       throw new TypeError("ack must list messages that this client gave to a handler");
     }
-    const outcome = this.commit(ack[0]?.queue ?? publish[0]?.queue, acked, publish);
+    const outcome = this.commit(ack[0]?.queue ?? publish[0]?.queue, acked, publish, mandatory);
     acked.forEach((delivery) => delivery.claim(outcome));
     return outcome;
   }
 
-  async commit(home, acked, messages) {
+  async commit(home, acked, messages, mandatory) {
     if (acked.length + messages.length === 0) {
       throw new SluiceError("BAD_FRAME", "the transaction is empty: ack or publish a message in it");
     } else if (acked.some((delivery) => delivery.isSettled())) {
@@ -112,7 +112,7 @@ class Client {
     }
     const publish = messages.map(({ body, ...options }) => ({ ...options, ...bodyFields(body) }));
     const producer = this.producerOf(home);
-    return producer.publish({ op: "transaction", group: producer.group, settle: acked, publish });
+    return producer.publish({ op: "transaction", group: producer.group, settle: acked, publish, mandatory });
   }
 
   producerOf(queue) {

@@ -172,13 +172,16 @@ class Client:
         fields.update(_body_fields(body))
         return self._produce(group, fields)
 
-    def transaction(self, *, ack: Sequence[Message] = (), publish: Sequence[dict] = ()) -> asyncio.Future:
+    def transaction(
+        self, *, ack: Sequence[Message] = (), publish: Sequence[dict] = (), mandatory: bool = False
+    ) -> asyncio.Future:
         """Acks and publishes all, or nothing. The future is done once that is on disk.
 
         If it fails, the messages to ack come again: as released after CONFLICT, as failed after any other error.
 
         :param ack: messages whose handlers are still running; their queues must be in one shard
         :param publish: each with queue and body, and if wanted key, headers, ttl_ms, delay_ms and priority
+        :param mandatory: fail with NO_ROUTE if no subscription wants a result; all queues must be in one shard
         """
         if not ack and not publish:
             raise SluiceError("BAD_FRAME", "the transaction is empty: ack or publish a message in it")
@@ -190,7 +193,8 @@ class Client:
             done = self._loop.create_future()
             done.set_exception(SluiceError("CONFLICT", "nothing was stored: a message to ack was settled before"))
         else:
-            done = self._produce(group, {"op": "transaction", "group": group, "settle": [*ack], "publish": results})
+            request = {"op": "transaction", "group": group, "settle": [*ack], "publish": results}
+            done = self._produce(group, {**request, "mandatory": mandatory})
         for message in ack:
             message._claim(done)
         return asyncio.shield(done)

@@ -104,8 +104,8 @@ final class PublishMessagesCommand implements Callable<Integer> {
         if (skip < 0 || ttlMs < 0 || delayMs != null && delayMs < 0) {
             throw new ParameterException(spec.commandLine(), "--skip, --ttl-ms, --delay-ms: must be 0 or more");
         }
-        if (ackGroup != null && (receipts.isEmpty() || mandatory)) {
-            throw new ParameterException(spec.commandLine(), "--ack-group: needs --ack, and excludes --mandatory");
+        if (ackGroup != null && receipts.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "--ack-group: needs --ack");
         }
         PrintWriter err = spec.commandLine().getErr();
         ConnectionNotes notes = new ConnectionNotes(err);
@@ -131,8 +131,10 @@ final class PublishMessagesCommand implements Callable<Integer> {
     }
 
     /** Under this name, the permission to consume in the group is enough. */
-    private static Publisher committer(SluiceClient client, String group) {
-        return client.publisher(group, OPTIONS.withProducerName(OpenProducer.TRANSACTION_PREFIX + UUID.randomUUID()));
+    private Publisher committer(SluiceClient client, String group) {
+        return client.publisher(
+                group,
+                OPTIONS.withMandatory(mandatory).withProducerName(OpenProducer.TRANSACTION_PREFIX + UUID.randomUUID()));
     }
 
     private int publishAndAck(SluiceClient client, Transaction transaction, String queue) throws IOException {

@@ -6,6 +6,7 @@ import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageReader;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.MessageWriter;
+import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.OpenReplies;
 import io.sluice.protocol.frame.Replied;
 import io.sluice.protocol.frame.RepliesOpened;
@@ -191,6 +192,9 @@ final class ReplyChannel implements Channel {
         String problem = MessageWriter.problem(message);
         if (problem != null) {
             throw new IllegalArgumentException(problem);
+        }
+        if (!session.has(Features.REPLIES)) {
+            throw new SluiceException(ErrorCode.FORBIDDEN, ClientSession.unsupported("replies"));
         }
         ByteBuffer bytes = MessageWriter.toBuffer(message);
         if (bytes.remaining() > session.maxMessageBytes()) {

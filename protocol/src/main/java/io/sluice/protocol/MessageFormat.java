@@ -157,6 +157,16 @@ public final class MessageFormat {
         return optional(buffer, position, BODY);
     }
 
+    /** Whether each of the buffer's messages has a key and nothing else. In a state queue, they delete their keys. */
+    public static boolean areBareKeys(ByteBuffer messages) {
+        for (int at = messages.position(); at < messages.limit(); at += sizeBytes(messages, at)) {
+            if (flags(messages, at) != HAS_KEY || bodyPosition(messages, at) != at + sizeBytes(messages, at)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Position of the optional field that {@code flag} announces (fields stand in the order of their flags). */
     private static int optional(ByteBuffer buffer, int position, int flag) {
         int flags = flags(buffer, position);

@@ -88,11 +88,11 @@ public final class PublishAdmission {
         });
     }
 
-    /** Why the publish is refused, or null. */
+    /** Why the publish is refused, or null. @param deletes whether it only frees storage */
     @Nullable
-    public Refusal take(int count, long bytes, int largestBytes, boolean rejectThis) {
+    public Refusal take(int count, long bytes, int largestBytes, boolean rejectThis, boolean deletes) {
         learn(bytes / count);
-        Verdict verdict = gate.checkPublish(count, bytes, largestBytes);
+        Verdict verdict = gate.checkPublish(count, deletes ? 0 : bytes, largestBytes);
         if (!(verdict instanceof Verdict.Refused)) {
             verdict = takeTokens(count, bytes, reject || rejectThis);
         }

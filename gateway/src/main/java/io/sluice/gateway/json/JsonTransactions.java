@@ -47,7 +47,7 @@ final class JsonTransactions {
         fields.check(QueueAddress.problem(queue));
         fields.check(MessageWriter.problem(message));
         if (fields.flag("mandatory", false)) {
-            fields.fail("a transaction cannot be mandatory: leave the field out");
+            fields.fail("mandatory holds for the whole transaction: put the field beside publish");
         }
         if (fields.problem() == null) {
             ByteBuffer bytes = MessageWriter.toBuffer(message);

@@ -206,7 +206,8 @@ final class ProducerSession implements RetransmissionTimer.Requester {
         // A tenant that is over its storage quota must still be able to ack.
         if (refusal == null && bytes > 0) {
             boolean reject = (publish.flags() & Publish.REJECT_OVER_RATE) != 0;
-            refusal = admission.take(publish.count(), bytes, checked.largestBytes(), reject);
+            refusal =
+                    admission.take(publish.count(), bytes, checked.largestBytes(), reject, target.onlyDeletes(publish));
         }
         long cost = publish.cost();
         if (refusal == null) {

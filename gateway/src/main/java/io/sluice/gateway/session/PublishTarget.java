@@ -114,6 +114,12 @@ final class PublishTarget {
         return new Checked(open(publish.receipts(), acks), sections, groupIds, acks, largest);
     }
 
+    /** Whether a publish that passed {@link #check} only deletes keys of the group's state queues. */
+    boolean onlyDeletes(Publish publish) {
+        return MessageFormat.areBareKeys(publish.messages())
+                && publish.sections().stream().allMatch(section -> queue(section.queue()).needsKeys);
+    }
+
     private static boolean haveKeys(ByteBuffer messages, int position, int count) {
         int at = position;
         for (int i = 0; i < count; i++) {
@@ -183,11 +189,11 @@ final class PublishTarget {
         if (now == null || own && now.groupId() != route.groupId) {
             return refused(ErrorCode.NOT_FOUND, "queue group " + group + (own ? " was deleted" : " does not exist"));
         }
-        if (!own && (ShardNumbers.isTwin(now.shard()) || ShardNumbers.isTwin(route.shard()))) {
+        if (!own && ShardNumbers.isTwin(route.shard()) && !ShardNumbers.isTwin(now.shard())) {
             return refused(
                     ErrorCode.FORBIDDEN,
-                    "queue group " + route.group + " or " + group
-                            + " is in memory, so one transaction cannot span both: keep both on disk");
+                    "queue group " + route.group + " is in memory, so its transactions could lose their results for "
+                            + group + ": keep both on disk, or both in memory");
         }
         QueueView queue = now.queues().get(name);
         return queue == null

@@ -1,5 +1,6 @@
 package io.sluice.gateway.session;
 
+import io.sluice.config.ShardNumbers;
 import io.sluice.gateway.flow.Refusal;
 import io.sluice.gateway.shards.Route;
 import io.sluice.protocol.ErrorCode;
@@ -50,9 +51,7 @@ final class TransactionTarget {
                 && publish.settlements().isEmpty()) {
             return Refusal.of(ErrorCode.BAD_FRAME, "the transaction is empty: ack or publish a message in it");
         }
-        if (publish.mandatory()) {
-            return Refusal.of(ErrorCode.FORBIDDEN, "this transaction cannot be mandatory: commit it without that flag");
-        }
+
         return refusal(publish.settlements());
     }
 
@@ -80,6 +79,12 @@ final class TransactionTarget {
     }
 
     static Refusal apart(Route acked, Route producer) {
+        if (ShardNumbers.isTwin(acked.shard()) != ShardNumbers.isTwin(producer.shard())) {
+            return Refusal.of(
+                    ErrorCode.FORBIDDEN,
+                    "only one of the queue groups " + acked.group + " and " + producer.group
+                            + " is in memory: commit the transaction in " + acked.group + " and ack only there");
+        }
         return Refusal.of(
                 ErrorCode.FORBIDDEN,
                 "queue groups " + acked.group + " and " + producer.group

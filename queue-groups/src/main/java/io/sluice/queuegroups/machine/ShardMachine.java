@@ -379,6 +379,14 @@ public final class ShardMachine {
         return queue != null && queue.definition().isState();
     }
 
+    /** Whether it is a state queue whose new messages need not wait in an outbox. */
+    public boolean deletesKeysAtOnce(long groupId, long queueId) {
+        GroupMachine group = groups.find(groupId);
+        return group != null
+                && isStateQueue(groupId, queueId)
+                && !group.queues().outboxes().has(queueId);
+    }
+
     /** The outboxes that the leader must forward. */
     public List<OutboxId> outboxes() {
         return groups.outboxes();

@@ -5,10 +5,13 @@ import io.sluice.config.ShardNumbers;
 import io.sluice.log.api.LogClock;
 import io.sluice.log.api.ReplicatedLog;
 import io.sluice.protocol.FormatVersion;
+import io.sluice.protocol.MessageFormat;
 import io.sluice.queuegroups.api.Contention;
 import io.sluice.queuegroups.api.HeavyTenants;
 import io.sluice.queuegroups.api.QueueGroupsEnvironment;
 import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.command.PayloadReader;
+import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.bus.BusCodecs;
 import io.sluice.queuegroups.bus.BusRouter;
 import io.sluice.queuegroups.bus.ShardAsk;
@@ -170,7 +173,7 @@ final class ShardParts {
                 settings.reserveBytes());
         ShardLeader.Parts parts = new ShardLeader.Parts(
                 queue,
-                new Intake(queue, bounds, node.figures()),
+                new Intake(queue, bounds, node.figures()).exempting(this::onlyFrees),
                 outbox(),
                 new ShardMeters(env.meters(), shard, node.figures()),
                 new Proposer.Limits(settings.batchBytes(), settings.inFlightEntries()),
@@ -179,6 +182,15 @@ final class ShardParts {
                 shardFigures,
                 node.threads().leaders());
         return new ShardLeader(context, log, machine, env.node(), parts, clock);
+    }
+
+    /** Whether a PUBLISH does nothing but ack messages and delete keys of state queues. */
+    private boolean onlyFrees(ShardCommand command) {
+        PublishCommand publish = PublishCommand.read(new PayloadReader(command));
+        return MessageFormat.areBareKeys(publish.messages())
+                && MessageFormat.areBareKeys(command.tail())
+                && machine.read(now -> publish.sections().stream()
+                        .allMatch(section -> now.deletesKeysAtOnce(command.groupId(), section.queueId())));
     }
 
     private Forwarder newForwarder() {

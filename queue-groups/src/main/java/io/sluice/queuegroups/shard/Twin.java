@@ -121,7 +121,7 @@ final class Twin {
             // As for a held group, gateways send the dropped commands again.
             List<ShardCommand> others = batch.commands().stream()
                     .filter(command -> !doubtful.contains(command.groupId()))
-                    .map(TwinTransactions::confine)
+                    .map(command -> TwinTransactions.confine(command, group -> isOnDisk(command.tenantId(), group)))
                     .toList();
             parts.leader().accept(new CommandBatch(batch.origin(), others));
         } else if (body instanceof ShardAsk.Move move) {
@@ -130,6 +130,11 @@ final class Twin {
         } else {
             parts.requests().received(message);
         }
+    }
+
+    private boolean isOnDisk(long tenantId, long groupId) {
+        int place = node.env().tenants().shardOf(tenantId, groupId);
+        return place >= 0 && !ShardNumbers.isTwin(place);
     }
 
     /** Has the target forget a partial copy that an earlier twin made. The move is then called off. */

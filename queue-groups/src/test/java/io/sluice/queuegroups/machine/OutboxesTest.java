@@ -120,9 +120,11 @@ class OutboxesTest {
         shards.apply(committed);
         assertThat(shards.of(GROUP).machine.forwardsToOthers(GROUP)).isTrue();
         shards.forward(10);
-        assertThat(only(shards.apply(TwinTransactions.confine(committed)), ShardEvent.Confirmed.class))
+        assertThat(only(shards.apply(TwinTransactions.confine(committed, group -> true)), ShardEvent.Confirmed.class))
                 .hasSize(1);
-        assertThat(only(shards.apply(TwinTransactions.confine(transaction(21))), ShardEvent.Rejected.class))
+        assertThat(only(
+                        shards.apply(TwinTransactions.confine(transaction(21), group -> true)),
+                        ShardEvent.Rejected.class))
                 .extracting(ShardEvent.Rejected::code)
                 .containsExactly(ErrorCode.FORBIDDEN);
         assertThat(shards.of(GROUP).machine.forwardsToOthers(GROUP)).isFalse();

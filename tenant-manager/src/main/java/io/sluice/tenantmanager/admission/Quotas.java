@@ -81,7 +81,7 @@ final class Quotas {
         }
         long most = limits.storageBytes();
         long stored = reported.storageBytes();
-        if (most >= 0 && stored + bytes > most) {
+        if (most >= 0 && bytes > 0 && stored + bytes > most) {
             return refuse("storageBytes", most, stored, "consume, purge or raise the limit");
         }
         return Verdict.ADMITTED;

@@ -20,7 +20,7 @@ public interface Admission {
 
         /**
          * Quotas only (message size, storage, suspension): must a publish be refused whatever the rate?
-         * {@code largestBytes} is the largest message.
+         * {@code largestBytes} is the largest message. With 0 {@code bytes}, the storage quota does not apply.
          */
         Verdict checkPublish(int messages, long bytes, int largestBytes);
 

@@ -56,7 +56,8 @@ final class GroupHandlers {
         String name = request.path("group");
         ControlCommand.PutGroup command = new ControlCommand.PutGroup(
                 request.path("tenant"),
-                new RequestReader(material).group(name, request.body(), ""),
+                new RequestReader(material)
+                        .group(name, request.body(), "", state.cluster().version()),
                 mustExist,
                 shards.count());
         changes.run(request, command, done -> groupNow(done, name), done -> keptStorage(done, command.group()));

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.rest;
 
+import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOption;
 import io.sluice.tenantmanager.control.Amount;
@@ -87,7 +88,7 @@ final class RequestReader {
         return Amount.UNLIMITED;
     }
 
-    List<GroupSpec> groups(JsonObject body) {
+    List<GroupSpec> groups(JsonObject body, int version) {
         List<GroupSpec> groups = new ArrayList<>();
         Set<String> names = new HashSet<>();
         JsonArray array = body.getJsonArray("groups", new JsonArray());
@@ -95,12 +96,13 @@ final class RequestReader {
             JsonObject group = array.getJsonObject(i);
             String name = group.getString("name");
             unique(names, name, "groups[" + i + "].name");
-            groups.add(group(name, group, "groups[" + i + "]."));
+            groups.add(group(name, group, "groups[" + i + "].", version));
         }
         return groups;
     }
 
-    GroupSpec group(String name, JsonObject body, String field) {
+    /** @param version the format in force in the cluster */
+    GroupSpec group(String name, JsonObject body, String field, int version) {
         List<QueueSpec> queues = new ArrayList<>();
         Set<String> names = new HashSet<>();
         JsonArray array = body.getJsonArray("queues", new JsonArray());
@@ -113,7 +115,9 @@ final class RequestReader {
         String label = body.getString("storage");
         GroupStorage storage = label == null ? null : GroupStorage.valueOf(label.toUpperCase(Locale.ROOT));
         if (!"transient".equals(form)) {
-            return new GroupSpec(name, form == null ? null : GroupForm.ofLabel(form), queues, storage);
+            // Older formats have no such field, and all their groups are on disk.
+            boolean implied = storage == GroupStorage.DISK && version < ShardNumbers.TWINS_SINCE;
+            return new GroupSpec(name, form == null ? null : GroupForm.ofLabel(form), queues, implied ? null : storage);
         }
         if (storage == GroupStorage.DISK) {
             throw new InvalidRequest(

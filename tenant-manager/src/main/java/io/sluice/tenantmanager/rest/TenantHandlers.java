@@ -14,6 +14,7 @@ import io.sluice.tenantmanager.spi.ClusterView;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +60,7 @@ final class TenantHandlers {
                 body.getString("plan"),
                 reader.limits(body, request.isTrue("replace")),
                 body.getInteger("weight"),
-                reader.groups(body),
+                reader.groups(body, state.cluster().version()),
                 reader.keys(body),
                 false,
                 shards.count(),
@@ -76,7 +77,7 @@ final class TenantHandlers {
                 body.getString("plan"),
                 reader.limits(body, false),
                 body.getInteger("weight"),
-                reader.groups(new JsonObject()),
+                List.of(),
                 reader.keys(new JsonObject()),
                 true,
                 shards.count(),

@@ -70,7 +70,7 @@ final class FormConsequences {
         }
         if (to == GroupForm.STATE) {
             // Also if it is empty at this moment: its producers may fill it before the change arrives.
-            add(stats.accepted() > 0, "messages without a key, and all but the newest of each key, are dropped");
+            add(true, "messages without a key, and all but the newest of each key, are dropped");
             add(false, "publishes without a key are rejected, and subscriptions with a selector are deleted");
         } else if (from == GroupForm.STREAM) {
             releasedHistory(to);
@@ -85,9 +85,7 @@ final class FormConsequences {
         List<SubscriptionStats> others = subscriptions.stream()
                 .filter(each -> !each.name().equals(standard()))
                 .toList();
-        if (others.size() == subscriptions.size() && !others.isEmpty()) {
-            add(false, "found no subscription '" + standard() + "' to keep: check defaultSubscription");
-        }
+
         others.stream()
                 .limit(MOST_NAMED)
                 .forEach(each -> add(
@@ -101,6 +99,13 @@ final class FormConsequences {
                 - subscriptions.stream().mapToLong(SubscriptionStats::consumers).sum();
         if (unnamed > 0) {
             add(true, "the private subscriptions of " + several(unnamed, "consumer") + " are deleted");
+        }
+        // A subscription may be made before the change arrives. Only one that stays and takes all has its messages too.
+        if (subscriptions.stream().noneMatch(each -> each.name().equals(standard()) && takesAll(each))) {
+            add(
+                    true,
+                    "found no subscription '" + standard() + "' that takes all messages, so those that only others"
+                            + " get until the change are dropped: check defaultSubscription");
         }
     }
 
@@ -129,7 +134,7 @@ final class FormConsequences {
 
     private void unroutedValues() {
         boolean taken = subscriptions.stream().anyMatch(each -> each.durable() && takesAll(each));
-        if (held > 0 && !taken) {
+        if (!taken) {
             add(true, "values that no durable subscription matches are dropped");
         }
     }

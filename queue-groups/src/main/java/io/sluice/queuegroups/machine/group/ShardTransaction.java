@@ -3,6 +3,7 @@ package io.sluice.queuegroups.machine.group;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.QueueId;
+import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.PublishCommand;
@@ -92,6 +93,7 @@ public final class ShardTransaction {
         PushedSettlements pushed = new PushedSettlements(command.origin(), parts.settlements(), groups);
         if (!isHeld(pulled, pushed, outcomes)
                 || !route(scanner, outcomes)
+                || !knowsRoutes(outcomes)
                 || !select(outcomes)
                 || !PublishCommands.wantsAll(localParts, command, 1, outcomes)
                 || !fits(outcomes)) {
@@ -147,6 +149,19 @@ public final class ShardTransaction {
             }
         }
         return true;
+    }
+
+    /** The subscriptions that an outgoing message will meet are unknown at the commit. */
+    private boolean knowsRoutes(Outcomes outcomes) {
+        if (outgoing.isEmpty() || (command.payload().flags() & ShardCommand.MANDATORY) == 0) {
+            return true;
+        }
+        outcomes.reject(
+                1,
+                ErrorCode.FORBIDDEN,
+                "nothing was stored: a mandatory transaction cannot publish to a group that is in another shard"
+                        + " or is moving; leave mandatory out, or ask the operator for `sluice tenant gather`");
+        return false;
     }
 
     private boolean select(Outcomes outcomes) {

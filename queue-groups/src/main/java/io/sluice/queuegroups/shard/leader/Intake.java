@@ -8,6 +8,7 @@ import io.sluice.queuegroups.shard.append.FairQueue;
 import io.sluice.queuegroups.shard.append.Pending;
 import io.sluice.queuegroups.shard.figures.NodeFigures;
 import io.sluice.queuegroups.shard.memory.MemoryRoom;
+import java.util.function.Predicate;
 
 /**
  * Decides what becomes of a command that arrives at a shard's leader: it waits for the log, it waits as a refusal that
@@ -24,6 +25,7 @@ public final class Intake {
     private final NodeFigures figures;
     private String diskShort = "";
     private Room room = (tenantId, pendingBytes) -> true;
+    private Predicate<ShardCommand> frees = publish -> false;
 
     /** Whether a twin has memory for another publish of a tenant, after those that wait. */
     public interface Room {
@@ -58,6 +60,12 @@ public final class Intake {
         }
     }
 
+    /** Publishes that only free memory are admitted also when their tenant has too much of it. */
+    public Intake exempting(Predicate<ShardCommand> freeing) {
+        frees = freeing;
+        return this;
+    }
+
     void limit(Room memory) {
         room = memory;
     }
@@ -89,10 +97,10 @@ public final class Intake {
                     failed);
         } else if (!diskShort.isEmpty()) {
             refuse(publish, ErrorCode.THROTTLED, diskShort, failed);
-        } else if (figures.memory().isExceededBy(publish.tenantId())) {
+        } else if (figures.memory().isExceededBy(publish.tenantId()) && !frees.test(publish)) {
             String message = "backlog memory: this tenant holds too much; consume messages, or shorten dedupeWindowMs";
             refuse(publish, ErrorCode.THROTTLED, message, failed);
-        } else if (!room.admits(publish.tenantId(), queue.pendingBytes(publish.tenantId()))) {
+        } else if (!room.admits(publish.tenantId(), queue.pendingBytes(publish.tenantId())) && !frees.test(publish)) {
             refuse(publish, ErrorCode.THROTTLED, MemoryRoom.FULL, failed);
         } else if (exceeds(publish, publishBytes())) {
             refuse(publish, ErrorCode.THROTTLED, "too much waits for the log already; retry later", failed);
