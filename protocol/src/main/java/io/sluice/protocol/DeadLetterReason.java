@@ -9,7 +9,9 @@ public enum DeadLetterReason {
     /** A consumer discarded it. */
     DISCARDED(2),
     /** The queue was full. */
-    OVERFLOW(3);
+    OVERFLOW(3),
+    /** Its time to live ended. Only a dead-letter exchange takes such messages. */
+    EXPIRED(4);
 
     private final int wire;
 

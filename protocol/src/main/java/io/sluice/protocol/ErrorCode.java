@@ -25,7 +25,9 @@ public enum ErrorCode {
     /** Somebody else may have done it: a message that was to be acked is no longer the client's. */
     CONFLICT(14, false),
     /** No subscription wants a mandatory message. */
-    NO_ROUTE(15, false);
+    NO_ROUTE(15, false),
+    /** An exchange routed the message to a queue that is full. */
+    QUEUE_FULL(20, false);
 
     private final int wire;
     private final boolean retryable;

@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads headers and body of a message that {@link MessageValidator} has passed; never moves the buffer. Stateless. */
 public final class MessageReader {
+    /** From the length field of an origin section. */
+    private static final int HISTORY_AT = 13;
+
     private MessageReader() {}
 
     /** The headers in the order in which they were sent, empty where there are none. */
@@ -35,9 +38,39 @@ public final class MessageReader {
             return null;
         }
         int at = MessageFormat.originPosition(buffer, position);
-        byte[] metadata = new byte[buffer.getInt(at) - 1];
-        buffer.get(at + 5, metadata);
-        return new OriginSection(buffer.get(at + 4) & 0xFF, metadata);
+        int end = at + 4 + buffer.getInt(at);
+        int historyBytes = historyBytes(buffer, at);
+        int start = historyBytes < 0 ? at + 4 : at + HISTORY_AT + historyBytes;
+        if (start == end) {
+            return null;
+        }
+        byte[] metadata = new byte[end - start - 1];
+        buffer.get(start + 1, metadata);
+        return new OriginSection(buffer.get(start) & 0xFF, metadata);
+    }
+
+    /** The bytes of its {@link OriginSection#HISTORY}, or null where there is none. */
+    public static byte @Nullable [] history(ByteBuffer buffer, int position) {
+        if ((MessageFormat.flags(buffer, position) & MessageFormat.HAS_ORIGIN) == 0) {
+            return null;
+        }
+        int at = MessageFormat.originPosition(buffer, position);
+        int historyBytes = historyBytes(buffer, at);
+        if (historyBytes < 0) {
+            return null;
+        }
+        byte[] history = new byte[historyBytes];
+        buffer.get(at + HISTORY_AT, history);
+        return history;
+    }
+
+    /** Negative unless the origin section at that position has a history. */
+    private static int historyBytes(ByteBuffer buffer, int at) {
+        int room = 4 + buffer.getInt(at) - HISTORY_AT;
+        boolean wraps = room >= 0
+                && (buffer.get(at + 4) & 0xFF) == OriginSection.HISTORY
+                && buffer.getInt(at + 5) == OriginSection.HISTORY_MAGIC;
+        return wraps && buffer.getInt(at + 9) <= room ? buffer.getInt(at + 9) : -1;
     }
 
     /** Length of the body as sent. */

@@ -17,6 +17,15 @@ public record OriginSection(int protocol, byte[] metadata) {
     public static final int MQTT = 3;
     public static final int AMQP_091 = 4;
 
+    /**
+     * A dead letter's history, around the section that it had: {@code u32 HISTORY_MAGIC, u32 length, history}, then
+     * that section's protocol and metadata, if any. {@link MessageReader#origin} returns the inner section.
+     */
+    public static final int HISTORY = 255;
+
+    /** Tells a history from other uses that clients made of its number. */
+    public static final int HISTORY_MAGIC = 0xDEAD1E77;
+
     /** A message of SQS may consist of attributes, up to 1 MiB. */
     public static final int MAX_METADATA_BYTES = 2 * 1024 * 1024;
 }

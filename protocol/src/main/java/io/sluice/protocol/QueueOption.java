@@ -117,6 +117,23 @@ public final class QueueOption<T> {
     public static final QueueOption<String> ALIAS =
             new QueueOption<>(V3, 27, "alias", String.class, "", Function.identity());
 
+    /** Which time to live holds for a message that has its own: {@code own}, or {@code least} of that and the queue's. */
+    public static final QueueOption<String> TTL_RULE = choice(30, "ttlRule", "own", "least");
+
+    /** Which messages count towards the bounds of a work queue: {@code all}, or {@code ready} ones only. */
+    public static final QueueOption<String> BOUNDS = choice(31, "bounds", "all", "ready");
+
+    /** The exchange that gets the failed, discarded, expired and pushed-out messages of a work queue; empty for none. */
+    public static final QueueOption<String> DEAD_LETTER_EXCHANGE =
+            new QueueOption<>(V3, 32, "deadLetterExchange", String.class, "", Function.identity());
+
+    /** Their new routing key, or {@link #EMPTY_KEY}; empty if they keep theirs. */
+    public static final QueueOption<String> DEAD_LETTER_KEY =
+            new QueueOption<>(V3, 33, "deadLetterKey", String.class, "", Function.identity());
+
+    /** Two quotation marks: the {@link #DEAD_LETTER_KEY} that removes the key. */
+    public static final String EMPTY_KEY = "\"\"";
+
     /** Every option, by ascending tag. */
     public static final List<QueueOption<?>> ALL = List.of(
             MAX_MESSAGES,
@@ -145,7 +162,11 @@ public final class QueueOption<T> {
             ORDER_BY,
             KEY_SYNTAX,
             SELECTORS,
-            ALIAS);
+            ALIAS,
+            TTL_RULE,
+            BOUNDS,
+            DEAD_LETTER_EXCHANGE,
+            DEAD_LETTER_KEY);
 
     private final int since;
     private final int tag;
@@ -166,6 +187,15 @@ public final class QueueOption<T> {
 
     private static QueueOption<Long> number(int since, int tag, String label, long standard) {
         return new QueueOption<>(since, tag, label, Long.class, standard, Long::valueOf);
+    }
+
+    private static QueueOption<String> choice(int tag, String label, String standard, String other) {
+        return new QueueOption<>(V3, tag, label, String.class, standard, text -> {
+            if (!text.equals(standard) && !text.equals(other)) {
+                throw new IllegalArgumentException(label + " must be " + standard + " or " + other + ", is " + text);
+            }
+            return text;
+        });
     }
 
     static Boolean parseFlag(String text) {

@@ -1907,6 +1907,14 @@ components:
           $ref: "#/components/schemas/Alias"
         orderBy:
           $ref: "#/components/schemas/OrderBy"
+        ttlRule:
+          $ref: "#/components/schemas/TtlRule"
+        bounds:
+          $ref: "#/components/schemas/Bounds"
+        deadLetterExchange:
+          $ref: "#/components/schemas/DeadLetterExchange"
+        deadLetterKey:
+          $ref: "#/components/schemas/DeadLetterKey"
         keySyntax:
           $ref: "#/components/schemas/KeySyntax"
     Alias:
@@ -1918,6 +1926,23 @@ components:
         How a topic reads keys and filters: `a.*.#` or `a/+/#`. With `mqtt` it keeps retained messages. Cannot change.
       type: string
       enum: [dots, mqtt]
+    TtlRule:
+      description: Whether a message's `own` time to live holds, or the `least` of that and `ttlMs`.
+      type: string
+      enum: [own, least]
+    Bounds:
+      description: Whether `all` messages of a work queue count towards its bounds, or `ready` ones only.
+      type: string
+      enum: [all, ready]
+    DeadLetterExchange:
+      description: >-
+        The exchange that gets the failed, discarded, expired and pushed-out messages of a work queue. Empty for none.
+      type: string
+      maxLength: 255
+    DeadLetterKey:
+      description: The routing key of those messages. Empty if they keep theirs.
+      type: string
+      maxLength: 255
     AckTimeoutMs:
       description: >-
         Time that a consumer has for the oldest of its messages; then that one returns as failed. 0 for no limit.
@@ -2088,6 +2113,14 @@ components:
           $ref: "#/components/schemas/Alias"
         orderBy:
           $ref: "#/components/schemas/OrderBy"
+        ttlRule:
+          $ref: "#/components/schemas/TtlRule"
+        bounds:
+          $ref: "#/components/schemas/Bounds"
+        deadLetterExchange:
+          $ref: "#/components/schemas/DeadLetterExchange"
+        deadLetterKey:
+          $ref: "#/components/schemas/DeadLetterKey"
         keySyntax:
           $ref: "#/components/schemas/KeySyntax"
     KeyRotation:
@@ -2600,6 +2633,14 @@ components:
         alias:
           type: string
         orderBy:
+          type: string
+        ttlRule:
+          type: string
+        bounds:
+          type: string
+        deadLetterExchange:
+          type: string
+        deadLetterKey:
           type: string
         keySyntax:
           type: string

@@ -20,12 +20,15 @@ public final class Features {
     /** The server takes {@link Publish#TRANSACTION}. */
     public static final long TRANSACTIONS = 256;
 
+    /** The server takes {@link ChangeRouting}, and sections of a PUBLISH that name an exchange. */
+    public static final long EXCHANGES = 65_536;
+
     /** The server takes {@link Claim}, {@link ChangePresence} and {@link Declare}. */
     public static final long PRESENCES = 4096;
 
     /** The bits that each format version brought, from version 1 on. */
     private static final long[] BROUGHT = {
-        SETTLED | LZ4, 0, REPLIES | DURABILITY | SUBSCRIPTION_OPTIONS | TRANSACTIONS | PRESENCES
+        SETTLED | LZ4, 0, REPLIES | DURABILITY | SUBSCRIPTION_OPTIONS | TRANSACTIONS | EXCHANGES | PRESENCES
     };
 
     private Features() {}

@@ -14,6 +14,7 @@ public sealed interface Frame
                 Browsed,
                 CancelReceive,
                 Carrier,
+                ChangeRouting,
                 ChangePresence,
                 Claim,
                 Claimed,
@@ -45,12 +46,14 @@ public sealed interface Frame
                 Reject,
                 RepliesOpened,
                 ResumeConsumer,
+                RoutingChanged,
                 SetPrefetch,
                 SettleReceipts,
                 Settled,
                 Subscribe,
                 Subscribed,
                 Throttled,
+                Unrouted,
                 Unsubscribe {
     FrameType type();
 

@@ -26,6 +26,7 @@ public enum FrameType {
 
     OPEN_REPLIES(24, Sender.CLIENT, OpenReplies::read),
     REPLY(25, Sender.CLIENT, SendReply::read),
+    CHANGE_ROUTING(30, Sender.CLIENT, ChangeRouting::read),
     HEARTBEAT(48, Sender.BOTH, in -> new Heartbeat()),
 
     CONNECTED(64, Sender.SERVER, Connected::read),
@@ -52,7 +53,9 @@ public enum FrameType {
     BROWSED(87, Sender.SERVER, Browsed::read),
     REPLIES_OPENED(88, Sender.SERVER, RepliesOpened::read),
     REPLIED(89, Sender.SERVER, Replied::read),
-    DURABILITY(90, Sender.SERVER, GroupDurability::read);
+    DURABILITY(90, Sender.SERVER, GroupDurability::read),
+    ROUTING_CHANGED(94, Sender.SERVER, RoutingChanged::read),
+    UNROUTED(95, Sender.SERVER, Unrouted::read);
 
     /** A peer that does not know a type with this bit set skips the frame; any other unknown type is an error. */
     public static final int SKIPPABLE = 0x80;

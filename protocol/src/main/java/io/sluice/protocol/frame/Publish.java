@@ -2,9 +2,11 @@ package io.sluice.protocol.frame;
 
 import io.netty.buffer.ByteBuf;
 import io.sluice.protocol.MessageFormat;
+import io.sluice.protocol.routing.Routing;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Client: messages for queues of the producer's group, with contiguous sequences in the order in which they stand here.
@@ -45,15 +47,30 @@ public record Publish(
 
     public static final int MAX_SECTIONS = 1024;
 
+    /** Only on the wire: the sections name exchanges. */
+    private static final int ROUTED = 8;
+
     /**
      * @param queue its name in the group
      * @param count messages, at least 1
      * @param bytes of these messages
+     * @param routing if set, it takes the place of {@code queue}; all sections of a frame have one, or none has
      */
-    public record Section(String queue, int count, int bytes) {
+    public record Section(
+            String queue, int count, int bytes, @Nullable Routing routing) {
+        /** One for a queue. */
+        public Section(String queue, int count, int bytes) {
+            this(queue, count, bytes, null);
+        }
+
+        /** One for an exchange, without messages so far. Needs {@link Features#EXCHANGES}. */
+        public static Section routed(Routing routing) {
+            return new Section("", 0, 0, routing);
+        }
+
         /** The same destination for other messages. */
         public Section resized(int newCount, int newBytes) {
-            return new Section(queue, newCount, newBytes);
+            return new Section(queue, newCount, newBytes, routing);
         }
     }
 
@@ -71,6 +88,11 @@ public record Publish(
             List<byte[]> receipts,
             ByteBuffer messages) {
         this(handle, flags, firstSequence, sections, receipts, messages, List.of());
+    }
+
+    /** Whether its sections name exchanges. */
+    public boolean isRouted() {
+        return !sections.isEmpty() && sections.get(0).routing() != null;
     }
 
     public boolean isTransaction() {
@@ -112,7 +134,7 @@ public record Publish(
         List<Section> sections = new ArrayList<>(sectionCount);
         long bytes = 0;
         for (int i = 0; i < sectionCount && in.problem() == null; i++) {
-            Section section = readSection(in);
+            Section section = readSection(in, (flags & ROUTED) != 0);
             bytes += section.bytes();
             sections.add(section);
         }
@@ -126,11 +148,23 @@ public record Publish(
         List<byte[]> receipts = SettleReceipts.readReceipts(in);
         List<TagSettlement> settlements = transaction ? TagSettlement.readAll(in) : List.of();
         ByteBuffer messages = in.view("messages", (int) bytes);
-        return new Publish(handle, flags, firstSequence, List.copyOf(sections), receipts, messages, settlements);
+        return new Publish(
+                handle, flags & ~ROUTED, firstSequence, List.copyOf(sections), receipts, messages, settlements);
     }
 
-    private static Section readSection(BodyReader in) {
-        Section section = new Section(in.string("section.queue"), in.u32("section.count"), in.u32("section.bytes"));
+    private static @Nullable Routing readRouting(BodyReader in) {
+        try {
+            return Routing.ofBytes(in.bytes("section.routing"));
+        } catch (IllegalArgumentException e) {
+            in.fail("section.routing: " + e.getMessage());
+            return null;
+        }
+    }
+
+    private static Section readSection(BodyReader in, boolean routed) {
+        Routing routing = routed ? readRouting(in) : null;
+        String queue = routed ? "" : in.string("section.queue");
+        Section section = new Section(queue, in.u32("section.count"), in.u32("section.bytes"), routing);
         if (section.count() == 0 || (long) section.count() * MessageFormat.FIXED_BYTES > section.bytes()) {
             in.fail("a section claims " + section.count() + " messages in " + section.bytes() + " bytes");
         }
@@ -144,9 +178,16 @@ public record Publish(
 
     @Override
     public void writeBody(ByteBuf out) {
-        out.writeInt(handle).writeByte(flags).writeLong(firstSequence).writeShort(sections.size());
+        out.writeInt(handle)
+                .writeByte(isRouted() ? flags | ROUTED : flags)
+                .writeLong(firstSequence)
+                .writeShort(sections.size());
         for (Section section : sections) {
-            BodyWriter.string(out, section.queue());
+            if (section.routing() == null) {
+                BodyWriter.string(out, section.queue());
+            } else {
+                BodyWriter.bytes(out, section.routing().toBytes());
+            }
             out.writeInt(section.count()).writeInt(section.bytes());
         }
         SettleReceipts.writeReceipts(receipts, out);

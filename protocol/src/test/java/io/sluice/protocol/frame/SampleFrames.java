@@ -12,6 +12,8 @@ import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.routing.BindingSpec;
+import io.sluice.protocol.routing.RoutingChange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,6 +62,12 @@ final class SampleFrames {
             case REPLY -> new SendReply(u31(), text(), messages(1));
             case CLAIM, CLAIMED, CHANGE_PRESENCE, PRESENCE_CHANGED, PRESENCE_LOST, DECLARE, DECLARED ->
                 ofPresence(type);
+            case CHANGE_ROUTING ->
+                new ChangeRouting(
+                        u31(),
+                        text(),
+                        new RoutingChange.Bind(
+                                new BindingSpec(text(), text(), random.nextBoolean(), text(), Map.of(text(), text()))));
             case HEARTBEAT -> new Heartbeat();
             default -> ofServer(type);
         };
@@ -127,6 +135,8 @@ final class SampleFrames {
             case REPLIES_OPENED -> new RepliesOpened(u31(), text());
             case REPLIED -> new Replied(u63(), messages(1));
             case DURABILITY -> new GroupDurability(text(), Durability.ofWire(random.nextInt(4)));
+            case ROUTING_CHANGED -> new RoutingChanged(u31());
+            case UNROUTED -> new Unrouted(u31(), u63(), u31(), u31());
             case CLOSED -> new Closed();
             case RECEIVED -> new Received(u31(), List.of(item(), item()));
             case RECEIPTS_SETTLED -> new ReceiptsSettled(u31(), List.of(ReceiptsSettled.State.values()));

@@ -103,7 +103,7 @@ public record Fault(Code code, String message) {
             case THROTTLED -> new Fault(Code.REQUEST_THROTTLED, message);
             case QUOTA_EXCEEDED -> new Fault(Code.OVER_LIMIT, message);
             case UNAVAILABLE -> new Fault(Code.SERVICE_UNAVAILABLE, message);
-            case INTERNAL, OUT_OF_SEQUENCE, UNKNOWN_PRODUCER, CONFLICT, NO_ROUTE ->
+            case INTERNAL, OUT_OF_SEQUENCE, UNKNOWN_PRODUCER, CONFLICT, NO_ROUTE, QUEUE_FULL ->
                 new Fault(Code.INTERNAL_FAILURE, message);
         };
     }

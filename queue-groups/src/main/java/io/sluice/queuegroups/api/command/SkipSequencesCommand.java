@@ -34,8 +34,8 @@ public record SkipSequencesCommand(int epoch, long firstSequence, long lastSeque
     private static ErrorCode code(PayloadReader in) {
         int wire = in.u8();
         ErrorCode code = ErrorCode.find(wire);
-        // Only the machine says NO_ROUTE, and layout 1 does not have it.
-        if (code == null || code == ErrorCode.NO_ROUTE) {
+        // Only the machine says NO_ROUTE and QUEUE_FULL, and layout 1 does not have them.
+        if (code == null || code == ErrorCode.NO_ROUTE || code == ErrorCode.QUEUE_FULL) {
             throw in.malformed("unknown error code " + wire);
         }
         return code;

@@ -168,13 +168,15 @@ class CommandLayoutsTest {
                 .isEqualTo("PURGE DELETE PAUSE RESUME");
         assertThat(names(OverflowPolicy.values())).as("DEFINE_QUEUE").isEqualTo("REJECT DROP_OLDEST DEAD_LETTER");
         assertThat(names(ConsumerMode.values())).as("DEFINE_QUEUE").isEqualTo("SHARED EXCLUSIVE SINGLE");
-        assertThat(names(DeadLetterReason.values())).as("state, and events").isEqualTo("FAILED DISCARDED OVERFLOW");
+        assertThat(names(DeadLetterReason.values()))
+                .as("state, and events")
+                .isEqualTo("FAILED DISCARDED OVERFLOW EXPIRED");
         assertThat(names(DedupeScope.values())).as("DEFINE_QUEUE").isEqualTo("QUEUE KEY");
         assertThat(names(ErrorCode.values()))
                 .as("SKIP_SEQUENCES")
                 .isEqualTo("BAD_FRAME UNAUTHENTICATED FORBIDDEN NOT_FOUND ALREADY_EXISTS TOO_LARGE THROTTLED"
                         + " QUOTA_EXCEEDED OUT_OF_SEQUENCE TENANT_SUSPENDED UNAVAILABLE INTERNAL"
-                        + " UNKNOWN_PRODUCER CONFLICT NO_ROUTE");
+                        + " UNKNOWN_PRODUCER CONFLICT NO_ROUTE QUEUE_FULL");
         assertThat(CommandCheck.problem(new SkipSequencesCommand(1, 2, 3, ErrorCode.NO_ROUTE, "").from(1, 2, 3, 4)))
                 .as("no layout has NO_ROUTE, so it is never logged")
                 .isNotNull();

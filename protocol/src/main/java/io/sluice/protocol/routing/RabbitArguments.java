@@ -1,0 +1,199 @@
+package io.sluice.protocol.routing;
+
+import io.sluice.protocol.ConsumerMode;
+import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.MessageValidator;
+import io.sluice.protocol.OverflowPolicy;
+import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The arguments of a queue of RabbitMQ, translated.
+ *
+ * @param options with these, the queue behaves as the arguments say
+ * @param expiresMs {@code x-expires}; 0 without it
+ * @param known the arguments that a later declaration must repeat, as text; without the queue type "classic"
+ * @param ignored names of the arguments that have no effect
+ */
+public record RabbitArguments(
+        QueueOptions options, long expiresMs, SortedMap<String, String> known, List<String> ignored) {
+    public static final String QUEUE_TYPE = "x-queue-type";
+
+    private static final long NO_DELIVERY_LIMIT = 1_000_000;
+    private static final long QUORUM_DELIVERY_LIMIT = 20;
+    private static final long MAX_LENGTH = 1_000_000_000_000_000L;
+    private static final Pattern AGE = Pattern.compile("(\\d{1,9})([YMDhms])");
+
+    /**
+     * Translates arguments.
+     *
+     * @param arguments whole numbers of any width, booleans and strings
+     * @throws IllegalArgumentException with cause and remedy, for a value that is invalid or has no counterpart
+     */
+    public static RabbitArguments of(Map<String, ? extends @Nullable Object> arguments) {
+        return new Translation(arguments).run();
+    }
+
+    private static final class Translation {
+        private final Map<String, ? extends @Nullable Object> arguments;
+        private final SortedMap<String, String> known = new TreeMap<>();
+        private QueueOptions options = QueueOptions.DEFAULT;
+
+        Translation(Map<String, ? extends @Nullable Object> arguments) {
+            this.arguments = arguments;
+        }
+
+        RabbitArguments run() {
+            String type = text(QUEUE_TYPE).orElse("classic");
+            switch (type) {
+                case "classic" -> classic();
+                case "quorum" -> quorum();
+                case "stream" -> stream();
+                default -> throw invalid(QUEUE_TYPE, "use classic, quorum or stream");
+            }
+            long expiresMs =
+                    number("x-expires", 1, MessageValidator.MAX_DURATION_MS).orElse(0L);
+            List<String> ignored = arguments.keySet().stream()
+                    .filter(name -> !known.containsKey(name))
+                    .sorted()
+                    .toList();
+            known.remove(QUEUE_TYPE, "classic");
+            return new RabbitArguments(options, expiresMs, Collections.unmodifiableSortedMap(known), ignored);
+        }
+
+        private void classic() {
+            work();
+            set(QueueOption.MAX_DELIVERIES, NO_DELIVERY_LIMIT);
+            if (number("x-max-priority", 0, 255).orElse(0L) > 0) {
+                set(QueueOption.PRIORITY, true);
+                set(QueueOption.PRIORITY_AGE_MS, MessageValidator.MAX_DURATION_MS);
+            }
+        }
+
+        private void quorum() {
+            work();
+            long limit =
+                    number("x-delivery-limit", Long.MIN_VALUE, Long.MAX_VALUE).orElse(QUORUM_DELIVERY_LIMIT);
+            // RabbitMQ's limit counts the deliveries after the first.
+            set(QueueOption.MAX_DELIVERIES, limit < 0 || limit >= NO_DELIVERY_LIMIT ? NO_DELIVERY_LIMIT : limit + 1);
+        }
+
+        private void stream() {
+            for (String name : List.of("x-message-ttl", "x-max-length", "x-dead-letter-exchange", "x-expires")) {
+                if (arguments.containsKey(name)) {
+                    throw invalid(name, "a stream takes x-max-age and x-max-length-bytes");
+                }
+            }
+            set(QueueOption.FORM, GroupForm.STREAM);
+            set(QueueOption.OVERFLOW, OverflowPolicy.DROP_OLDEST);
+            set(QueueOption.MAX_AGE_MS, text("x-max-age").map(this::ageMs).orElse(MessageValidator.MAX_DURATION_MS));
+            number("x-max-length-bytes", 1, MAX_LENGTH).ifPresent(bytes -> set(QueueOption.MAX_BYTES, bytes));
+        }
+
+        private long ageMs(String text) {
+            Matcher age = AGE.matcher(text);
+            if (!age.matches() || Long.parseLong(age.group(1)) == 0) {
+                throw invalid("x-max-age", "write a number above 0 and one of Y M D h m s, such as 7D");
+            }
+            long unitSeconds = switch (age.group(2)) {
+                case "Y" -> 365 * 86_400;
+                case "M" -> 30 * 86_400;
+                case "D" -> 86_400;
+                case "h" -> 3_600;
+                case "m" -> 60;
+                default -> 1;
+            };
+            return 1000 * Math.min(MessageValidator.MAX_DURATION_MS / 1000, unitSeconds * Long.parseLong(age.group(1)));
+        }
+
+        private void work() {
+            number("x-message-ttl", 0, MessageValidator.MAX_DURATION_MS).ifPresent(ttlMs -> {
+                set(QueueOption.TTL_MS, Math.max(1, ttlMs));
+                set(QueueOption.TTL_RULE, "least");
+            });
+            if (value("x-single-active-consumer", Boolean.class, "true or false")
+                    .orElse(false)) {
+                set(QueueOption.CONSUMER_MODE, ConsumerMode.SINGLE);
+            }
+            bounds();
+            deadLetters();
+        }
+
+        private void bounds() {
+            long messages = number("x-max-length", 1, MAX_LENGTH).orElse(0L);
+            long bytes = number("x-max-length-bytes", 1, MAX_LENGTH).orElse(0L);
+            OverflowPolicy overflow = switch (text("x-overflow").orElse("drop-head")) {
+                case "drop-head" -> OverflowPolicy.DROP_OLDEST;
+                case "reject-publish" -> OverflowPolicy.REJECT;
+                default -> throw invalid("x-overflow", "use drop-head or reject-publish");
+            };
+            if (messages > 0 || bytes > 0) {
+                set(QueueOption.MAX_MESSAGES, messages);
+                set(QueueOption.MAX_BYTES, bytes);
+                set(QueueOption.BOUNDS, "ready");
+                set(QueueOption.OVERFLOW, overflow);
+            }
+        }
+
+        private void deadLetters() {
+            Optional<String> exchange = text("x-dead-letter-exchange");
+            Optional<String> key = text("x-dead-letter-routing-key");
+            if (key.isPresent() && exchange.isEmpty()) {
+                throw invalid("x-dead-letter-routing-key", "set x-dead-letter-exchange too");
+            }
+            exchange.ifPresent(
+                    name -> set(QueueOption.DEAD_LETTER_EXCHANGE, name.isEmpty() ? ExchangeSpec.DEFAULT_NAME : name));
+            key.ifPresent(text -> set(QueueOption.DEAD_LETTER_KEY, text.isEmpty() ? QueueOption.EMPTY_KEY : text));
+        }
+
+        private <T> void set(QueueOption<T> option, T value) {
+            options = options.with(option, value);
+        }
+
+        private Optional<String> text(String name) {
+            Optional<String> text = value(name, String.class, "a string");
+            String problem = RoutingFields.lengthProblem(text.orElse(""));
+            if (problem != null) {
+                throw invalid(name, problem);
+            }
+            return text;
+        }
+
+        private Optional<Long> number(String name, long least, long most) {
+            return value(name, Number.class, "a whole number").map(number -> {
+                long whole = number.longValue();
+                if (!number.toString().equals(Long.toString(whole)) || whole < least || whole > most) {
+                    throw invalid(name, "use a whole number from " + least + " to " + most);
+                }
+                return whole;
+            });
+        }
+
+        private <T> Optional<T> value(String name, Class<T> type, String wanted) {
+            if (!arguments.containsKey(name)) {
+                return Optional.empty();
+            }
+            Object value = arguments.get(name);
+            if (value == null || !type.isInstance(value)) {
+                throw invalid(name, "use " + wanted);
+            }
+            known.put(name, value.toString());
+            return Optional.of(type.cast(value));
+        }
+
+        private IllegalArgumentException invalid(String name, String remedy) {
+            return new IllegalArgumentException(
+                    String.format(Locale.ROOT, "invalid arg '%s' of '%.40s': %s", name, arguments.get(name), remedy));
+        }
+    }
+}
