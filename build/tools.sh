@@ -38,5 +38,6 @@ from_conda_forge() {
 }
 
 from_npm sqs verification/sqs/src/test/clients
+from_npm protocols verification/protocols/src/test/clients
 from_npm lint build/lint
 from_conda_forge
