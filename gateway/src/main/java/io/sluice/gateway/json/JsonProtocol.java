@@ -7,15 +7,22 @@ import io.sluice.gateway.spi.HeldPublishers;
 import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.LoopProtocol;
 import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gateway.spi.RequestReceiver;
 import io.sluice.gateway.spi.Wire;
+import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** The JSON protocol: one JSON object in each text message of a WebSocket. Safe for any thread. */
+/**
+ * The JSON protocol: one JSON object in each text message of a WebSocket, or in an HTTP request.
+ *
+ * <p>Safe for any thread.
+ */
 public final class JsonProtocol implements GatewayProtocol {
     /** The WebSocket subprotocol. */
     private static final String SUBPROTOCOL = "sluice.v1.json";
 
-    private static final HeldPublishers.Bounds HELD = HeldPublishers.Bounds.ofBytes(256 * 1024);
+    static final HeldPublishers.Bounds HELD = HeldPublishers.Bounds.ofBytes(256 * 1024);
 
     @Override
     public String name() {
@@ -24,13 +31,26 @@ public final class JsonProtocol implements GatewayProtocol {
 
     @Override
     public List<Endpoint> endpoints() {
-        return List.of(new Endpoint.WebSocket("/ws", SUBPROTOCOL, true));
+        return List.of(
+                new Endpoint.WebSocket("/ws", SUBPROTOCOL, true),
+                new Endpoint.Http(JsonHttpCall::isFor, JsonHttpCall.MAX_BODY_BYTES));
     }
 
     @Override
     public LoopProtocol open(LoopServices services) {
         LinkMeters meters = services.meters("ws-json");
-        return wire -> accept(wire, services, meters);
+        LinkMeters httpMeters = services.meters("http-json");
+        return new LoopProtocol() {
+            @Override
+            public void accept(Wire wire) {
+                JsonProtocol.accept(wire, services, meters);
+            }
+
+            @Override
+            public @Nullable RequestReceiver accept(HttpServerRequest request) {
+                return JsonHttpCall.accept(request, services, httpMeters);
+            }
+        };
     }
 
     private static void accept(Wire wire, LoopServices services, LinkMeters meters) {

@@ -1,14 +1,12 @@
 package io.sluice.gateway.json;
 
 import io.sluice.gateway.spi.ClientConnection;
-import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;
 import io.sluice.gateway.spi.HeldPublishers.Producer;
 import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.WireReceiver;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageValidator;
-import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.Names;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.SubscriptionSpec;
@@ -20,16 +18,12 @@ import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.Nack;
 import io.sluice.protocol.frame.Ranges;
 import io.sluice.protocol.frame.ResumeConsumer;
-import io.sluice.protocol.frame.SettleReceipts;
 import io.sluice.protocol.frame.Subscribe;
 import io.sluice.protocol.frame.Unsubscribe;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import it.unimi.dsi.fastutil.longs.LongArrayList;
-import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Text messages of one JSON client to frames; publishes go through {@link HeldPublishers}. <em>Confined to:</em> the
@@ -44,6 +38,7 @@ final class JsonRequests implements WireReceiver {
     private final HeldPublishers publishers;
     private final JsonRequestIds ids;
     private final JsonPulls pulls;
+    private final JsonPublishes publishes;
     private final JsonReplies replies;
     private final LinkMeters meters;
     private final MessagePace pace;
@@ -60,6 +55,7 @@ final class JsonRequests implements WireReceiver {
         this.link = link;
         this.publishers = publishers;
         this.ids = ids;
+        this.publishes = new JsonPublishes(publishers);
         this.replies = new JsonReplies(connection, ids);
         this.pulls = new JsonPulls(connection, ids);
         this.meters = meters;
@@ -116,8 +112,8 @@ final class JsonRequests implements WireReceiver {
             case "connect" -> connect(fields);
             case "openProducer" -> openProducer(fields);
             case "closeProducer" -> closeProducer(fields);
-            case "publish" -> publish(fields);
-            case "transaction" -> transaction(fields);
+            case "publish" -> publishes.publish(fields, message(fields));
+            case "transaction" -> publishes.transaction(fields);
             case "subscribe" -> subscribe(fields);
             case "resumeConsumer" -> resumeConsumer(fields);
             case "ack" -> settle(fields, () -> ack(fields));
@@ -192,24 +188,10 @@ final class JsonRequests implements WireReceiver {
         return new Producer(name(fields, "group"), name(fields, "producer"));
     }
 
-    private static String name(JsonFields fields, String field) {
+    static String name(JsonFields fields, String field) {
         String name = fields.required(field);
         fields.check(Names.problem(field, name));
         return name;
-    }
-
-    private void publish(JsonFields fields) {
-        Message message = message(fields);
-        QueueAddress queue = address(fields);
-        fields.check(MessageWriter.problem(message));
-        if (fields.problem() == null && queue != null) {
-            submit(fields, queue.group(), queue.queue(), MessageWriter.toBuffer(message), null);
-        }
-    }
-
-    private void transaction(JsonFields fields) {
-        JsonTransactions transaction = new JsonTransactions(fields);
-        submit(fields, name(fields, "group"), "", transaction.messages(), transaction.parts());
     }
 
     static Message message(JsonFields fields) {
@@ -221,39 +203,6 @@ final class JsonRequests implements WireReceiver {
                 fields.number("delayMs", Message.QUEUE_DELAY, 0, MessageValidator.MAX_DURATION_MS),
                 (int) fields.number("priority", Message.NO_PRIORITY, 0, 9),
                 Message.NOT_COMPRESSED);
-    }
-
-    private void submit(
-            JsonFields fields, String group, String queue, ByteBuffer bytes, HeldPublish.@Nullable Parts transaction) {
-        Object id = fields.id();
-        String producer = fields.string("producer", "");
-        long sequence = fields.number("seq", 0, 1, Long.MAX_VALUE / 2);
-        if (producer.isEmpty() != (sequence == 0)) {
-            fields.fail("producer and seq belong together: give both or neither");
-        }
-        String overRate = fields.string("overRate", "pace");
-        if (!overRate.equals("pace") && !overRate.equals("reject")) {
-            fields.fail("overRate must be pace or reject");
-        }
-        if (!producer.isEmpty()) {
-            fields.check(Names.problem("producer", producer));
-        }
-        List<byte[]> acks = fields.has("ack") ? fields.arrayOfBytes("ack", SettleReceipts.MAX_RECEIPTS) : List.of();
-        boolean mandatory = fields.flag("mandatory", false);
-        if (fields.problem() == null) {
-            HeldPublish publish = new HeldPublish(
-                    id, queue, sequence, overRate.equals("reject"), acks, bytes, mandatory, transaction);
-            publishers.publish(new Producer(group, producer), publish);
-        }
-    }
-
-    private static @Nullable QueueAddress address(JsonFields fields) {
-        String text = fields.required("queue");
-        QueueAddress address = QueueAddress.parse(text);
-        if (address == null) {
-            fields.fail(String.valueOf(QueueAddress.problem(text)));
-        }
-        return address;
     }
 
     private void subscribe(JsonFields fields) {

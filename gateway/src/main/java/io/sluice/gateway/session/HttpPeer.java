@@ -4,6 +4,7 @@ import io.sluice.gateway.link.ChargedInflow;
 import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.spi.Inflow;
 import io.sluice.gateway.spi.Peer;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /**
@@ -14,8 +15,10 @@ final class HttpPeer implements Peer {
     private final String remoteHost;
     private final ConnectionMemory memory;
     private final Inflow inflow;
+    private final LongPredicate admits;
 
-    HttpPeer(String remoteHost, ConnectionMemory memory, LongSupplier nowNs) {
+    HttpPeer(String remoteHost, ConnectionMemory memory, LongSupplier nowNs, LongPredicate admits) {
+        this.admits = admits;
         this.remoteHost = remoteHost;
         this.memory = memory;
         // Nothing can be stopped: what a request may send has a bound of its own.
@@ -29,7 +32,7 @@ final class HttpPeer implements Peer {
 
     @Override
     public boolean login(long tenantId, int weight) {
-        return true;
+        return admits.test(tenantId);
     }
 
     @Override

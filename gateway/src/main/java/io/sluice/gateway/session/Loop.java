@@ -125,7 +125,16 @@ public final class Loop implements LoopServices {
 
     @Override
     public Peer peer(String remoteHost) {
-        return new HttpPeer(remoteHost, openMemory(), timers::nowNs);
+        return new HttpPeer(remoteHost, openMemory(), timers::nowNs, tenantId -> true);
+    }
+
+    @Override
+    public Peer peer(HttpServerRequest request) {
+        return new HttpPeer(
+                request.remoteAddress().hostAddress(),
+                openMemory(),
+                timers::nowNs,
+                tenantId -> proven(request, tenantId));
     }
 
     @Override

@@ -18,6 +18,9 @@ public interface LoopServices {
      */
     Peer peer(String remoteHost);
 
+    /** The client of one HTTP request. Its login makes the request {@link #proven}. */
+    Peer peer(HttpServerRequest request);
+
     /**
      * The client of an HTTP request has proved who it is: its socket counts for that tenant, no longer for the client's
      * address. Returns false if the node has no room for another socket of the tenant.

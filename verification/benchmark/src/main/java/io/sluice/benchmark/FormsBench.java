@@ -41,6 +41,7 @@ final class FormsBench implements Callable<Integer> {
         LARGE_STATE,
         REPLAY,
         REPLAY_SINGLY,
+        CHANGE_OF_FORM,
         FAIR_TURNS;
 
         @Override
@@ -61,6 +62,7 @@ final class FormsBench implements Callable<Integer> {
                 case REPLAY_SINGLY -> new StreamReplay(200_000, true, kafka);
                 case STATE -> new StateUpdates(100);
                 case LARGE_STATE -> new StateUpdates(200_000);
+                case CHANGE_OF_FORM -> new FormChangePause();
                 case SELECTORS -> new SelectorRouting();
                 case FAIR_TURNS -> new FairTurns();
             };

@@ -10,6 +10,7 @@ import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.Selector;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.Golden;
@@ -112,6 +113,7 @@ class CommandLayoutsTest {
                 1, 2, true, List.of(new PublishCommand.Section(3, 1, 9, 0)), List.of(), bytes(9), parts));
         samples.add(new ForwardCommand(1, 2, 3, 4, bytes(5)));
         samples.add(new ForwardedCommand(1, 2));
+        samples.add(new RedriveCommand(1, 2, 3, 4, Selector.parse("a = 1")));
         samples.add(new RelocateCommand(1, List.of(new MessageRange(2, 3, 4)), bytes(5), List.of(6L)));
         samples.add(new ScreenCommand(1, 2, 3, 4, 9, List.of(new ScreenCommand.Match(5, 7))));
         return samples.build();

@@ -6,6 +6,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -154,6 +155,23 @@ final class Admin {
                 call("POST", path(tenant, group) + "/move", to(toShard));
             }
             return pending(tenant) == 0 && shard(tenant, group) == toShard;
+        });
+    }
+
+    Map<String, Integer> shardsOfGroups(String tenant) throws IOException {
+        return call("GET", "/v1/tenants/" + tenant, "").getJsonArray("groups").stream()
+                .map(JsonObject.class::cast)
+                .collect(Collectors.toMap(group -> group.getString("name"), group -> group.getInteger("shard")));
+    }
+
+    /** Returns when all groups of the tenant are in a shard with that role. */
+    void place(String tenant, String role) throws IOException, InterruptedException {
+        String path = "/v1/tenants/" + tenant + "/placement";
+        await(tenant + " does not get the placement " + role, () -> {
+            if (!call("GET", path, "").getString("role").equals(role)) {
+                call("PUT", path, JsonObject.of("role", role).encode());
+            }
+            return pending(tenant) == 0;
         });
     }
 

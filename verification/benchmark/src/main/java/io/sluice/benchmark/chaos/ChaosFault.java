@@ -43,6 +43,8 @@ public enum ChaosFault {
     CUT_IN,
     /** Queue groups go to another shard and back while they are used. */
     MOVE_GROUP,
+    /** A tenant gets a dedicated shard, and gives it back. */
+    PLACE_TENANT,
     /** SIGKILL of a node, which comes back without its folder. */
     REPLACE_NODE,
     /** A node is added to the cluster, and removed again. */

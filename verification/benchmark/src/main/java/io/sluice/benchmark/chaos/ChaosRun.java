@@ -100,7 +100,8 @@ public final class ChaosRun {
         boolean healthy = trial.awaitRecovery(0);
         Thread.sleep(options.timed() ? WARMUP_MS : 0);
         while (healthy && !next.isEmpty() && (once || System.nanoTime() < endNs)) {
-            Incident incident = trial.run(next.remove(), companion(companions));
+            ChaosFault fault = next.remove();
+            Incident incident = trial.run(fault, companion(companions, fault));
             incidents.add(incident);
             Judge judge = stage.judge();
             progress.accept(incident + (judge.isClean() ? "" : "; VIOLATIONS " + Findings.counts(judge)));
@@ -125,14 +126,15 @@ public final class ChaosRun {
     }
 
     /** Perhaps something mild at the same time. */
-    private Thread companion(Faults companions) {
+    private Thread companion(Faults companions, ChaosFault main) {
         boolean comes = options.runMs() > 0 && random.nextInt(100) < COMPANION_PERCENT;
         ChaosFault fault = ChaosFault.companions()
                 .get(random.nextInt(ChaosFault.companions().size()));
         int delayMs = random.nextInt(5_000);
         return new Thread(
                 () -> {
-                    if (comes) {
+                    // A group cannot leave the dedicated shard of its tenant.
+                    if (comes && (main != ChaosFault.PLACE_TENANT || fault != ChaosFault.MOVE_GROUP)) {
                         accompany(companions, fault, delayMs);
                     }
                 },

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -64,6 +65,7 @@ final class Faults {
             case CUT_OUT -> cut(anyNode(), true, false);
             case CUT_IN -> cut(anyNode(), false, true);
             case MOVE_GROUP -> moved();
+            case PLACE_TENANT -> placed();
             case REPLACE_NODE -> replaced(anyNode());
             case GROW -> grown();
             case DISK_LOW -> diskFilled(ChaosCluster.DISK_RESERVE_BYTES / 2);
@@ -270,6 +272,19 @@ final class Faults {
         Thread.sleep(random.nextInt(2_000));
         admin.move(tenant, group, from);
         return group + " of " + tenant + " from shard " + from + " and back";
+    }
+
+    private String placed() throws IOException, InterruptedException {
+        String tenant = anyTenant();
+        Map<String, Integer> before = admin.shardsOfGroups(tenant);
+        admin.place(tenant, "dedicated");
+        Thread.sleep(random.nextInt(2_000));
+        admin.place(tenant, "general");
+        // The way back gathers the groups, but transactions must go on crossing shards.
+        for (Map.Entry<String, Integer> group : before.entrySet()) {
+            admin.move(tenant, group.getKey(), group.getValue());
+        }
+        return tenant + " to a dedicated shard and back";
     }
 
     private String replaced(int node) throws IOException, InterruptedException {

@@ -1,0 +1,291 @@
+package io.sluice.gateway.json;
+
+import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.ClientLink;
+import io.sluice.gateway.spi.HeldPublish;
+import io.sluice.gateway.spi.HeldPublishers;
+import io.sluice.gateway.spi.LinkMeters;
+import io.sluice.gateway.spi.Login;
+import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.RequestReceiver;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.frame.Connected;
+import io.sluice.protocol.frame.Failure;
+import io.sluice.protocol.frame.Features;
+import io.sluice.protocol.frame.Frame;
+import io.sluice.protocol.frame.GoAway;
+import io.sluice.protocol.frame.OpenReplies;
+import io.sluice.protocol.frame.ReceiptsSettled;
+import io.sluice.protocol.frame.Receive;
+import io.sluice.protocol.frame.Received;
+import io.sluice.protocol.frame.Replied;
+import io.sluice.protocol.frame.RepliesOpened;
+import io.sluice.protocol.frame.SendReply;
+import io.sluice.tenantmanager.api.Credential;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One op of the JSON protocol as {@code POST /messages/OP}. It is a connection of its tenant until it is answered.
+ *
+ * <p><em>Invariants:</em> the body is read only after the login has an outcome. <em>Confined to:</em> one event loop.
+ */
+final class JsonHttpCall implements ClientLink, HeldPublishers.Answers, RequestReceiver {
+    static final int MAX_BODY_BYTES = 2 << 20;
+
+    private static final String PATH = "/messages/";
+    private static final String BASIC = "Basic ";
+    private static final List<String> OPS = List.of("publish", "transaction", "receive", "settle", "request", "reply");
+    private static final int DEFAULT_TIMEOUT_MS = 5_000;
+    private static final int MOST_REPLIES = 1_000;
+    private static final int MOST_REPLY_BYTES = 1 << 20;
+
+    private final HttpServerRequest request;
+    private final LoopServices services;
+    private final LinkMeters meters;
+    private final Peer peer;
+    private final ClientConnection connection;
+    private final HeldPublishers publishers;
+    private final JsonRequestIds ids = new JsonRequestIds();
+    private final JsonArray replies = new JsonArray();
+    private String replyAddress = "";
+    private int wantedReplies;
+    private long replyBytes;
+    private boolean stored;
+    private boolean answered;
+
+    private JsonHttpCall(HttpServerRequest request, LoopServices services, LinkMeters meters) {
+        this.request = request;
+        this.services = services;
+        this.meters = meters;
+        this.peer = services.peer(request);
+        this.connection = services.connect(this);
+        this.publishers = services.publishers(connection, peer, this, JsonProtocol.HELD);
+    }
+
+    static boolean isFor(HttpServerRequest request) {
+        return request.path() != null && request.path().startsWith(PATH);
+    }
+
+    /** Null if it is refused by its head. */
+    static @Nullable RequestReceiver accept(HttpServerRequest request, LoopServices services, LinkMeters meters) {
+        meters.framesIn().add(1);
+        Credential credential = credential(request.getHeader("Authorization"));
+        boolean known = request.method().equals(HttpMethod.POST) && OPS.contains(op(request));
+        if (!known || credential == null) {
+            JsonHttpAnswer refusal = known
+                    ? JsonHttpAnswer.refusal(
+                            ErrorCode.UNAUTHENTICATED, "send the tenant's name and key as user and password", 0)
+                    : JsonHttpAnswer.refusal(ErrorCode.NOT_FOUND, "use POST " + PATH + "OP with one of " + OPS, 0);
+            refusal.send(request.response().putHeader("Connection", "close"));
+            return null;
+        }
+        JsonHttpCall call = new JsonHttpCall(request, services, meters);
+        request.pause();
+        request.response().endHandler(ended -> call.abandoned());
+        call.connection.open(
+                new Login(credential, "", 0, Features.REPLIES | Features.SUBSCRIPTION_OPTIONS, new byte[0]));
+        return call;
+    }
+
+    private static String op(HttpServerRequest request) {
+        return request.path().substring(PATH.length());
+    }
+
+    private static @Nullable Credential credential(@Nullable String header) {
+        if (header == null || !header.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
+            return null;
+        }
+        try {
+            byte[] decoded =
+                    Base64.getDecoder().decode(header.substring(BASIC.length()).strip());
+            String[] pair = new String(decoded, StandardCharsets.UTF_8).split(":", 2);
+            return pair.length == 2 ? new Credential.Key(pair[0], pair[1]) : null;
+        } catch (IllegalArgumentException notBase64) {
+            return null;
+        }
+    }
+
+    @Override
+    public void end(Buffer body) {
+        meters.bytesIn().add(body.length());
+        if (answered) {
+            return;
+        }
+        JsonFields fields;
+        try {
+            fields = new JsonFields(new JsonObject(body).put("id", 1));
+        } catch (DecodeException | ClassCastException e) {
+            refuse("the body must be one JSON object");
+            return;
+        }
+        switch (op(request)) {
+            case "publish" -> new JsonPublishes(publishers).publish(fields, JsonRequests.message(fields));
+            case "transaction" -> new JsonPublishes(publishers).transaction(fields);
+            case "receive" -> new JsonPulls(connection, ids).receive(fields);
+            case "settle" -> new JsonPulls(connection, ids).settle(fields);
+            case "request" -> ask(fields);
+            default -> new JsonReplies(connection, ids).reply(fields);
+        }
+        String problem = fields.problem();
+        if (problem != null) {
+            refuse(problem);
+        } else if (op(request).equals("reply")) {
+            answer(JsonHttpAnswer.of(JsonObject.of("sent", true)));
+        }
+    }
+
+    private void ask(JsonFields fields) {
+        wantedReplies = (int) fields.number("count", 1, 1, MOST_REPLIES);
+        long timeoutMs = fields.number("timeoutMs", DEFAULT_TIMEOUT_MS, 1, Receive.MAX_WAIT_MS);
+        // The session answers this at once.
+        connection.accept(new OpenReplies(ids.next()));
+        if (!answered) {
+            Map<String, String> headers = fields.strings("headers");
+            headers.put(SendReply.HEADER, replyAddress);
+            new JsonPublishes(publishers)
+                    .publish(fields, JsonRequests.message(fields).withHeaders(headers));
+            awaitReplies(timeoutMs);
+        }
+    }
+
+    /** In steps, since a timer cannot be cancelled and would keep an answered call for a minute. */
+    private void awaitReplies(long leftMs) {
+        if (answered) {
+            return;
+        }
+        if (leftMs > 0) {
+            services.timers().after(Math.min(leftMs, 1_000), () -> awaitReplies(leftMs - 1_000));
+        } else if (stored || !replies.isEmpty()) {
+            answerReplies();
+        } else {
+            fail(ErrorCode.UNAVAILABLE, "the request was not confirmed within timeoutMs; it may still arrive", 0);
+        }
+    }
+
+    private void replied(Replied reply) {
+        JsonObject json = new JsonObject();
+        JsonFrames.message(reply.messages(), reply.messages().position(), json);
+        replies.add(json);
+        replyBytes += reply.messages().remaining();
+        peer.holdUnsent(reply.messages().remaining());
+        if (replies.size() >= wantedReplies || replyBytes >= MOST_REPLY_BYTES) {
+            answerReplies();
+        }
+    }
+
+    private void answerReplies() {
+        answer(JsonHttpAnswer.of(JsonObject.of("replies", replies)));
+        replies.clear();
+    }
+
+    @Override
+    public void send(Frame frame) {
+        if (answered || publishers.accept(frame)) {
+            return;
+        }
+        if (frame instanceof Connected) {
+            request.resume();
+        } else if (frame instanceof Received received) {
+            String queue =
+                    Objects.requireNonNull(ids.answered(received.requestId())).queue();
+            answer(JsonHttpAnswer.of(JsonFrames.received(null, queue, received)));
+        } else if (frame instanceof ReceiptsSettled settled) {
+            answer(JsonHttpAnswer.of(JsonFrames.receiptsSettled(null, settled)));
+        } else if (frame instanceof RepliesOpened opened) {
+            replyAddress = opened.address();
+        } else if (frame instanceof Replied reply) {
+            replied(reply);
+        } else if (frame instanceof Failure failure) {
+            fail(failure.code(), failure.message(), failure.retryAfterMs());
+        } else if (frame instanceof GoAway away) {
+            fail(away.code(), away.message(), 0);
+        }
+    }
+
+    @Override
+    public void confirmed(HeldPublish publish) {
+        stored = true;
+        if (wantedReplies == 0) {
+            answer(JsonHttpAnswer.of(JsonObject.of("confirmed", true)));
+        }
+    }
+
+    @Override
+    public void rejected(HeldPublish publish, ErrorCode code, String message, int retryAfterMs) {
+        fail(code, message, retryAfterMs);
+    }
+
+    @Override
+    public void closed(HeldPublishers.Producer producer, ErrorCode code, String message) {
+        fail(code, message, 0);
+    }
+
+    @Override
+    public boolean refuse(String problem) {
+        fail(ErrorCode.BAD_FRAME, problem, 0);
+        return true;
+    }
+
+    private void fail(ErrorCode code, String message, int retryAfterMs) {
+        answer(JsonHttpAnswer.refusal(code, message, retryAfterMs));
+    }
+
+    private void answer(JsonHttpAnswer answer) {
+        if (answered) {
+            return;
+        }
+        answered = true;
+        meters.framesOut().add(1);
+        meters.bytesOut().add(answer.body().length());
+        peer.holdUnsent(answer.body().length());
+        if (!request.isEnded()) {
+            request.resume();
+        }
+        answer.send(request.response()).onComplete(written -> release());
+    }
+
+    /** The client is gone, or the gateway has refused the body. */
+    private void abandoned() {
+        if (!answered) {
+            answered = true;
+            release();
+        }
+    }
+
+    private void release() {
+        connection.leaving();
+        services.turn().atEnd(connection::closed);
+    }
+
+    @Override
+    public Peer peer() {
+        return peer;
+    }
+
+    @Override
+    public String protocol() {
+        return meters.link();
+    }
+
+    @Override
+    public void close() {
+        fail(ErrorCode.UNAVAILABLE, "the node ended the call, and its outcome is unknown: try again", 0);
+    }
+
+    @Override
+    public void abort() {
+        request.connection().close();
+    }
+}
