@@ -14,6 +14,7 @@ import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.ShardUsage;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.api.TenantView;
+import io.sluice.tenantmanager.api.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -125,5 +126,11 @@ final class TenantLink implements TenantLookup, UsageListener {
     @Override
     public boolean wasDeleted(long tenantId, long groupId) {
         return directory.wasDeleted(tenantId, groupId);
+    }
+
+    @Override
+    public boolean isOverStorage(long tenantId) {
+        return directory.tenant(tenantId) != null
+                && admission.gate(tenantId).checkPublish(1, 1, 0) instanceof Verdict.Refused;
     }
 }

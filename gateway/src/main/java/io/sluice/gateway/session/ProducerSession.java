@@ -14,6 +14,7 @@ import io.sluice.protocol.frame.ProducerOpened;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.PublishCredit;
 import io.sluice.protocol.frame.Reject;
+import io.sluice.protocol.frame.Unrouted;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.CloseProducerCommand;
 import io.sluice.queuegroups.api.command.OpenProducerCommand;
@@ -228,6 +229,8 @@ final class ProducerSession implements RetransmissionTimer.Requester {
         } else if (event instanceof ShardEvent.Rejected rejected) {
             resolved(log.rejected(rejected));
             transactions.rejected(rejected);
+        } else if (event instanceof ShardEvent.Returned returned) {
+            scope.link.send(new Unrouted(handle, returned.sequence(), returned.firstIndex(), returned.count()));
         } else if (event instanceof ShardEvent.ProducerOpened opened) {
             opened(opened);
         } else if (event instanceof ShardEvent.ProducerOwned owned) {

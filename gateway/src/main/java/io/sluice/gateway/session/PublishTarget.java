@@ -12,16 +12,20 @@ import io.sluice.protocol.Names;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Publish;
+import io.sluice.protocol.routing.Routing;
 import io.sluice.queuegroups.api.command.PublishCommand.Ack;
 import io.sluice.queuegroups.api.command.PublishCommand.Section;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.QueueView;
+import io.sluice.tenantmanager.api.RoutingAccess;
 import io.sluice.tenantmanager.api.TenantView;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +78,50 @@ final class PublishTarget {
     }
 
     Checked check(Publish publish) {
+        return publish.isRouted() ? checkRouted(publish) : checkQueues(publish);
+    }
+
+    private Checked checkRouted(Publish publish) {
+        if ((Features.inVersion(directory.version()) & Features.EXCHANGES) == 0) {
+            return Checked.not(
+                    Refusal.of(ErrorCode.FORBIDDEN, "not all nodes know exchanges yet: finish their upgrade"));
+        }
+        List<Section> sections = new ArrayList<>(publish.sections().size());
+        int position = publish.messages().position();
+        int largest = 0;
+        for (Publish.Section section : publish.sections()) {
+            Routing routing = section.routing();
+            if (routing == null || publish.mandatory() || publish.atomic() != publish.isTransaction()) {
+                return Checked.not(
+                        Refusal.of(
+                                ErrorCode.BAD_FRAME,
+                                "a PUBLISH to exchanges names no queue, is mandatory by its sections, and atomic only as a transaction"));
+            }
+            MessageValidator.Checked checked =
+                    validator.check(publish.messages(), position, section.bytes(), section.count());
+            String problem = checked.ok() ? routing.problem() : checked.problem();
+            if (problem != null) {
+                return Checked.not(Refusal.of(ErrorCode.BAD_FRAME, "PUBLISH to an exchange: " + problem));
+            }
+            String denied = RoutingAccess.denied(
+                    principal, route.group, routing, publish.messages(), position, section.count());
+            if (denied != null) {
+                return Checked.not(Refusal.of(ErrorCode.FORBIDDEN, denied));
+            }
+            largest = Math.max(largest, checked.largestBytes());
+            sections.add(new Section(0, section.count(), section.bytes(), checked.flags(), routing));
+            position += section.bytes();
+        }
+        List<Ack> acks = new ArrayList<>(0);
+        return new Checked(
+                open(publish.receipts(), acks),
+                sections,
+                Collections.nCopies(sections.size(), route.groupId),
+                acks,
+                largest);
+    }
+
+    private Checked checkQueues(Publish publish) {
         if (publish.mandatory() && directory.version() < SubscriptionSpec.OPTIONS_SINCE) {
             return Checked.not(
                     Refusal.of(ErrorCode.FORBIDDEN, "not all nodes know mandatory yet: finish their upgrade"));

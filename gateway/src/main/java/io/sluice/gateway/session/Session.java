@@ -9,6 +9,7 @@ import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.frame.Ack;
 import io.sluice.protocol.frame.Browse;
 import io.sluice.protocol.frame.CancelReceive;
+import io.sluice.protocol.frame.ChangeRouting;
 import io.sluice.protocol.frame.CloseProducer;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.Nack;
@@ -55,6 +56,7 @@ final class Session {
     private final PullSession pulls;
     private final BrowseSession browsing;
     private final ReplySession replies;
+    private final RoutingSession routing;
     private final DurabilityNotices durabilities;
     private int lastHandle;
 
@@ -65,6 +67,7 @@ final class Session {
         this.pulls = new PullSession(scope);
         this.browsing = new BrowseSession(scope);
         this.replies = new ReplySession(scope);
+        this.routing = new RoutingSession(scope);
         this.durabilities = new DurabilityNotices(scope);
     }
 
@@ -87,6 +90,7 @@ final class Session {
             case RECEIVE -> receive((Receive) frame);
             case SETTLE_RECEIPTS -> pulls.settle((SettleReceipts) frame);
             case CANCEL_RECEIVE -> pulls.cancel(((CancelReceive) frame).requestId());
+            case CHANGE_ROUTING -> routing.change((ChangeRouting) frame, group(((ChangeRouting) frame).group()));
             case OPEN_REPLIES -> replies.open((OpenReplies) frame);
             case REPLY -> replies.send((SendReply) frame);
             default -> scope.violated(frame.type() + " is not for this side or not for this moment");
@@ -383,5 +387,6 @@ final class Session {
         consumers.opening().forEach(consumer -> consumer.end(0, false));
         pulls.end();
         replies.end();
+        routing.end();
     }
 }

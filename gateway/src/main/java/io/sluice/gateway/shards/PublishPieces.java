@@ -36,7 +36,7 @@ final class PublishPieces {
                 }
             }
             if (count > 0) {
-                sections.add(new Section(section.queueId(), count, bytes, section.flags()));
+                sections.add(new Section(section.queueId(), count, bytes, section.flags(), section.routing()));
             }
         }
         ShardCommand piece = new PublishCommand(

@@ -40,6 +40,7 @@ public enum CommandType {
     SKIP_SEQUENCES(26),
     RECEIVE(27, 1, 2, 3),
     SETTLE_RECEIPTS(28),
+    CHANGE_ROUTING(60, 3),
     /** From the shard's leader. */
     TICK(32),
     RELOCATE(33, 1, 3),
@@ -105,8 +106,9 @@ public enum CommandType {
     /** Whether this release reads that layout, and the layout has all these flags. */
     public boolean knows(int layout, int flags) {
         int known = switch (this) {
-            case PUBLISH -> layout >= 3 ? ShardCommand.MANDATORY | 0b111 : 0b11;
+            case PUBLISH -> layout >= 3 ? ShardCommand.MANDATORY | 0b1111 : 0b11;
             case SUBSCRIBE, UNSUBSCRIBE, SET_PREFETCH, REDRIVE, RELOCATE -> layout >= 3 ? 0b1 : 0;
+            case CHANGE_ROUTING, FORWARD -> ShardCommand.OVER_LIMIT;
             case RECEIVE -> layout >= 3 ? 0b11 : layout >= 2 ? 0b1 : 0;
             case CLOSE_PRODUCER, PICK_MESSAGES, SETTLE -> 0b1;
             default -> 0;

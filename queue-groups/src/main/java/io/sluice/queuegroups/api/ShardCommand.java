@@ -42,6 +42,9 @@ public record ShardCommand(
     /** Of a PUBLISH, from layout 3 on: messages that no subscription wants are rejected. */
     public static final int MANDATORY = 0x80;
 
+    /** The leader found the tenant over its memory or storage: the command must not make the state grow. */
+    public static final int OVER_LIMIT = 0x40;
+
     /** Of a SETTLE: no client waits for its effect. Without meaning to the machine. */
     private static final int MAY_WAIT = 1;
 
@@ -76,6 +79,11 @@ public record ShardCommand(
     /** The same command under another sender's number. */
     public ShardCommand withSender(long number) {
         return new ShardCommand(type, layout, flags, tenantId, groupId, origin, number, head, tail);
+    }
+
+    /** The same command with the flag {@link #OVER_LIMIT}. */
+    public ShardCommand overLimit() {
+        return new ShardCommand(type, layout, flags | OVER_LIMIT, tenantId, groupId, origin, sender, head, tail);
     }
 
     public boolean mayWait() {

@@ -206,4 +206,10 @@ public sealed interface ShardEvent extends Effect {
             return 0;
         }
     }
+
+    /** The answer to CHANGE_ROUTING. */
+    record RoutingApplied(long sender) implements ShardEvent {}
+
+    /** Mandatory messages of the transaction with this sequence reached no queue. Its confirm follows. */
+    record Returned(long sender, long sequence, int firstIndex, int count) implements ShardEvent {}
 }

@@ -53,4 +53,9 @@ public interface TenantLookup {
     default Set<Long> groupsLeaving(int shard) {
         return Set.of();
     }
+
+    /** Whether its quota of storage is used up. */
+    default boolean isOverStorage(long tenantId) {
+        return false;
+    }
 }

@@ -117,6 +117,16 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
             byte[] gone = e.gone().toByteArray();
             start(out, 14, e).appendInt(e.acked()).appendInt(gone.length).appendBytes(gone);
         } else {
+            writeRouting(out, event);
+        }
+    }
+
+    private static void writeRouting(Buffer out, ShardEvent event) {
+        if (event instanceof ShardEvent.RoutingApplied e) {
+            start(out, 30, e);
+        } else if (event instanceof ShardEvent.Returned e) {
+            start(out, 31, e).appendLong(e.sequence()).appendInt(e.firstIndex()).appendInt(e.count());
+        } else {
             throw new IllegalArgumentException("not for the wire: " + event);
         }
     }
@@ -153,6 +163,8 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
             case 12 -> new ProducerOwned(sender, in.text());
             case 13 -> received(sender, in);
             case 14 -> settled(sender, in);
+            case 30 -> new ShardEvent.RoutingApplied(sender);
+            case 31 -> new ShardEvent.Returned(sender, in.u64(), in.i32(), in.i32());
             case 25 -> new ShardEvent.PrefetchApplied(sender, in.i32(), in.i32(), in.u64());
             default -> null;
         };

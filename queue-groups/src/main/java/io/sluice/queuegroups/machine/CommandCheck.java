@@ -4,6 +4,7 @@ import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.AdoptGroupCommand;
 import io.sluice.queuegroups.api.command.AttachConsumerCommand;
+import io.sluice.queuegroups.api.command.ChangeRoutingCommand;
 import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand;
 import io.sluice.queuegroups.api.command.CloseProducerCommand;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
@@ -129,6 +130,7 @@ public final class CommandCheck {
             case SKIP_SEQUENCES -> checkSkip(SkipSequencesCommand.read(in));
             case RECEIVE -> ReceiveCommand.read(in);
             case SETTLE_RECEIPTS -> SettleReceiptsCommand.read(in);
+            case CHANGE_ROUTING -> ChangeRoutingCommand.read(in);
             case TICK -> checkEmpty(in);
             case SORT_LANES -> SortLanesCommand.read(in);
             case RELOCATE -> checkRelocate(RelocateCommand.read(in));

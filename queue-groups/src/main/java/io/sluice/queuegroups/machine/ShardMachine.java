@@ -406,10 +406,13 @@ public final class ShardMachine {
                 : group.queues().outboxes().head(id.toQueueId(), maxCount);
     }
 
-    /** About the memory that the outboxes of a group take. */
+    /** About the memory that the outboxes and exchanges of a group take. */
     public long outboxHeapBytes(long groupId) {
         GroupMachine group = groups.find(groupId);
-        return group == null ? 0 : group.queues().outboxes().heapBytes();
+        return group == null
+                ? 0
+                : group.queues().outboxes().heapBytes()
+                        + group.queues().exchanges().heapBytes();
     }
 
     /** How far a move is here. */

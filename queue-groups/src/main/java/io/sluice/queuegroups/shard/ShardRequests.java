@@ -4,6 +4,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.MoveOrder;
+import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueGroupsEnvironment;
@@ -116,6 +117,12 @@ final class ShardRequests {
 
     /** A key of a state queue takes far more heap than its message does in an outbox. Other queues take about as much. */
     private Future<Long> logWithinMemory(ShardCommand command) {
+        if (command.type() == CommandType.CHANGE_ROUTING || forwardsDeadLetters(command)) {
+            boolean over = node.figures().memory().isExceededBy(command.tenantId())
+                    || command.type() == CommandType.FORWARD
+                            && node.env().tenants().isOverStorage(command.tenantId());
+            return logOwn(over ? command.overLimit() : command);
+        }
         if (command.type() != CommandType.FORWARD || !node.figures().memory().isExceededBy(command.tenantId())) {
             return logOwn(command);
         }
@@ -125,6 +132,12 @@ final class ShardRequests {
                         ? Future.failedFuture(
                                 refusal(ErrorCode.UNAVAILABLE, "backlog memory: this tenant holds too much"))
                         : logOwn(command));
+    }
+
+    private static boolean forwardsDeadLetters(ShardCommand command) {
+        return command.type() == CommandType.FORWARD
+                && OutboxId.isForExchange(
+                        ForwardCommand.read(new PayloadReader(command)).queueId());
     }
 
     private static void fail(Message<Object> message, Throwable failure) {

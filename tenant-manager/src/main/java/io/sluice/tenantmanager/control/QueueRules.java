@@ -7,6 +7,7 @@ import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.routing.DeadLetterRoute;
 import io.sluice.tenantmanager.control.ControlCommand.QueueSpec;
 import io.sluice.tenantmanager.control.ControlResult.Refused;
 import java.util.List;
@@ -159,6 +160,10 @@ final class QueueRules {
     private static @Nullable Refused checkDeadLetters(GroupRecord group, QueueRecord queue, String field) {
         String target = queue.deadLetterQueue();
         String name = group.name() + "/" + queue.name();
+        String problem = DeadLetterRoute.problem(queue.options());
+        if (problem != null) {
+            return Refused.invalid(field + "deadLetterExchange", "queue " + name + ": " + problem);
+        }
         if (target.equals(queue.name())) {
             return Refused.invalid(field + "deadLetterQueue", "queue " + name + " cannot be its own dead-letter queue");
         }

@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.service;
 
 import io.sluice.protocol.QueueOption;
 import io.sluice.tenantmanager.api.Principal;
+import io.sluice.tenantmanager.api.RoutingAccess;
 import io.sluice.tenantmanager.control.AuditRecord;
 import io.sluice.tenantmanager.control.ControlCommand;
 import io.sluice.tenantmanager.control.ControlCommand.PutQueue;
@@ -42,6 +43,12 @@ public record Requester(@Nullable Principal key, String from, boolean force) {
     Refused refuse(ControlCommand command) {
         if (command instanceof PutQueue put) {
             Refused refused = refuse(put.group(), put.queue().name());
+            String denied = key == null
+                    ? null
+                    : RoutingAccess.denied(key, put.group(), put.queue().options());
+            if (refused == null && denied != null) {
+                return new Refused(Reason.FORBIDDEN, "", denied);
+            }
             // Else a key could send messages where it may not publish.
             String deadLetters =
                     String.valueOf(put.queue().options().getOrDefault(QueueOption.DEAD_LETTER_QUEUE.label(), ""));

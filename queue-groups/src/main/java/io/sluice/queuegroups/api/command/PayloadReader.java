@@ -5,6 +5,7 @@ import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Function;
 
 /**
  * Reads a command's payload field by field; a view that can be set on the next command.
@@ -84,6 +85,16 @@ public final class PayloadReader {
         String text = string();
         try {
             return subscription.withOptions(text);
+        } catch (IllegalArgumentException e) {
+            throw malformed(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** A value of {@code u16 length, bytes}. @param parser throws IllegalArgumentException for wrong bytes */
+    <T> T value(Function<byte[], T> parser) {
+        byte[] bytes = bytes(u16());
+        try {
+            return parser.apply(bytes);
         } catch (IllegalArgumentException e) {
             throw malformed(String.valueOf(e.getMessage()));
         }

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.api.command;
 
+import io.sluice.protocol.routing.Routing;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
 import java.nio.ByteBuffer;
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * {@code u64 queueId, u32 count, u32 bytes, u16 flags}; with flag 2 {@code u16 count}, then for each ack {@code u64
  * groupId, u64 queueId, u64 subscriptionId, u64 tag, u64 position}; then the messages of all sections, in order.
  *
- * <p>Layout 3 has flag 4: {@link TransactionParts} stand before the messages, and there may be no section.
+ * <p>Layout 3 has flag 4: {@link TransactionParts} stand before the messages, and there may be no section. With its flag 8,
+ * each section ends with {@code u16 length, routing}.
  *
  * @param atomic flag 1: all messages or none; otherwise those that fit are taken and the rest is rejected
  * @param acks without any, flag 2 is not set; with some, flag 1 is set too
@@ -37,6 +39,7 @@ public record PublishCommand(
     private static final int ATOMIC = 1;
     private static final int ACKS = 2;
     private static final int TRANSACTION = 4;
+    private static final int ROUTED = 8;
     private static final int COUNT_AT = 12;
 
     /**
@@ -44,8 +47,18 @@ public record PublishCommand(
      *
      * @param bytes of all of them
      * @param flags union of the messages' flags
+     * @param routing if set, it takes the place of the queue; all sections of a command have one, or none has
      */
-    public record Section(long queueId, int count, int bytes, int flags) {}
+    public record Section(
+            long queueId,
+            int count,
+            int bytes,
+            int flags,
+            @Nullable Routing routing) {
+        public Section(long queueId, int count, int bytes, int flags) {
+            this(queueId, count, bytes, flags, null);
+        }
+    }
 
     /** A pulled message that is done; see {@link SettleReceiptsCommand.Settlement}. */
     public record Ack(long groupId, long queueId, long subscriptionId, long tag, long position) {}
@@ -94,13 +107,17 @@ public record PublishCommand(
         return bytes == messages.remaining();
     }
 
+    public boolean isRouted() {
+        return !sections.isEmpty() && sections.get(0).routing() != null;
+    }
+
     public long lastSequence() {
         return transaction == null ? firstSequence + count() - 1 : firstSequence;
     }
 
     @Override
     public int layout() {
-        return transaction == null ? 1 : 3;
+        return transaction == null && !isRouted() ? 1 : 3;
     }
 
     @Override
@@ -110,7 +127,10 @@ public record PublishCommand(
 
     @Override
     public int flags() {
-        return (atomic ? ATOMIC : 0) | (acks.isEmpty() ? 0 : ACKS) | (transaction == null ? 0 : TRANSACTION);
+        return (atomic ? ATOMIC : 0)
+                | (acks.isEmpty() ? 0 : ACKS)
+                | (transaction == null ? 0 : TRANSACTION)
+                | (isRouted() ? ROUTED : 0);
     }
 
     @Override
@@ -118,6 +138,10 @@ public record PublishCommand(
         out.i32(epoch).i64(firstSequence).i32(count()).u16(sections.size());
         for (Section section : sections) {
             out.i64(section.queueId()).i32(section.count()).i32(section.bytes()).u16(section.flags());
+            if (section.routing() != null) {
+                byte[] routing = section.routing().toBytes();
+                out.u16(routing.length).bytes(routing);
+            }
         }
         if (!acks.isEmpty()) {
             out.u16(acks.size());
@@ -147,10 +171,15 @@ public record PublishCommand(
         long firstSequence = in.i64();
         int count = in.i32();
         int sectionCount = in.u16();
+        boolean routed = (in.flags() & ROUTED) != 0;
+        if (routed && (in.flags() & (ATOMIC | TRANSACTION)) == ATOMIC) {
+            throw in.malformed("it names exchanges, and is atomic without being a transaction");
+        }
         List<Section> sections = new ArrayList<>(Math.min(sectionCount, 16));
         long sum = 0;
         for (int i = 0; i < sectionCount; i++) {
-            Section section = new Section(in.i64(), in.i32(), in.i32(), in.u16());
+            Section section =
+                    new Section(in.i64(), in.i32(), in.i32(), in.u16(), routed ? in.value(Routing::ofBytes) : null);
             if (section.count() <= 0 || section.bytes() <= 0) {
                 throw in.malformed("a section of " + section.count() + " messages, " + section.bytes() + " bytes");
             }

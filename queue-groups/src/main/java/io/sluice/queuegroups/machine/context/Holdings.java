@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.context;
 
+import io.sluice.protocol.DeadLetterReason;
 import io.sluice.protocol.GroupForm;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.QueueCounters;
@@ -8,6 +9,7 @@ import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.Storage;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,7 @@ public final class Holdings {
     private Storage storage;
     private @Nullable Holdings all;
     private @Nullable LongConsumer onLeft;
+    private @Nullable BiConsumer<Run, DeadLetterReason> onDeadLetter;
     private QueueDefinition definition;
     private long messages;
     private long bytes;
@@ -190,8 +193,25 @@ public final class Holdings {
         storage.release(run);
     }
 
-    /** Releases messages without an ack. */
+    /** Sets a work queue's way to its dead-letter exchange. */
+    public void onDeadLetter(BiConsumer<Run, DeadLetterReason> taker) {
+        onDeadLetter = taker;
+    }
+
+    /** The messages leave for the dead-letter exchange. */
+    public void toExchange(Run run, DeadLetterReason reason) {
+        Objects.requireNonNull(onDeadLetter).accept(run, reason);
+        countDeadLetters(run.count());
+        release(run);
+    }
+
+    /** Releases messages without an ack. A dead-letter exchange gets those that expired or were pushed out. */
     public void drop(Run run, DropReason reason) {
+        boolean expired = reason == DropReason.EXPIRED;
+        if ((expired || reason == DropReason.OVERFLOW) && onDeadLetter != null && definition.hasDeadLetterExchange()) {
+            toExchange(run, expired ? DeadLetterReason.EXPIRED : DeadLetterReason.OVERFLOW);
+            return;
+        }
         dropped(run.count(), reason);
         release(run);
     }

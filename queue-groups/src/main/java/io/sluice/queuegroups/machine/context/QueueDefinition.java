@@ -204,6 +204,24 @@ public record QueueDefinition(
         return options.get(QueueOption.PAUSED);
     }
 
+    /** Whether unacked and delayed messages do not count towards its bounds. */
+    public boolean boundsReady() {
+        return options.get(QueueOption.BOUNDS).equals("ready");
+    }
+
+    /** Whether it takes every message, and drops the oldest only when its consumers have got theirs. */
+    public boolean dropsAfterDelivery() {
+        return overflow() == OverflowPolicy.DROP_OLDEST && boundsReady();
+    }
+
+    public boolean hasDeadLetterExchange() {
+        return !options.get(QueueOption.DEAD_LETTER_EXCHANGE).isEmpty() && form() == GroupForm.WORK;
+    }
+
+    public boolean passesDeadLettersOn() {
+        return hasDeadLetterQueue() || hasDeadLetterExchange();
+    }
+
     public boolean hasDeadLetterQueue() {
         return deadLetterQueueId != 0 && deadLetterQueueId != queueId;
     }
@@ -272,8 +290,12 @@ public record QueueDefinition(
         if (shard.version() < 2) {
             return run.timed(Run.VERSION_1, ownTtlMs > 0 ? ownMs : ttl.endMs(nowMs));
         }
+        boolean capped = ttl.ms() > 0
+                && ownTtlMs > ttl.ms()
+                && options.get(QueueOption.TTL_RULE).equals("least");
         // An own TTL without end must not be taken for none.
-        return run.ordered(orderByKey()).timed(nowMs, ownTtlMs > 0 ? Math.min(ownMs, Run.NEVER - 1) : Run.NEVER);
+        return run.ordered(orderByKey())
+                .timed(nowMs, ownTtlMs > 0 ? Math.min(capped ? ttl.endMs(nowMs) : ownMs, Run.NEVER - 1) : Run.NEVER);
     }
 
     public void write(StateWriter out) {

@@ -98,7 +98,7 @@ public final class GroupMachine {
 
     /** Whether ticks have messages to release, or the queues of a deleted group to close. */
     private boolean isReleasing() {
-        return !releases.isEmpty() || deleted && !queues.isEmpty();
+        return !releases.isEmpty() || deleted && !queues.exchanges().isEmpty() || deleted && !queues.isEmpty();
     }
 
     long dueMs() {
@@ -193,6 +193,7 @@ public final class GroupMachine {
             case PURGE_QUEUE -> queueCommands.purge(command);
             case REDRIVE -> queueCommands.redrive(command);
             case CHANGE_SUBSCRIPTION -> queueCommands.changeSubscription(command);
+            case CHANGE_ROUTING -> new RoutingCommands(context, queues, command).change();
             case SEEK -> queueCommands.seek(command);
             case SCREEN -> subscribers.screen(command);
             case FAN_OUT -> queues.touchWaiting();
@@ -319,6 +320,7 @@ public final class GroupMachine {
         context.ledger().subscribe(queues.topicSubscriptions());
         context.ledger().rememberIds(queues.deduplication().ids());
         context.ledger().addLanes(queues.laneCount());
+        queues.exchanges().countIn(context.ledger());
     }
 
     /** Visits every run that pins an entry, with its queue's id, except those of unwanted chunks. */

@@ -192,6 +192,7 @@ public final class Groups {
             }
             ledger.rememberIds(group.queues().deduplication().ids());
             ledger.addLanes(group.queues().laneCount());
+            group.queues().exchanges().countIn(ledger);
             ledger.remember(group.producers().bytes());
             Check.same(group.dueMs(), due.of(group.groupId()), "due time of a group");
         }
@@ -202,6 +203,9 @@ public final class Groups {
             for (Ledger ledger : tenants.values()) {
                 TenantUsage recounted = expected.usage(ledger.tenantId());
                 Check.that(ledger.usage().equals(recounted), ledger.usage() + " by recount is " + recounted);
+                Ledger counted = expected.context(ledger.tenantId(), 0).ledger();
+                Check.same(counted.exchangeCount(), ledger.exchangeCount(), "exchanges of a tenant");
+                Check.same(counted.bindingCount(), ledger.bindingCount(), "bindings of a tenant");
             }
         }
     }

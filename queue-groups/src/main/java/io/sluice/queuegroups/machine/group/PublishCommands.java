@@ -63,9 +63,13 @@ final class PublishCommands {
         }
         int known = (int) Math.min(last - first + 1, Math.max(0, producer.lastSequence() - first + 1));
         MessageScanner scanner = new MessageScanner(command.entry(), area, firstOrdinal, context);
-        List<Part> parts = parts(publish, scanner, known);
+        List<Part> parts = publish.isRouted() ? List.of() : parts(publish, scanner, known);
         repeat(client, producer, first, first + known - 1);
-        if (first + known <= last) {
+        if (first + known <= last && publish.isRouted()) {
+            new RoutingCommands(context, queues, command)
+                    .publish(
+                            publish, scanner, known, new Outcomes(context, producers, client, producer, first + known));
+        } else if (first + known <= last) {
             Outcomes outcomes = new Outcomes(context, producers, client, producer, first + known);
             RoutingBudget budget = new RoutingBudget(context, publish.atomic());
             int postponed = select(parts, command.entry(), budget);

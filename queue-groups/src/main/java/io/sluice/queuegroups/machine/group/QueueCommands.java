@@ -4,6 +4,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.Origin;
+import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
@@ -23,6 +24,7 @@ import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.entry.CommandReader;
 import io.sluice.queuegroups.machine.entry.MessageArea;
+import io.sluice.queuegroups.machine.queue.DeadLetterForward;
 import io.sluice.queuegroups.machine.queue.MessageScanner;
 import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
 import io.sluice.queuegroups.machine.queue.Queue;
@@ -89,6 +91,7 @@ final class QueueCommands {
         while (!queues.isEmpty() && budget.visit()) {
             close(queues.removeFirst(), "the queue group was deleted");
         }
+        queues.exchanges().removeSome(budget);
     }
 
     /** Drops everything of a queue, and emits how much: its figures cannot be read any more. */
@@ -110,6 +113,8 @@ final class QueueCommands {
             refuse(command, "the queue does not exist");
         } else {
             queue.purge(releases);
+            queue.holdings()
+                    .dropped(queues.outboxes().dropDeadLetters(queue.definition(), releases), DropReason.PURGED);
             queue.holdings().dropped(queues.outboxes().drop(purge.queueId(), releases), DropReason.PURGED);
             queues.balance(queue);
             if (purge.anew()) {
@@ -170,7 +175,9 @@ final class QueueCommands {
         // Clients can name a queue only after its shard has defined it, so a missing one was deleted.
         Queue queue = queues.find(forward.queueId());
         MessageScanner scanner = new MessageScanner(command.entry(), area, firstOrdinal, context);
-        if (queue == null) {
+        if (OutboxId.isForExchange(forward.queueId())) {
+            answer(command, new DeadLetterForward(context, queues, scanner, command).apply(forward));
+        } else if (queue == null) {
             answer(command, ForwardedCommand.TARGET_DELETED);
         } else if (forward.fromGroupId() == context.groupId()) {
             answer(command, queues.inboxes().refill(queue, forward, scanner, command.entry()));

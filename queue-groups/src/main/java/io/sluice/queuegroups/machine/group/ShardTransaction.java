@@ -50,6 +50,7 @@ public final class ShardTransaction {
     private final Map<GroupMachine, AtomicMessages> local = new LinkedHashMap<>();
     private final List<PublishCommands.Part> localParts = new ArrayList<>();
     private final Map<QueueId, List<NewRun>> outgoing = new LinkedHashMap<>();
+    private final List<ShardEvent> returned = new ArrayList<>(0);
 
     /** @param home the producer's group @param changeable finds the groups that may change; null for others */
     public ShardTransaction(GroupMachine home, CommandReader command, LongFunction<@Nullable GroupMachine> changeable) {
@@ -109,6 +110,7 @@ public final class ShardTransaction {
             home.context()
                     .emit(ClientKey.of(command), new ShardEvent.ReceiptsSettled(command.sender(), new BitSet(), acked));
         }
+        returned.forEach(event -> home.context().emit(ClientKey.of(command), event));
         outcomes.confirm(1);
     }
 
@@ -130,6 +132,15 @@ public final class ShardTransaction {
 
     /** Divides the messages into local and outgoing ones. */
     private boolean route(MessageScanner scanner, Outcomes outcomes) {
+        if (publish.isRouted()) {
+            return new RoutingCommands(home.context(), home.queues(), command)
+                    .plan(
+                            publish,
+                            scanner,
+                            outcomes,
+                            (queue, newRuns) -> addLocal(home, queue, newRuns),
+                            returned::add);
+        }
         for (int i = 0; i < publish.sections().size(); i++) {
             PublishCommand.Section section = publish.sections().get(i);
             long groupId = parts.groupIds().get(i);
@@ -142,13 +153,16 @@ public final class ShardTransaction {
                 outcomes.reject(1, ErrorCode.NOT_FOUND, "the queue of section " + (i + 1) + " does not exist");
                 return false;
             } else {
-                List<NewRun> newRuns = scanner.read(section.count(), section.flags(), queue.definition());
-                localParts.add(new PublishCommands.Part(queue, section.count(), newRuns));
-                local.computeIfAbsent(group, each -> new AtomicMessages(each.queues(), command.entry()))
-                        .add(queue, newRuns);
+                addLocal(group, queue, scanner.read(section.count(), section.flags(), queue.definition()));
             }
         }
         return true;
+    }
+
+    private void addLocal(GroupMachine group, Queue queue, List<NewRun> newRuns) {
+        localParts.add(new PublishCommands.Part(queue, (int) NewRun.messages(newRuns), newRuns));
+        local.computeIfAbsent(group, each -> new AtomicMessages(each.queues(), command.entry()))
+                .add(queue, newRuns);
     }
 
     /** The subscriptions that an outgoing message will meet are unknown at the commit. */

@@ -33,6 +33,16 @@ public final class MessageScanner {
         this.ordinal = ordinal;
     }
 
+    /** Of the next message, in the entry. */
+    int position() {
+        return at;
+    }
+
+    /** Another scanner at the same message. */
+    MessageScanner fork() {
+        return new MessageScanner(entry, new MessageArea(at, 0), ordinal, context);
+    }
+
     public void skip(int count) {
         for (int i = 0; i < count; i++) {
             at += 4 + entry.getInt(at);

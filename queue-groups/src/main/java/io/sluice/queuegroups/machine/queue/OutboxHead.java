@@ -1,8 +1,11 @@
 package io.sluice.queuegroups.machine.queue;
 
+import io.sluice.protocol.routing.DeadLetterRoute;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.command.MessageRange;
+import io.sluice.queuegroups.machine.store.DeadLetterOrigin;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The first messages of an outbox, and its figures. Immutable.
@@ -10,6 +13,14 @@ import java.util.List;
  * @param ranges places of the first messages in the log, in the order of the outbox
  * @param waitingCount all messages of the outbox
  * @param oldestMs machine time at which the first one was published
+ * @param route set if the messages are dead letters for an exchange
+ * @param origins then one for each range, else empty
  */
 public record OutboxHead(
-        OutboxId id, long firstPosition, List<MessageRange> ranges, long waitingCount, long oldestMs) {}
+        OutboxId id,
+        long firstPosition,
+        List<MessageRange> ranges,
+        long waitingCount,
+        long oldestMs,
+        @Nullable DeadLetterRoute route,
+        List<DeadLetterOrigin> origins) {}

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.queue;
 
+import io.sluice.protocol.routing.DeadLetterRoute;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.OutboxId;
@@ -7,12 +8,14 @@ import io.sluice.queuegroups.api.command.ForwardedCommand;
 import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.Chunk;
+import io.sluice.queuegroups.machine.store.DeadLetterOrigin;
 import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Relocation;
 import io.sluice.queuegroups.machine.store.Run;
@@ -49,8 +52,15 @@ public final class Outboxes {
     /**
      * @param inheritedEnd messages below this position were in their queue before its form changed
      * @param closingUntilMs see {@link #isClosing}
+     * @param route set if the messages are dead letters for an exchange
      */
-    private record Box(OutboxId id, long firstPosition, long inheritedEnd, long closingUntilMs, RunDeque runs) {}
+    private record Box(
+            OutboxId id,
+            long firstPosition,
+            long inheritedEnd,
+            long closingUntilMs,
+            RunDeque runs,
+            @Nullable DeadLetterRoute route) {}
 
     Outboxes(GroupContext context) {
         this.context = context;
@@ -71,8 +81,23 @@ public final class Outboxes {
 
     /** Appends the messages, and pins them. */
     public void add(long toGroupId, long toQueueId, Run run) {
+        add(toGroupId, toQueueId, run, null);
+    }
+
+    /** The same for the dead-letter exchange of a queue. They are forwarded also if the queue is deleted meanwhile. */
+    void addDeadLetters(QueueDefinition from, Run run) {
+        DeadLetterRoute route = DeadLetterRoute.of(from.name(), from.options());
+        add(context.groupId(), OutboxId.forExchange(from.queueId(), route), run, route);
+    }
+
+    /** Gives up the dead letters that wait for the exchange of a queue, and returns their number. */
+    public long dropDeadLetters(QueueDefinition from, PendingReleases releases) {
+        return drop(OutboxId.forExchange(from.queueId(), DeadLetterRoute.of(from.name(), from.options())), releases);
+    }
+
+    private void add(long toGroupId, long toQueueId, Run run, @Nullable DeadLetterRoute route) {
         Box known = boxes.find(toQueueId);
-        Box box = known == null ? open(id(toGroupId, toQueueId), new RunDeque(), 0) : known;
+        Box box = known == null ? open(id(toGroupId, toQueueId), new RunDeque(), 0, route) : known;
         context.ledger().hold(run);
         box.runs.add(run.at(box.firstPosition + box.runs.messages()));
         freePosition += run.count();
@@ -86,7 +111,7 @@ public final class Outboxes {
             runs.append(later.runs);
         }
         if (!runs.isEmpty()) {
-            open(id(context.groupId(), queueId), runs, inheritedCount);
+            open(id(context.groupId(), queueId), runs, inheritedCount, null);
         }
     }
 
@@ -112,14 +137,14 @@ public final class Outboxes {
         long untilMs = advanced && inheritedCount(queueId) == 0 ? context.nowMs() + CLOSING_MS : 0;
         Box box = boxes.remove(queueId);
         if (box != null) {
-            boxes.put(queueId, new Box(box.id, box.firstPosition, box.inheritedEnd, untilMs, box.runs));
+            boxes.put(queueId, new Box(box.id, box.firstPosition, box.inheritedEnd, untilMs, box.runs, box.route));
         }
     }
 
-    private Box open(OutboxId id, RunDeque runs, long inheritedCount) {
+    private Box open(OutboxId id, RunDeque runs, long inheritedCount, @Nullable DeadLetterRoute route) {
         // A group that was in memory has lost its positions, but its targets have not.
         long first = Math.max(freePosition, Math.min(context.nowMs(), MAX_TIME_MS) * POSITIONS_PER_MS);
-        Box box = new Box(id, first, first + inheritedCount, 0, runs);
+        Box box = new Box(id, first, first + inheritedCount, 0, runs, route);
         freePosition = first + runs.messages();
         boxes.put(id.toQueueId(), box);
         context.emit(NODE, new Effect.OutboxOpened(id));
@@ -162,7 +187,7 @@ public final class Outboxes {
             position += run.count();
         }
         if (!box.runs.isEmpty()) {
-            boxes.put(toQueueId, new Box(box.id, position, box.inheritedEnd, box.closingUntilMs, box.runs));
+            boxes.put(toQueueId, new Box(box.id, position, box.inheritedEnd, box.closingUntilMs, box.runs, box.route));
         }
     }
 
@@ -173,14 +198,20 @@ public final class Outboxes {
             return null;
         }
         List<MessageRange> ranges = new ArrayList<>();
+        List<DeadLetterOrigin> origins = new ArrayList<>();
         int[] left = {maxCount};
         box.runs.visit(chunk -> true, run -> {
             ranges.add(new MessageRange(run.index(), run.ordinal(), Math.min(left[0], run.count())));
+            if (box.route != null) {
+                origins.add(Objects.requireNonNull(run.origin()));
+            }
             left[0] -= run.count();
             return left[0] > 0;
         });
-        long oldestMs = Objects.requireNonNull(box.runs.first()).publishedMs();
-        return new OutboxHead(box.id, box.firstPosition, ranges, box.runs.messages(), oldestMs);
+        long oldestMs = origins.isEmpty()
+                ? Objects.requireNonNull(box.runs.first()).publishedMs()
+                : origins.get(0).atMs();
+        return new OutboxHead(box.id, box.firstPosition, ranges, box.runs.messages(), oldestMs, box.route, origins);
     }
 
     public List<OutboxId> ids() {
@@ -233,13 +264,25 @@ public final class Outboxes {
             to.varint(box.inheritedEnd);
             to.varint(box.closingUntilMs);
             box.runs.write(to);
+            to.bool(box.route != null);
+            if (box.route != null) {
+                to.string(box.route.queue());
+                to.string(box.route.exchange());
+                to.string(box.route.key());
+            }
         });
     }
 
     void read(StateReader in) {
         freePosition = in.varint();
         for (int left = in.count(); left > 0; left--) {
-            Box box = new Box(id(in.varint(), in.varint()), in.varint(), in.varint(), in.varint(), RunDeque.read(in));
+            Box box = new Box(
+                    id(in.varint(), in.varint()),
+                    in.varint(),
+                    in.varint(),
+                    in.varint(),
+                    RunDeque.read(in),
+                    in.bool() ? new DeadLetterRoute(in.string(), in.string(), in.string()) : null);
             box.runs.forEach(context.ledger()::hold);
             boxes.put(box.id.toQueueId(), box);
         }

@@ -1,10 +1,12 @@
 package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.DeadLetter;
+import io.sluice.protocol.DeadLetterReason;
 import io.sluice.protocol.MappedNames;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.Holdings;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.exchange.Exchanges;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.DueTimes;
 import io.sluice.queuegroups.machine.state.StateMap;
@@ -43,6 +45,7 @@ public final class Queues implements DeadLetters {
     private final Deduplication deduplication;
     private final Outboxes outboxes;
     private final Inboxes inboxes;
+    private final Exchanges exchanges;
 
     /** Control may define a name again before the shard has deleted its former queue. The later id counts. */
     private final TreeMap<String, Long> byName = new TreeMap<>();
@@ -54,6 +57,8 @@ public final class Queues implements DeadLetters {
         this.inboxes = new Inboxes(context, this);
         this.deduplication = new Deduplication(context);
         this.outboxes = new Outboxes(context);
+        this.exchanges = new Exchanges(context.ledger(), name -> byName.getOrDefault(MappedNames.queue(name), 0L));
+        whenRemoved(exchanges::queueRemoved);
     }
 
     @Nullable
@@ -101,6 +106,15 @@ public final class Queues implements DeadLetters {
 
     public Inboxes inboxes() {
         return inboxes;
+    }
+
+    public Exchanges exchanges() {
+        return exchanges;
+    }
+
+    @Override
+    public void republish(QueueDefinition from, Run run, DeadLetterReason reason) {
+        outboxes.addDeadLetters(from, run.from(new DeadLetterOrigin(from.queueId(), 0, reason, 0, 0, context.nowMs())));
     }
 
     private Queue make(QueueDefinition definition) {
@@ -397,6 +411,7 @@ public final class Queues implements DeadLetters {
         if (out.version() >= 3) {
             outboxes.write(out);
             inboxes.write(out);
+            exchanges.write(out);
         }
     }
 
@@ -415,12 +430,14 @@ public final class Queues implements DeadLetters {
         if (in.version() >= 3) {
             outboxes.read(in);
             inboxes.read(in);
+            exchanges.read(in);
         }
     }
 
     public void verify() {
         deduplication.verify();
         outboxes.verify();
+        exchanges.verify(queueId -> queues.find(queueId) != null);
         for (Queue queue : queues.all()) {
             queue.verify();
             Check.that(queue.hasWaiting() == waiting.contains(queue), "a queue that waits for its turn gets none");

@@ -84,6 +84,7 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
         this.loose = new LooseMessages(log, subscription);
         this.bounds = new WorkQueueBounds(holdings, loose, subscription);
         this.redrive = new Redrive(context, holdings, loose, deadLetters);
+        holdings.onDeadLetter((run, reason) -> deadLetters.republish(definition(), run, reason));
     }
 
     private WorkQueue(GroupContext context, Holdings holdings, DeadLetters deadLetters) {
@@ -357,6 +358,19 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
     @Override
     public void dispatch() {
         subscription.dispatch(Dispatcher.MAX_STEPS);
+        if (definition().dropsAfterDelivery()
+                && !bounds.hasFreeRoom(0, 0)
+                && !subscription.dispatcher().isPending()) {
+            shrink(new WorkBudget(Dispatcher.MAX_STEPS));
+            subscription.dispatch(Dispatcher.MAX_STEPS);
+        }
+    }
+
+    /** Earlier messages of the same command go to waiting consumers before these are refused. */
+    void makeRoomByDelivery(List<NewRun> newRuns) {
+        if (definition().boundsReady() && !bounds.canTake(NewRun.messages(newRuns), NewRun.bytes(newRuns))) {
+            dispatch();
+        }
     }
 
     /** A TICK goes on where it is worth it. */

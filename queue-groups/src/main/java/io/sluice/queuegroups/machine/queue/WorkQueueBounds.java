@@ -30,6 +30,9 @@ final class WorkQueueBounds {
 
     /** Drops the oldest messages if the policy says so. @return how many of the first messages fit then */
     int makeRoom(NewRun newRun, ByteBuffer entry) {
+        if (definition().dropsAfterDelivery()) {
+            return newRun.run().count();
+        }
         int fitting = newRun.fitting(entry, roomMessages(), roomBytes());
         if (fitting == newRun.run().count() || definition().overflow() == OverflowPolicy.REJECT) {
             return fitting;
@@ -92,6 +95,9 @@ final class WorkQueueBounds {
     }
 
     boolean canTake(long messages, long bytes) {
+        if (definition().dropsAfterDelivery()) {
+            return true;
+        }
         boolean drops = definition().overflow() == OverflowPolicy.DROP_OLDEST;
         return messages <= roomMessages() + (drops ? loose.messages() : 0)
                 && bytes <= roomBytes() + (drops ? loose.bytes() : 0);
@@ -104,12 +110,14 @@ final class WorkQueueBounds {
     /** Negative where a bound was lowered below what the queue holds. */
     private long roomMessages() {
         long most = definition().maxMessages();
-        return most == 0 ? Long.MAX_VALUE / 2 : most - holdings.messages();
+        return most == 0
+                ? Long.MAX_VALUE / 2
+                : most - (definition().boundsReady() ? loose.messages() : holdings.messages());
     }
 
     private long roomBytes() {
         long most = definition().maxBytes();
-        return most == 0 ? Long.MAX_VALUE / 2 : most - holdings.bytes();
+        return most == 0 ? Long.MAX_VALUE / 2 : most - (definition().boundsReady() ? loose.bytes() : holdings.bytes());
     }
 
     /** Makes the oldest messages leave a queue that is over a bound. Returns whether the budget ended first. */

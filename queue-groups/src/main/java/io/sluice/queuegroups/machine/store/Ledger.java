@@ -21,6 +21,8 @@ public final class Ledger implements Storage {
     private long subscriptions;
     private long dedupeIds;
     private long lanes;
+    private long exchangeCount;
+    private long bindingCount;
 
     /** A ledger that counts against no bounds of a shard. */
     public Ledger(long tenantId, PinTable pins) {
@@ -106,6 +108,8 @@ public final class Ledger implements Storage {
         subscriptions = 0;
         dedupeIds = 0;
         lanes = 0;
+        exchangeCount = 0;
+        bindingCount = 0;
     }
 
     public long looseRuns() {
@@ -129,5 +133,19 @@ public final class Ledger implements Storage {
     public TenantUsage usage() {
         return new TenantUsage(
                 tenantId, storageBytes, unacked, producerBytes, looseRuns, subscriptions, dedupeIds, lanes);
+    }
+
+    /** So many more exchanges and bindings, or fewer. */
+    public void addRouting(int moreExchanges, int moreBindings) {
+        exchangeCount += moreExchanges;
+        bindingCount += moreBindings;
+    }
+
+    public long exchangeCount() {
+        return exchangeCount;
+    }
+
+    public long bindingCount() {
+        return bindingCount;
     }
 }

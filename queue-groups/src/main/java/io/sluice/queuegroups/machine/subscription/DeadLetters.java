@@ -1,6 +1,8 @@
 package io.sluice.queuegroups.machine.subscription;
 
 import io.sluice.protocol.DeadLetter;
+import io.sluice.protocol.DeadLetterReason;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.store.Run;
 import org.jspecify.annotations.Nullable;
 
@@ -28,4 +30,7 @@ public interface DeadLetters {
 
     /** Gives it messages for which it has room. */
     void accept(long queueId, Run run);
+
+    /** Holds messages for the dead-letter exchange of their queue. The caller still has to release them. */
+    void republish(QueueDefinition from, Run run, DeadLetterReason reason);
 }

@@ -52,6 +52,9 @@ public final class Dispatcher {
     private boolean pending;
     private boolean pausedAlone;
 
+    /** Never set between two commands. */
+    private boolean deferred;
+
     Dispatcher(
             GroupContext context,
             Holdings holdings,
@@ -166,6 +169,11 @@ public final class Dispatcher {
         pending |= pulls != null && pulls.allWaitUntil(context.nowMs());
     }
 
+    /** The dispatch at the end of this command leaves its work to a tick. */
+    public void deferOnce() {
+        deferred = true;
+    }
+
     /** Whether it stopped before it was through. */
     public boolean isPending() {
         return pending;
@@ -178,6 +186,13 @@ public final class Dispatcher {
 
     /** Gives out what can be given out, in turns. @param most steps that it takes @return how many it took */
     int dispatch(int most) {
+        boolean later = deferred && isAsked();
+        deferred = false;
+        if (later) {
+            loose.settle();
+            pending = true;
+            return 0;
+        }
         int granted = context.shard().grantSteps(most);
         stepsLeft = granted;
         if (pulls != null && !pending) {

@@ -178,16 +178,23 @@ final class ReturnedMessages {
      */
     private boolean hasWayOut(Run run) {
         return (!run.isDeadLetter() || context.shard().version() >= 2)
-                && holdings.definition().hasDeadLetterQueue();
+                && holdings.definition().passesDeadLettersOn();
     }
 
     /** How many of the first messages the dead-letter queue would take. */
     int roomOutside(Run run) {
+        if (holdings.definition().hasDeadLetterExchange()) {
+            return run.count();
+        }
         return hasWayOut(run) ? deadLetters.room(holdings.definition().deadLetterQueueId(), run) : 0;
     }
 
     /** Gives messages that left their place to the dead-letter queue, which has room for them. */
     void moveOut(Run run, DeadLetterReason reason, Attempts attempts) {
+        if (holdings.definition().hasDeadLetterExchange()) {
+            holdings.toExchange(run, reason);
+            return;
+        }
         DeadLetterOrigin origin =
                 attempts.origin(holdings.definition().queueId(), subscriptionId, reason, context.nowMs());
         DeadLetterOrigin earlier = run.origin();
@@ -214,7 +221,7 @@ final class ReturnedMessages {
 
     /** The first message that waits for a removed dead-letter queue, or that had none and could go to the new one. */
     private @Nullable Waiting firstWithNewWayOut() {
-        return holdings.definition().hasDeadLetterQueue()
+        return holdings.definition().passesDeadLettersOn()
                 ? redeliveries.firstFailed()
                 : redeliveries.firstDead(Run.NEVER);
     }

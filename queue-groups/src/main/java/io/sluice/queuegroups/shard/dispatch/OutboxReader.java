@@ -1,10 +1,12 @@
 package io.sluice.queuegroups.shard.dispatch;
 
 import io.sluice.log.api.LogReader;
+import io.sluice.protocol.routing.DeadLetterRoute;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.machine.entry.EntryMessages;
 import io.sluice.queuegroups.machine.queue.OutboxHead;
+import io.sluice.queuegroups.machine.store.DeadLetterOrigin;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -71,6 +73,16 @@ public final class OutboxReader {
             }
         }
 
+        /** @param message of the range that was taken last */
+        private ByteBuffer outgoing(ByteBuffer message) {
+            DeadLetterRoute route = head.route();
+            if (route == null) {
+                return message;
+            }
+            DeadLetterOrigin origin = head.origins().get(head.ranges().size() - ranges.size() - 1);
+            return route.copy(message, origin.reason(), origin.atMs());
+        }
+
         /** Copies the next ranges that are in this entry, so that the entry need not stay in memory. */
         private void take(ByteBuffer entry) {
             EntryMessages stored = EntryMessages.of(entry);
@@ -78,7 +90,7 @@ public final class OutboxReader {
             while (!ranges.isEmpty() && ranges.element().index() == index) {
                 MessageRange range = ranges.remove();
                 for (int i = 0; i < range.count(); i++) {
-                    ByteBuffer message = stored.slice(range.firstOrdinal() + i, 1);
+                    ByteBuffer message = outgoing(stored.slice(range.firstOrdinal() + i, 1));
                     if (count > 0 && messages.size() + message.remaining() > maxBytes) {
                         ranges.clear();
                         return;

@@ -3,6 +3,8 @@ package io.sluice.queuegroups.shard.forward;
 import io.sluice.metrics.Event;
 import io.sluice.metrics.Events;
 import io.sluice.metrics.Meters;
+import io.sluice.protocol.MappedNames;
+import io.sluice.protocol.routing.DeadLetterRoute;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.TenantLookup;
 import io.sluice.queuegroups.machine.queue.OutboxHead;
@@ -56,9 +58,7 @@ public final class OutboxFigures {
         OutboxId id = head.id();
         Depth depth = new Depth(head.waitingCount(), head.oldestMs());
         outboxes.put(id, depth);
-        String queue = taken || ageMs(depth) < STALLED_MS
-                ? ""
-                : tenants.address(id.tenantId(), id.toGroupId(), id.toQueueId());
+        String queue = taken || ageMs(depth) < STALLED_MS ? "" : target(head);
         if (queue.isEmpty()) {
             return;
         }
@@ -68,6 +68,14 @@ public final class OutboxFigures {
         if (events.happened(Event.Kind.FORWARDING_STALLED, tenant, queue, text, 1)) {
             LOG.info("tenant {}: {}", tenant, text);
         }
+    }
+
+    private String target(OutboxHead head) {
+        OutboxId id = head.id();
+        DeadLetterRoute route = head.route();
+        return route == null
+                ? tenants.address(id.tenantId(), id.toGroupId(), id.toQueueId())
+                : "a queue of exchange " + MappedNames.queue(route.exchange());
     }
 
     void remove(OutboxId id) {

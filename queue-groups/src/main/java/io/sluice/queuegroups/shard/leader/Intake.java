@@ -80,6 +80,10 @@ public final class Intake {
             failed.failed(command, ErrorCode.UNAVAILABLE, ShardCommand.TOO_NEW);
         } else if (command.type() == CommandType.PUBLISH) {
             takePublish(command, failed);
+        } else if (command.type() == CommandType.CHANGE_ROUTING
+                && figures.memory().isExceededBy(command.tenantId())) {
+            // Consumers declare again what exists, and only they can free the memory.
+            takeOther(command.overLimit(), failed);
         } else if (command.sizeBytes() > bounds.maxCommandBytes()) {
             failed.failed(
                     command, ErrorCode.TOO_LARGE, "at most " + bounds.maxCommandBytes() + " bytes in one command");

@@ -1,0 +1,54 @@
+package io.sluice.queuegroups.machine.exchange;
+
+import io.sluice.protocol.routing.BindingSpec;
+import io.sluice.protocol.routing.RoutingChange;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Map;
+
+/**
+ * A stored binding. Immutable.
+ *
+ * @param id unique in its group; later bindings have greater ones
+ * @param queueId of its destination; 0 for an exchange
+ */
+record Binding(long id, BindingSpec spec, long queueId) {
+    /** Tenants choose all of these fields, so hash tables could be made to collide. */
+    static final Comparator<Binding> BY_CONTENT = Comparator.comparingLong(Binding::queueId)
+            .thenComparing(binding -> binding.queueId == 0 ? binding.spec.destination() : "")
+            .thenComparing(binding -> binding.spec.key())
+            .thenComparing(binding -> binding.spec.arguments().keySet().toArray(String[]::new), Arrays::compare)
+            .thenComparing(binding -> binding.spec.arguments().values().toArray(String[]::new), Arrays::compare);
+
+    static final Comparator<Binding> BY_ID = Comparator.comparingLong(Binding::id);
+
+    private static final int BASE_BYTES = 500;
+    private static final int WORD_BYTES = 250;
+
+    /** About the memory that it takes, with its share of the indexes. */
+    long heapBytes() {
+        long parts = spec.key().chars().filter(c -> c == '.').count()
+                + 1
+                + spec.arguments().size();
+        return BASE_BYTES + WORD_BYTES * parts + 2L * new RoutingChange.Bind(spec).toBytes().length;
+    }
+
+    boolean matches(Map<String, String> headers) {
+        String mode = spec.arguments().getOrDefault(BindingSpec.MATCH, "all");
+        boolean any = mode.startsWith("any");
+        for (Map.Entry<String, String> argument : spec.arguments().entrySet()) {
+            String name = argument.getKey();
+            if (name.equals(BindingSpec.MATCH) || name.startsWith("x-") && !mode.endsWith("-with-x")) {
+                continue;
+            }
+            String value = headers.get(name);
+            boolean same = value != null
+                    && (argument.getValue().equals(BindingSpec.PRESENT)
+                            || argument.getValue().equals(value));
+            if (same == any) {
+                return any;
+            }
+        }
+        return !any;
+    }
+}

@@ -1,0 +1,220 @@
+package io.sluice.queuegroups.machine.exchange;
+
+import io.sluice.protocol.routing.BindingSpec;
+import io.sluice.protocol.routing.ExchangeSpec;
+import io.sluice.protocol.routing.RoutingChange;
+import io.sluice.queuegroups.machine.state.Check;
+import io.sluice.queuegroups.machine.state.StateMap;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.state.WorkBudget;
+import io.sluice.queuegroups.machine.store.Ledger;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongPredicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The exchanges and bindings of one group. {@link RoutingRules} decides what may change.
+ *
+ * <p><em>Invariants:</em> both ends of every binding exist. Stored values are immutable, so a snapshot needs no copies.
+ */
+public final class Exchanges {
+    private static final int EXCHANGE_BYTES = 1500;
+
+    private final Ledger ledger;
+    private final ToLongFunction<String> queueIds;
+    private final StateMap<ExchangeNode> declared = new StateMap<>();
+    private final StateMap<Binding> bindings = new StateMap<>();
+    private final TreeMap<String, ExchangeNode> byName = new TreeMap<>();
+    private final TreeMap<Long, TreeSet<Binding>> byQueue = new TreeMap<>();
+    private long lastId;
+    private long bindingBytes;
+
+    /** @param queueIds the id of the queue with a name or alias; 0 for none */
+    public Exchanges(Ledger ledger, ToLongFunction<String> queueIds) {
+        this.ledger = ledger;
+        this.queueIds = queueIds;
+    }
+
+    long queueId(String name) {
+        return queueIds.applyAsLong(name);
+    }
+
+    /** A built-in exchange enters the index with its first binding, since most groups never use one. */
+    @Nullable
+    ExchangeNode find(String name) {
+        ExchangeNode found = byName.get(name);
+        if (found != null || !name.startsWith("amq.")) {
+            return found;
+        }
+        return ExchangeSpec.BUILT_IN.stream()
+                .filter(spec -> spec.name().equals(name))
+                .findAny()
+                .map(spec -> new ExchangeNode(0, spec))
+                .orElse(null);
+    }
+
+    private ExchangeNode get(String name) {
+        ExchangeNode exchange = Objects.requireNonNull(find(name));
+        byName.put(name, exchange);
+        return exchange;
+    }
+
+    void declare(ExchangeSpec spec) {
+        put(new ExchangeNode(++lastId, spec));
+    }
+
+    void bind(BindingSpec spec, long queueId) {
+        put(new Binding(++lastId, spec, queueId));
+    }
+
+    private void put(ExchangeNode exchange) {
+        declared.put(exchange.id, exchange);
+        byName.put(exchange.spec.name(), exchange);
+        ledger.addRouting(1, 0);
+    }
+
+    private void put(Binding binding) {
+        bindings.put(binding.id(), binding);
+        get(binding.spec().source()).add(binding);
+        toDestinationOf(binding).add(binding);
+        bindingBytes += binding.heapBytes();
+        ledger.addRouting(0, 1);
+    }
+
+    private Set<Binding> toDestinationOf(Binding binding) {
+        return binding.spec().toExchange()
+                ? get(binding.spec().destination()).incoming
+                : byQueue.computeIfAbsent(binding.queueId(), id -> new TreeSet<>(Binding.BY_ID));
+    }
+
+    /** Removes the bindings to a queue. */
+    public void queueRemoved(long queueId) {
+        Set<Binding> bound = byQueue.get(queueId);
+        if (bound != null) {
+            remove(bound, List.of());
+        }
+    }
+
+    /** Removes both, and then each auto-delete exchange that has lost its last binding. */
+    void remove(Collection<Binding> unbound, List<ExchangeNode> deleted) {
+        ArrayDeque<ExchangeNode> doomed = new ArrayDeque<>(deleted);
+        unbind(unbound, doomed);
+        while (!doomed.isEmpty()) {
+            ExchangeNode exchange = doomed.remove();
+            if (declared.remove(exchange.id) != null) {
+                unbind(exchange.outgoing, doomed);
+                unbind(exchange.incoming, doomed);
+                byName.remove(exchange.spec.name());
+                ledger.addRouting(-1, 0);
+            }
+        }
+    }
+
+    private void unbind(Collection<Binding> unbound, ArrayDeque<ExchangeNode> doomed) {
+        for (Binding binding : List.copyOf(unbound)) {
+            ExchangeNode source = get(binding.spec().source());
+            source.remove(binding);
+            Set<Binding> others = toDestinationOf(binding);
+            others.remove(binding);
+            if (others.isEmpty()) {
+                byQueue.remove(binding.queueId());
+            }
+            bindings.remove(binding.id());
+            bindingBytes -= binding.heapBytes();
+            ledger.addRouting(0, -1);
+            if (source.spec.autoDelete() && source.outgoing.isEmpty()) {
+                doomed.add(source);
+            }
+        }
+    }
+
+    /** For a group that is deleted or has left: removes as much as the budget allows. */
+    public void removeSome(WorkBudget budget) {
+        while (!isEmpty() && budget.take(1)) {
+            Binding binding = bindings.after(null);
+            if (binding != null) {
+                remove(List.of(binding), List.of());
+            } else {
+                remove(List.of(), List.of(Objects.requireNonNull(declared.after(null))));
+            }
+        }
+    }
+
+    public boolean isEmpty() {
+        return declared.isEmpty() && bindings.isEmpty();
+    }
+
+    /** Counts all of it against a tenant's bounds. */
+    public void countIn(Ledger tenant) {
+        tenant.addRouting(declared.size(), bindings.size());
+    }
+
+    /** About the memory that it takes. */
+    public long heapBytes() {
+        return bindingBytes + (long) EXCHANGE_BYTES * declared.size();
+    }
+
+    /** Declared exchanges, or bindings, by id, as the changes that would make them. */
+    public SortedMap<Long, RoutingChange> list(boolean ofBindings, long afterId, int most) {
+        SortedMap<Long, RoutingChange> page = new TreeMap<>();
+        if (ofBindings) {
+            Stream.iterate(bindings.after(afterId), Objects::nonNull, each -> bindings.after(each.id()))
+                    .limit(most)
+                    .forEach(each -> page.put(each.id(), new RoutingChange.Bind(each.spec())));
+        } else {
+            Stream.iterate(declared.after(afterId), Objects::nonNull, each -> declared.after(each.id))
+                    .limit(most)
+                    .forEach(each -> page.put(each.id, new RoutingChange.DeclareExchange(each.spec)));
+        }
+        return page;
+    }
+
+    public void verify(LongPredicate queueExists) {
+        byQueue.keySet().forEach(id -> Check.that(queueExists.test(id), "a binding has no queue"));
+        long toQueues = byQueue.values().stream().mapToLong(Set::size).sum();
+        long toExchanges =
+                byName.values().stream().mapToLong(each -> each.incoming.size()).sum();
+        Check.same(bindings.size(), toQueues + toExchanges, "bindings by destination");
+        Check.same(
+                bindings.size(),
+                byName.values().stream().mapToLong(each -> each.outgoing.size()).sum(),
+                "bindings by source");
+    }
+
+    public void write(StateWriter out) {
+        out.varint(lastId);
+        declared.write(out, (exchange, to) -> {
+            to.varint(exchange.id);
+            to.bytes(new RoutingChange.DeclareExchange(exchange.spec).toBytes());
+        });
+        bindings.write(out, (binding, to) -> {
+            to.varint(binding.id());
+            to.bytes(new RoutingChange.Bind(binding.spec()).toBytes());
+            to.varint(binding.queueId());
+        });
+    }
+
+    public void read(StateReader in) {
+        lastId = in.varint();
+        for (int left = in.count(); left > 0; left--) {
+            put(new ExchangeNode(in.varint(), ((RoutingChange.DeclareExchange) readChange(in)).exchange()));
+        }
+        for (int left = in.count(); left > 0; left--) {
+            put(new Binding(in.varint(), ((RoutingChange.Bind) readChange(in)).binding(), in.varint()));
+        }
+    }
+
+    private static RoutingChange readChange(StateReader in) {
+        return RoutingChange.ofBytes(in.bytes(in.count()));
+    }
+}

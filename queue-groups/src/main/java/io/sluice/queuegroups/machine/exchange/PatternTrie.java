@@ -1,0 +1,79 @@
+package io.sluice.queuegroups.machine.exchange;
+
+import java.util.LinkedHashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The bindings of a topic exchange, by the words of their patterns.
+ *
+ * <p>A search advances a set of nodes by each word of the key and never backtracks, however many {@code #} there are.
+ * <em>Invariants:</em> every leaf has a binding.
+ */
+final class PatternTrie {
+    private final Node root = new Node(false);
+
+    private static final class Node {
+        private final TreeMap<String, Node> children = new TreeMap<>();
+        private final TreeSet<Binding> bindings = new TreeSet<>(Binding.BY_ID);
+
+        /** Whether its word is {@code #}. */
+        private final boolean repeats;
+
+        Node(boolean repeats) {
+            this.repeats = repeats;
+        }
+    }
+
+    private static String[] words(String key) {
+        return key.isEmpty() ? new String[0] : key.split("\\.", -1);
+    }
+
+    void add(Binding binding) {
+        Node node = root;
+        for (String word : words(binding.spec().key())) {
+            node = node.children.computeIfAbsent(word, any -> new Node(word.equals("#")));
+        }
+        node.bindings.add(binding);
+    }
+
+    void remove(Binding binding) {
+        remove(root, words(binding.spec().key()), 0, binding);
+    }
+
+    /** Returns whether the node is empty then. */
+    private static boolean remove(Node node, String[] words, int depth, Binding binding) {
+        if (depth == words.length) {
+            node.bindings.remove(binding);
+        } else if (remove(Objects.requireNonNull(node.children.get(words[depth])), words, depth + 1, binding)) {
+            node.children.remove(words[depth]);
+        }
+        return node.bindings.isEmpty() && node.children.isEmpty();
+    }
+
+    void match(String key, RouteSearch search) {
+        Set<Node> nodes = new LinkedHashSet<>();
+        enter(root, nodes, search);
+        for (String word : words(key)) {
+            Set<Node> next = new LinkedHashSet<>();
+            for (Node node : nodes) {
+                enter(node.repeats ? node : null, next, search);
+                enter(node.children.get(word), next, search);
+                enter(node.children.get("*"), next, search);
+            }
+            nodes = next;
+        }
+        nodes.forEach(node -> search.follow(node.bindings));
+    }
+
+    /** A {@code #} after the node may stand for no word. */
+    private static void enter(@Nullable Node first, Set<Node> nodes, RouteSearch search) {
+        Node node = first;
+        while (node != null && search.visit(1) && nodes.add(node)) {
+            node = node.children.get("#");
+        }
+    }
+}

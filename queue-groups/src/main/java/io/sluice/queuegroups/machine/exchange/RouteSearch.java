@@ -1,0 +1,162 @@
+package io.sluice.queuegroups.machine.exchange;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.MessageFormat;
+import io.sluice.protocol.MessageReader;
+import io.sluice.protocol.routing.ExchangeSpec;
+import io.sluice.protocol.routing.Routing;
+import it.unimi.dsi.fastutil.longs.LongAVLTreeSet;
+import it.unimi.dsi.fastutil.longs.LongSortedSet;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The search for the queues of one message: breadth first, and each exchange once. Changes nothing. */
+public final class RouteSearch {
+    public static final int MAX_QUEUES = 4096;
+
+    /** Of exchanges, bindings, their arguments and the words of their patterns. */
+    public static final int MAX_VISITS = 100_000;
+
+    private final Exchanges exchanges;
+    private final List<String> keys = new ArrayList<>(1);
+    private final ByteBuffer entry;
+    private final int position;
+    private final Set<String> seen = new TreeSet<>();
+    private final ArrayDeque<String> waiting = new ArrayDeque<>(2);
+    private final LongSortedSet queueIds = new LongAVLTreeSet();
+    private @Nullable Map<String, String> headers;
+    private @Nullable RoutingRefusal refusal;
+    private int visitCount;
+    private boolean matched;
+
+    private RouteSearch(Exchanges exchanges, ByteBuffer entry, int position) {
+        this.exchanges = exchanges;
+        this.entry = entry;
+        this.position = position;
+    }
+
+    /** Routes the message at that position. @param byClient false for a dead letter */
+    public static RouteSearch run(
+            Exchanges exchanges, Routing routing, ByteBuffer entry, int position, boolean byClient) {
+        RouteSearch search = new RouteSearch(exchanges, entry, position);
+        String name = routing.exchange();
+        ExchangeNode first = exchanges.find(name);
+        if (first == null && !ExchangeSpec.isDefault(name)) {
+            search.refusal = RoutingRefusal.noExchange(name);
+        } else if (first != null && first.spec.internal() && byClient) {
+            search.refusal = new RoutingRefusal(
+                    ErrorCode.FORBIDDEN,
+                    "cannot publish to internal exchange '" + name + "': use one that is bound to it");
+        } else {
+            search.start(routing);
+        }
+        return search;
+    }
+
+    private void start(Routing routing) {
+        keys.add(MessageFormat.key(entry, position));
+        keys.addAll(routing.moreKeys());
+        reach(routing.exchange());
+        while (!waiting.isEmpty() && visit(keys.size())) {
+            pass(waiting.remove());
+        }
+        if (visitCount > MAX_VISITS || queueIds.size() > MAX_QUEUES) {
+            queueIds.clear();
+            refusal = new RoutingRefusal(
+                    ErrorCode.QUOTA_EXCEEDED,
+                    "a message to exchange '" + routing.exchange() + "' may reach " + MAX_QUEUES + " queues and take "
+                            + MAX_VISITS + " steps of matching: remove bindings");
+        }
+    }
+
+    private void pass(String name) {
+        ExchangeNode exchange = exchanges.find(name);
+        if (exchange != null) {
+            matched = false;
+            exchange.match(this);
+            if (!matched && !exchange.spec.alternate().isEmpty()) {
+                reach(exchange.spec.alternate());
+            }
+        } else if (ExchangeSpec.isDefault(name)) {
+            keys.forEach(key -> queueIds.add(exchanges.queueId(key)));
+            queueIds.remove(0);
+        }
+    }
+
+    private void reach(String exchange) {
+        if (seen.add(exchange)) {
+            waiting.add(exchange);
+        }
+    }
+
+    /** Counts work. Returns whether the search may go on. */
+    boolean visit(int count) {
+        visitCount = Math.min(MAX_VISITS + 1, visitCount + count);
+        return visitCount <= MAX_VISITS;
+    }
+
+    void follow(@Nullable Collection<Binding> bindings) {
+        if (bindings == null || !visit(bindings.size())) {
+            return;
+        }
+        for (Binding binding : bindings) {
+            matched = true;
+            if (binding.spec().toExchange()) {
+                reach(binding.spec().destination());
+            } else {
+                queueIds.add(binding.queueId());
+            }
+        }
+    }
+
+    List<String> keys() {
+        return keys;
+    }
+
+    Map<String, String> headers() {
+        if (headers == null) {
+            headers = MessageReader.headers(entry, position);
+        }
+        return headers;
+    }
+
+    /** Whether another message of the entry, with the same routing, has the same result for certain. */
+    public boolean holdsFor(int otherPosition) {
+        if (otherPosition == position) {
+            return true;
+        }
+        int keyBytes = keyBytes(position);
+        int keyAt = MessageFormat.FIXED_BYTES + Short.BYTES;
+        boolean same = headers == null && keyBytes == keyBytes(otherPosition);
+        for (int i = keyAt; same && i < keyAt + keyBytes; i++) {
+            same = entry.get(position + i) == entry.get(otherPosition + i);
+        }
+        return same;
+    }
+
+    private int keyBytes(int at) {
+        return (MessageFormat.flags(entry, at) & MessageFormat.HAS_KEY) == 0
+                ? 0
+                : entry.getChar(at + MessageFormat.FIXED_BYTES);
+    }
+
+    /** Empty if it has a refusal. Not to be altered. */
+    public LongSortedSet queueIds() {
+        return queueIds;
+    }
+
+    public @Nullable RoutingRefusal refusal() {
+        return refusal;
+    }
+
+    public int visitCount() {
+        return visitCount;
+    }
+}

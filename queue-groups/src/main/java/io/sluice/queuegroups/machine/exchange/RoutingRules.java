@@ -1,0 +1,170 @@
+package io.sluice.queuegroups.machine.exchange;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.routing.BindingSpec;
+import io.sluice.protocol.routing.ExchangeSpec;
+import io.sluice.protocol.routing.ExchangeType;
+import io.sluice.protocol.routing.RoutingChange;
+import io.sluice.queuegroups.machine.store.Ledger;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Checks one {@link RoutingChange} and applies it. */
+public final class RoutingRules {
+    /** Of one tenant in a shard. */
+    public static final int MAX_EXCHANGES = 10_000;
+
+    public static final int MAX_BINDINGS = 100_000;
+
+    private static final RoutingRefusal OF_DEFAULT = new RoutingRefusal(
+            ErrorCode.FORBIDDEN, "operation not permitted on the default exchange: name another one");
+
+    private final Exchanges exchanges;
+    private final Ledger ledger;
+    private final boolean overLimit;
+
+    /** @param overLimit whether the tenant has no memory left for anything new */
+    public RoutingRules(Exchanges exchanges, Ledger ledger, boolean overLimit) {
+        this.exchanges = exchanges;
+        this.ledger = ledger;
+        this.overLimit = overLimit;
+    }
+
+    /** Returns why nothing was changed, or null. */
+    public @Nullable RoutingRefusal apply(RoutingChange change) {
+        if (change instanceof RoutingChange.DeclareExchange declare) {
+            return declare(declare.exchange());
+        }
+        if (change instanceof RoutingChange.FindExchange find) {
+            return missing(find.name());
+        }
+        if (change instanceof RoutingChange.DeleteExchange delete) {
+            return delete(delete.name(), delete.ifUnused());
+        }
+        return change instanceof RoutingChange.Bind bind
+                ? bind(bind.binding())
+                : unbind(((RoutingChange.Unbind) change).binding());
+    }
+
+    private @Nullable RoutingRefusal missing(String name) {
+        if (ExchangeSpec.isDefault(name)) {
+            return OF_DEFAULT;
+        }
+        return exchanges.find(name) == null ? RoutingRefusal.noExchange(name) : null;
+    }
+
+    private @Nullable RoutingRefusal declare(ExchangeSpec wanted) {
+        ExchangeNode known = exchanges.find(wanted.name());
+        if (known != null) {
+            return known.spec.equals(wanted) ? null : inequivalent(known.spec, wanted);
+        }
+        RoutingRefusal refusal = ExchangeSpec.isReserved(wanted.name())
+                ? reserved(wanted.name())
+                : lacksRoom(ledger.exchangeCount(), MAX_EXCHANGES, "exchanges");
+        if (refusal == null) {
+            exchanges.declare(wanted);
+        }
+        return refusal;
+    }
+
+    private static RoutingRefusal inequivalent(ExchangeSpec known, ExchangeSpec wanted) {
+        List<String> names = List.of("type", "durable", "auto_delete", "internal", "alternate-exchange");
+        int at = Arrays.mismatch(properties(known), properties(wanted));
+        return new RoutingRefusal(
+                ErrorCode.CONFLICT,
+                "inequivalent arg '" + names.get(at) + "' for exchange '" + known.name() + "': received '"
+                        + properties(wanted)[at] + "' but current is '" + properties(known)[at] + "'; delete it first");
+    }
+
+    private static Object[] properties(ExchangeSpec spec) {
+        return new Object[] {spec.type().label(), spec.durable(), spec.autoDelete(), spec.internal(), spec.alternate()};
+    }
+
+    private static RoutingRefusal reserved(String name) {
+        return ExchangeSpec.isDefault(name)
+                ? OF_DEFAULT
+                : new RoutingRefusal(
+                        ErrorCode.FORBIDDEN,
+                        "exchange name '" + name + "' has the reserved prefix 'amq.': use another name");
+    }
+
+    private @Nullable RoutingRefusal lacksRoom(long count, int most, String things) {
+        if (count >= most) {
+            return new RoutingRefusal(
+                    ErrorCode.QUOTA_EXCEEDED,
+                    "the tenant has its " + most + " " + things + " in this shard: delete some");
+        }
+        return overLimit
+                ? new RoutingRefusal(
+                        ErrorCode.QUOTA_EXCEEDED,
+                        "backlog memory: this tenant holds too much; consume messages, or delete " + things)
+                : null;
+    }
+
+    private @Nullable RoutingRefusal delete(String name, boolean ifUnused) {
+        if (ExchangeSpec.isReserved(name)) {
+            return reserved(name);
+        }
+        ExchangeNode known = exchanges.find(name);
+        if (known != null && ifUnused && !known.outgoing.isEmpty()) {
+            return new RoutingRefusal(
+                    ErrorCode.CONFLICT, "exchange '" + name + "' is in use: remove its bindings first");
+        }
+        if (known != null) {
+            exchanges.remove(List.of(), List.of(known));
+        }
+        return null;
+    }
+
+    private static boolean touchesDefault(BindingSpec spec) {
+        return ExchangeSpec.isDefault(spec.source()) || spec.toExchange() && ExchangeSpec.isDefault(spec.destination());
+    }
+
+    /** Null where its destination is missing. */
+    private @Nullable Binding resolve(BindingSpec spec) {
+        long queueId = spec.toExchange() ? 0 : exchanges.queueId(spec.destination());
+        boolean exists = spec.toExchange() ? exchanges.find(spec.destination()) != null : queueId != 0;
+        return exists ? new Binding(0, spec, queueId) : null;
+    }
+
+    private @Nullable RoutingRefusal bind(BindingSpec spec) {
+        ExchangeNode source = exchanges.find(spec.source());
+        Binding wanted = resolve(spec);
+        if (touchesDefault(spec)) {
+            return OF_DEFAULT;
+        }
+        if (source == null) {
+            return RoutingRefusal.noExchange(spec.source());
+        }
+        if (wanted == null) {
+            return spec.toExchange()
+                    ? RoutingRefusal.noExchange(spec.destination())
+                    : new RoutingRefusal(
+                            ErrorCode.NOT_FOUND, "no queue '" + spec.destination() + "': declare it first");
+        }
+        String mode = spec.arguments().getOrDefault(BindingSpec.MATCH, "all");
+        if (source.spec.type() == ExchangeType.HEADERS && !BindingSpec.MATCH_MODES.contains(mode)) {
+            return new RoutingRefusal(
+                    ErrorCode.CONFLICT, "x-match must be one of " + BindingSpec.MATCH_MODES + ", is '" + mode + "'");
+        }
+        if (source.find(wanted) != null) {
+            return null;
+        }
+        RoutingRefusal refusal = lacksRoom(ledger.bindingCount(), MAX_BINDINGS, "bindings");
+        if (refusal == null) {
+            exchanges.bind(spec, wanted.queueId());
+        }
+        return refusal;
+    }
+
+    private @Nullable RoutingRefusal unbind(BindingSpec spec) {
+        ExchangeNode source = exchanges.find(spec.source());
+        Binding wanted = resolve(spec);
+        Binding known = source == null || wanted == null ? null : source.find(wanted);
+        if (known != null) {
+            exchanges.remove(List.of(known), List.of());
+        }
+        return touchesDefault(spec) ? OF_DEFAULT : null;
+    }
+}

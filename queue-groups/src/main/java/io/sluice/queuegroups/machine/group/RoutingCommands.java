@@ -1,0 +1,119 @@
+package io.sluice.queuegroups.machine.group;
+
+import io.sluice.protocol.routing.Routing;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.ChangeRoutingCommand;
+import io.sluice.queuegroups.api.command.PublishCommand;
+import io.sluice.queuegroups.machine.context.ClientKey;
+import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.entry.CommandReader;
+import io.sluice.queuegroups.machine.exchange.RoutingRefusal;
+import io.sluice.queuegroups.machine.exchange.RoutingRules;
+import io.sluice.queuegroups.machine.queue.MessageScanner;
+import io.sluice.queuegroups.machine.queue.NewRun;
+import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.queue.Queues;
+import io.sluice.queuegroups.machine.queue.RoutedMessages;
+import io.sluice.queuegroups.machine.queue.RoutingBudget;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/** Applies the commands of one group that concern its exchanges. */
+final class RoutingCommands {
+    private final GroupContext context;
+    private final Queues queues;
+    private final CommandReader command;
+
+    RoutingCommands(GroupContext context, Queues queues, CommandReader command) {
+        this.context = context;
+        this.queues = queues;
+        this.command = command;
+    }
+
+    void change() {
+        boolean overLimit = (command.flags() & ShardCommand.OVER_LIMIT) != 0;
+        RoutingRefusal refusal = new RoutingRules(queues.exchanges(), context.ledger(), overLimit)
+                .apply(ChangeRoutingCommand.read(command.payload()).change());
+        context.emit(
+                ClientKey.of(command),
+                refusal == null
+                        ? new ShardEvent.RoutingApplied(command.sender())
+                        : new ShardEvent.Failed(command.sender(), command.type(), refusal.code(), refusal.message()));
+    }
+
+    /** Gives each message its own outcome. @param known messages at the start that have one already */
+    void publish(PublishCommand publish, MessageScanner scanner, int known, Outcomes outcomes) {
+        RoutingBudget budget = new RoutingBudget(context, false);
+        RoutedMessages messages = new RoutedMessages(context, queues, scanner, command.entry(), budget);
+        scanner.skip(known);
+        int done = known;
+        int end = 0;
+        boolean stopped = false;
+        for (PublishCommand.Section section : publish.sections()) {
+            Routing routing = Objects.requireNonNull(section.routing());
+            end += section.count();
+            while (done < end && !stopped) {
+                RoutedMessages.Stretch stretch = messages.store(routing, end - done, section.flags());
+                tell(stretch, routing, outcomes);
+                stopped = stretch.count() == 0;
+                done += stretch.count();
+            }
+        }
+        budget.charge();
+        outcomes.postpone(end - done);
+        outcomes.finish();
+    }
+
+    private static void tell(RoutedMessages.Stretch stretch, Routing routing, Outcomes outcomes) {
+        RoutingRefusal refusal = stretch.refusal();
+        if (refusal == null || stretch.isUnrouted() && !routing.mandatory()) {
+            outcomes.confirm(stretch.count());
+            return;
+        }
+        for (int i = 0; i < stretch.count(); i++) {
+            outcomes.rejectNext(refusal.code(), refusal.message());
+        }
+    }
+
+    /**
+     * Finds the queues of a transaction's messages, and stores nothing.
+     *
+     * @param returned told of mandatory messages without a queue
+     * @return false if the transaction was rejected
+     */
+    boolean plan(
+            PublishCommand publish,
+            MessageScanner scanner,
+            Outcomes outcomes,
+            BiConsumer<Queue, List<NewRun>> planned,
+            Consumer<ShardEvent> returned) {
+        RoutingBudget budget = new RoutingBudget(context, true);
+        RoutedMessages messages = new RoutedMessages(context, queues, scanner, command.entry(), budget);
+        RoutingRefusal refusal = null;
+        int done = 0;
+        int end = 0;
+        for (PublishCommand.Section section : publish.sections()) {
+            Routing routing = Objects.requireNonNull(section.routing());
+            end += section.count();
+            while (done < end && refusal == null) {
+                RoutedMessages.Stretch stretch = messages.plan(routing, end - done, section.flags(), planned);
+                refusal = stretch.isUnrouted() ? null : stretch.refusal();
+                if (stretch.isUnrouted() && routing.mandatory()) {
+                    returned.accept(
+                            new ShardEvent.Returned(command.sender(), publish.firstSequence(), done, stretch.count()));
+                }
+                done += stretch.count();
+            }
+        }
+        budget.charge();
+        if (RoutedMessages.LATER.equals(refusal)) {
+            outcomes.overBudget(1, budget);
+        } else if (refusal != null) {
+            outcomes.reject(1, refusal.code(), refusal.message());
+        }
+        return refusal == null;
+    }
+}
