@@ -8,6 +8,9 @@ export class SluiceError extends Error {
   readonly retryable: boolean;
 }
 
+/** Connects to `sluice://TENANT:KEY@host1,host2`, or `sluices://` for TLS. */
+export function connect(url: string | (Partial<ConnectOptions> & { url: string })): Promise<Client>;
+
 export interface ConnectOptions {
   /** Address of a node, `ws://127.0.0.1:7611/ws` if not given, or those of several nodes of a cluster. */
   url?: string | string[];

@@ -45,6 +45,11 @@ export class SluiceError extends Error {
 
 /** Connects to Sluice. Fails if no address answers or the key is refused; later losses are repaired by themselves. */
 export async function connect(options) {
+  options = typeof options === "object" ? options : { url: options };
+  if (/^\s*sluices?:\//i.test(options.url)) {
+    const { url, tenant, key } = parseSluiceUrl(String(options.url));
+    options = { ...options, url, tenant: options.tenant ?? tenant, key: options.key ?? key };
+  }
   const client = new Client(options, options.WebSocket ?? globalThis.WebSocket ?? (await installedWebSocket()));
   await client.start();
   return client;
@@ -1067,8 +1072,38 @@ function abandon(socket) {
   socket.terminate ? socket.terminate() : socket.close();
 }
 
+/**
+ * Reads `sluice://TENANT:KEY@host1,host2`. Its ports are TCP ports; the HTTP port is the next one, or `?http=PORT`.
+ * @param {string} text never part of an error, since it holds the key
+ * @returns {{ url: string[], tenant: string, key: string }}
+ */
+function parseSluiceUrl(text) {
+  const form = /^sluice(s?):\/\/([^:@/]+):([^@]+)@([^@/?]+)\/?(?:\?http=(\d+(?:,\d+)*))?$/i;
+  const [, tls, tenant, key, nodes, http] = form.exec(text.trim()) ?? [];
+  if (!nodes || /%(?![0-9a-f]{2})/i.test(text)) {
+    throw new TypeError("url: expected sluice://TENANT:KEY@HOST[:PORT][,HOST...][?http=PORT], or sluices:// for TLS");
+  }
+  const hosts = nodes.split(",");
+  const ports = http?.split(",") ?? [];
+  if (ports.length > 1 && ports.length !== hosts.length) {
+    throw new TypeError("url: http must name one port, or one for each host");
+  }
+  const url = hosts.map((node, index) => {
+    const [, host, tcp = 7610] = /^([\w.-]+|\[[0-9a-f:.]+\])(?::(\d+))?$/i.exec(node) ?? [];
+    const port = Number(ports[index] ?? ports[0] ?? Number(tcp) + 1);
+    if (!host || [Number(tcp), port].some((each) => each < 1 || each > 65_535)) {
+      throw new TypeError(`url: host ${index + 1} is not HOST or HOST:PORT, with ports from 1 to 65535`);
+    }
+    return `${tls ? "wss" : "ws"}://${host}:${port}`;
+  });
+  return { url, tenant: decodeURIComponent(tenant), key: decodeURIComponent(key) };
+}
+
 /** Takes `http://host:7611` and `host:7611`, too. */
 function webSocketUrl(text) {
+  if (text.includes("@") && !/^(ws|http)s?:/i.test(text)) {
+    throw new TypeError("url: a URL with a key begins with sluice:// or sluices://, and is not part of a list");
+  }
   const url = new URL(text.includes("://") ? text : `ws://${text}`);
   url.protocol = url.protocol.replace("http", "ws");
   if (url.pathname === "/") {

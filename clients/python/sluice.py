@@ -16,13 +16,14 @@ import inspect
 import json
 import logging
 import random
+import re
 import secrets
 import time
 from collections import deque
 from collections.abc import Callable, Sequence
 from datetime import datetime
 from types import SimpleNamespace
-from urllib.parse import urlsplit, urlunsplit
+from urllib.parse import unquote, urlsplit, urlunsplit
 
 import websockets
 
@@ -64,10 +65,10 @@ class SluiceError(Exception):
         return self.code in ("UNAVAILABLE", "THROTTLED")
 
 
-async def connect(url="ws://127.0.0.1:7611/ws", *, tenant: str, key, **options) -> Client:
+async def connect(url="ws://127.0.0.1:7611/ws", *, tenant: str | None = None, key=None, **options) -> Client:
     """Connects to Sluice. Fails if no address answers or the key is refused; later losses are repaired by themselves.
 
-    :param url: address of a node, or a list with those of several
+    :param url: ``sluice://TENANT:KEY@host1,host2``, or the address of a node, or a list with those of several
     :param key: the tenant's key, or a function that returns it (for keys that are rotated)
     :param name: shown to the operator
     :param producer: a name for what this client publishes. Its numbers go on after a restart, and a second client with
@@ -78,6 +79,9 @@ async def connect(url="ws://127.0.0.1:7611/ws", *, tenant: str, key, **options) 
     :param on_state_change: called with "connected", "reconnecting" and "closed"
     :param ssl: an ssl.SSLContext for wss addresses
     """
+    if isinstance(url, str) and re.match(r"\s*sluices?:/", url, re.I):
+        url, url_tenant, url_key = _parse_sluice_url(url)
+        tenant, key = tenant or url_tenant, key or url_key
     client = Client([url] if isinstance(url, str) else list(url), tenant, key, **options)
     await client._start()
     return client
@@ -1252,8 +1256,30 @@ def _abandon(socket):
     socket.transport.abort()
 
 
+def _parse_sluice_url(text: str) -> tuple[list[str], str, str]:
+    """Returns addresses, tenant and key. Ports are TCP ports; the HTTP port is the next one, or ``?http=PORT``."""
+    url = re.fullmatch(r"sluice(s?)://([^:@/]+):([^@]+)@([^@/?]+)/?(?:\?http=(\d+(?:,\d+)*))?", text.strip(), re.I)
+    if not url or re.search(r"%(?![0-9a-fA-F]{2})", text):
+        raise ValueError("url: expected sluice://TENANT:KEY@HOST[:PORT][,HOST...][?http=PORT], or sluices:// for TLS")
+    hosts = url[4].split(",")
+    ports = url[5].split(",") if url[5] else []
+    if len(ports) not in (0, 1, len(hosts)):
+        raise ValueError("url: http must name one port, or one for each host")
+    addresses = []
+    for index, node in enumerate(hosts):
+        host = re.fullmatch(r"([\w.-]+|\[[0-9a-fA-F:.]+\])(?::(\d+))?", node)
+        tcp = int(host[2] or 7610) if host else 0
+        port = int(ports[index % len(ports)]) if ports else tcp + 1
+        if not host or not (0 < tcp < 65_536 and 0 < port < 65_536):
+            raise ValueError(f"url: host {index + 1} is not HOST or HOST:PORT, with ports from 1 to 65535")
+        addresses.append(f"{'wss' if url[1] else 'ws'}://{host[1]}:{port}")
+    return addresses, unquote(url[2]), unquote(url[3])
+
+
 def _web_socket_url(text):
     """Takes ``http://host:7611`` and ``host:7611``, too."""
+    if "@" in text and not re.match(r"(ws|http)s?:", text, re.I):
+        raise ValueError("url: a URL with a key begins with sluice:// or sluices://, and is not part of a list")
     url = urlsplit(text if "://" in text else f"ws://{text}")
     return urlunsplit((url.scheme.replace("http", "ws"), url.netloc, url.path.rstrip("/") or "/ws", url.query, ""))
 

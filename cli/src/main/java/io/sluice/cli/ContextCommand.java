@@ -122,7 +122,14 @@ final class ContextCommand extends CommandGroup {
         @Option(names = "--tls-trust", paramLabel = "PEM", description = "certificates to trust instead of Java's")
         private @Nullable Path tlsTrust;
 
+        @Option(names = "--url", description = "sluice://TENANT:KEY@HOST,HOST; - reads it from standard input")
+        private @Nullable String url;
+
         private void addTo(Map<Setting, String> saved) {
+            String whole = secret("--url", url);
+            if (whole != null) {
+                saved.putAll(ContextOption.partsOf(whole));
+            }
             put(
                     saved,
                     Setting.SERVER,

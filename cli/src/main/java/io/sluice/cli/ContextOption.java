@@ -1,6 +1,7 @@
 package io.sluice.cli;
 
 import io.sluice.cli.Contexts.Setting;
+import io.sluice.client.SluiceUrl;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -12,6 +13,9 @@ final class ContextOption {
             paramLabel = "NAME",
             description = "a saved context; else SLUICE_CONTEXT, else the current one (see `context list`)")
     private @Nullable String name;
+
+    @Option(names = "--url", paramLabel = "URL", description = "sluice://TENANT:KEY@HOST,HOST; else SLUICE_URL")
+    private @Nullable String url;
 
     private @Nullable Map<Setting, String> settings;
 
@@ -27,7 +31,7 @@ final class ContextOption {
         MisspeltVariables.find(System.getenv().keySet()).ifPresent(mistake -> {
             throw CliException.usage(mistake);
         });
-        String given = setting.given(option);
+        String given = given(setting, option);
         return given != null ? given : saved().get(setting);
     }
 
@@ -39,7 +43,7 @@ final class ContextOption {
      */
     @Nullable
     String find(Setting secret, @Nullable String option, Setting where, String address) {
-        String given = secret.given(option);
+        String given = given(secret, option);
         if (given != null) {
             return given;
         }
@@ -61,6 +65,35 @@ final class ContextOption {
                     "TENANT: is missing; name it, set SLUICE_TENANT, or save it with `sluice context put`");
         }
         return tenant;
+    }
+
+    /** An option goes over the URL, and the URL over variables. Only SLUICE_SERVER goes over SLUICE_URL. */
+    private @Nullable String given(Setting setting, @Nullable String option) {
+        String given = setting.given(option);
+        String variable = System.getenv().getOrDefault("SLUICE_URL", "");
+        // Programs for Node.js and Python also keep a WebSocket address in this variable.
+        boolean inVariable =
+                variable.strip().matches("(?i)sluices?:/.*") && (setting != Setting.SERVER || given == null);
+        if (option != null || (url == null && !inVariable)) {
+            return given;
+        }
+        String part = partsOf(url == null ? variable : url).get(setting);
+        return part == null ? given : part;
+    }
+
+    /** The settings that a URL stands for. */
+    static Map<Setting, String> partsOf(String text) {
+        try {
+            SluiceUrl parsed = SluiceUrl.parse(text);
+            return Map.of(
+                    Setting.SERVER, parsed.servers().get(0),
+                    Setting.TCP, String.join(",", parsed.seeds()),
+                    Setting.TENANT, parsed.tenant(),
+                    Setting.KEY, parsed.key(),
+                    Setting.TLS, String.valueOf(parsed.tls()));
+        } catch (IllegalArgumentException e) {
+            throw CliException.usage(String.valueOf(e.getMessage()));
+        }
     }
 
     private Map<Setting, String> saved() {

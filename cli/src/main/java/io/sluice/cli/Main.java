@@ -1,5 +1,6 @@
 package io.sluice.cli;
 
+import io.sluice.client.SluiceUrl;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintWriter;
@@ -26,14 +27,14 @@ public final class Main {
         CommandLine commands = SluiceCommand.with(args.length == 0 ? "" : args[0]);
         ManualStyle.apply(commands);
         return commands.setExecutionExceptionHandler((failure, line, parsed) -> {
-                    line.getErr().println("sluice: " + FailureText.describe(failure));
+                    line.getErr().println("sluice: " + SluiceUrl.redact(FailureText.describe(failure)));
                     return failure instanceof CliException mistake && mistake.isUsage()
                             ? CommandLine.ExitCode.USAGE
                             : CommandLine.ExitCode.SOFTWARE;
                 })
                 .setParameterExceptionHandler((mistake, words) -> {
                     CommandLine line = mistake.getCommandLine();
-                    line.getErr().println("sluice: " + mistake.getMessage());
+                    line.getErr().println("sluice: " + SluiceUrl.redact(String.valueOf(mistake.getMessage())));
                     suggest(mistake);
                     line.getErr().println("`" + line.getCommandSpec().qualifiedName() + " --help` shows what there is");
                     return CommandLine.ExitCode.USAGE;

@@ -60,6 +60,16 @@ public record ClientOptions(
 
         private Builder() {}
 
+        /** Sets seeds, tenant and key from a {@link SluiceUrl}. {@code sluices://} switches TLS on. */
+        public Builder url(@Nullable String text) {
+            SluiceUrl url = SluiceUrl.parse(text);
+            seeds = url.seeds();
+            tenant = url.tenant();
+            key = url.key();
+            tls |= url.tls();
+            return this;
+        }
+
         public Builder seeds(String... hostPorts) {
             seeds = List.of(hostPorts);
             return this;

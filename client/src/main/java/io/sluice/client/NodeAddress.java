@@ -17,7 +17,7 @@ record NodeAddress(String host, int port) {
     }
 
     private static String problem(String text) {
-        return "\"" + text + "\" is not host:port"
+        return "\"" + SluiceUrl.redact(text) + "\" is not host:port"
                 + (text.contains("/") ? ": give it without http:// and path" : ", such as 127.0.0.1:7610");
     }
 

@@ -70,6 +70,11 @@ public final class SluiceClient implements AutoCloseable {
         return new SluiceClient(options, Vertx.vertx(small), true).start();
     }
 
+    /** Connects to a {@link SluiceUrl}, with default options. */
+    public static SluiceClient connect(String url) {
+        return connect(ClientOptions.builder().url(url).build());
+    }
+
     /** As {@link #connect}, on a Vert.x of the application's, which stays open when the client is closed. */
     static SluiceClient connectOn(Vertx vertx, ClientOptions options) {
         return new SluiceClient(options, vertx, false).start();

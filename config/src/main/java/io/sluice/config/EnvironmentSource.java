@@ -19,6 +19,7 @@ final class EnvironmentSource {
             "SLUICE_JAVA_OPTS",
             "SLUICE_CONFIG",
             "SLUICE_SERVER",
+            "SLUICE_URL",
             "SLUICE_TCP",
             "SLUICE_TENANT",
             "SLUICE_KEY",

@@ -75,6 +75,15 @@ public final class Tenant implements ExtensionContext.Store.CloseableResource, A
         return scheme + "://" + name + ":" + managingKey() + "@" + node().address(scheme);
     }
 
+    /** Nodes, tenant and key as one URL, for any client. */
+    public String url() {
+        List<String> httpPorts = cluster.nodes().stream()
+                .map(node -> node.http().replaceFirst(".*:", ""))
+                .toList();
+        return "sluice://" + name + ":" + key + "@" + String.join(",", nodes()) + "?http="
+                + String.join(",", httpPorts);
+    }
+
     /** Makes a queue, for example {@code orders/created}, and its group if there is none. */
     public void createQueue(String queue) throws IOException {
         createQueue(queue, "{}");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.systemtests.ClientScript.Language;
 import io.sluice.testkit.SluiceExtension;
+import io.sluice.testkit.Tenant;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxTest;
@@ -57,6 +58,19 @@ class ClientsIT {
         }
         TRAFFIC.values().forEach(script -> script.await("confirmed " + COUNT / 2));
         relay.cutAll();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void oneUrlIsEnough(Language language, Tenant tenant) throws Exception {
+        language.assumeInstalled();
+        tenant.createQueue("g/work");
+        try (ClientScript script = new ClientScript(language, "url", Map.of("SLUICE_URL", tenant.url()))) {
+            assertThat(script.awaitEnd())
+                    .hasSize(3)
+                    .allMatch(line -> line.startsWith("url: ") && !line.contains("secret"));
+        }
+        node.awaitHeld(tenant.name(), "g/work", 1);
     }
 
     private static ClientScript script(Language language, String name, int publishRate) throws Exception {

@@ -1,0 +1,177 @@
+package io.sluice.client;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Message;
+import io.sluice.protocol.Names;
+import java.nio.charset.StandardCharsets;
+import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A text in a state queue that changes atomically with published messages. A program stores in it how far it has copied
+ * some input, and so publishes that input once, however long it is down.
+ *
+ * <p>One client at a time holds the current value as an unacked message. Each transaction acks that message and
+ * publishes the next value. So the server refuses the transactions of a former holder.
+ *
+ * <p>Methods block for up to a minute, and throw {@link SluiceException}. After a failure, close the checkpoint and open
+ * it again: its value tells whether the last transaction was stored. <em>Confined to:</em> one thread at a time.
+ */
+public final class Checkpoint implements AutoCloseable {
+    /** Most messages beside the value in one transaction. */
+    public static final int MAX_MESSAGES = 1_023;
+
+    private static final long WAIT_MS = 60_000;
+    private static final long POLL_MS = 200;
+
+    private final String queue;
+    private final String id;
+    private final BlockingQueue<Delivery> arrivals = new LinkedBlockingQueue<>();
+    private final Consumer consumer;
+    private final CompletableFuture<Void> ended;
+    private @Nullable Delivery held;
+    private @Nullable CompletableFuture<Confirmation> outcome;
+
+    /** A token that no other write has, a space, and the value. */
+    private String stored = "";
+
+    private Checkpoint(SluiceClient client, String queue, String id) {
+        this.queue = queue;
+        this.id = id;
+        ConsumerOptions alone = ConsumerOptions.DEFAULT
+                .withPrefetch(2, 0)
+                .withCallbacksOnEventLoop(true)
+                .withSubscription(id)
+                .withFilter(id)
+                .withExclusive(true);
+        this.consumer = client.consumer(queue, alone, arrivals::add);
+        this.ended = consumer.ended();
+    }
+
+    /**
+     * Makes a checkpoint with an empty value. Store the returned id with your input before you publish any of it.
+     *
+     * @param queue {@code group/queue} of a state queue
+     * @param prefix of the id, for people: a name of at most 40 characters
+     */
+    public static String create(SluiceClient client, String queue, String prefix) throws InterruptedException {
+        String id = prefix + "." + token();
+        String problem = Names.problem("checkpoint id", id);
+        if (problem != null) {
+            throw new IllegalArgumentException(problem);
+        }
+        confirm(client.transaction()
+                .publish(queue, Message.of(token() + " ").withKey(id))
+                .commit());
+        return id;
+    }
+
+    /** Deletes a checkpoint that nobody holds or will open again. */
+    public static void delete(SluiceClient client, String queue, String id) throws InterruptedException {
+        confirm(client.transaction().publish(queue, Message.of("").withKey(id)).commit());
+    }
+
+    /**
+     * Takes a checkpoint and reads its value.
+     *
+     * @throws SluiceException {@code ALREADY_EXISTS} while another client holds it, {@code NOT_FOUND} if it is gone
+     */
+    public static Checkpoint open(SluiceClient client, String queue, String id) throws InterruptedException {
+        Checkpoint checkpoint = new Checkpoint(client, queue, id);
+        try {
+            Delivery first = checkpoint.next();
+            if (first == null) {
+                throw new SluiceException(
+                        ErrorCode.NOT_FOUND,
+                        "checkpoint " + id + " did not arrive from " + queue
+                                + ": that must be a state queue that is not paused, and was not purged or deleted");
+            }
+            checkpoint.held = first;
+            checkpoint.stored = new String(first.body(), StandardCharsets.UTF_8);
+            return checkpoint;
+        } catch (RuntimeException | InterruptedException e) {
+            checkpoint.close();
+            throw e;
+        }
+    }
+
+    /** The value that was read, or last given to {@link #commit}. */
+    public String value() {
+        return stored.substring(stored.indexOf(' ') + 1);
+    }
+
+    /**
+     * Commits a transaction together with a new value, without blocking. Call {@link #await} before the next one.
+     *
+     * @param transaction from {@link SluiceClient#transaction} of the same client; it may be empty
+     */
+    public void commit(Transaction transaction, String value) {
+        Delivery current = held;
+        if (current == null) {
+            throw new IllegalStateException("the last commit is not confirmed: await it, or open the checkpoint again");
+        }
+        held = null;
+        stored = token() + " " + value;
+        outcome = transaction
+                .ack(current)
+                .publish(queue, Message.of(stored).withKey(id))
+                .commit();
+    }
+
+    /** Waits until the last commit is on disk. */
+    public void await() throws InterruptedException {
+        if (outcome == null) {
+            return;
+        }
+        confirm(outcome);
+        Delivery next = next();
+        // The client subscribes again by itself, and another holder may have come and gone meanwhile.
+        if (next == null || !new String(next.body(), StandardCharsets.UTF_8).equals(stored)) {
+            throw new SluiceException(ErrorCode.CONFLICT, "this client no longer holds checkpoint " + id);
+        }
+        held = next;
+        outcome = null;
+    }
+
+    private @Nullable Delivery next() throws InterruptedException {
+        for (long waitedMs = 0; waitedMs < WAIT_MS; waitedMs += POLL_MS) {
+            Delivery next = arrivals.poll(POLL_MS, TimeUnit.MILLISECONDS);
+            if (next != null) {
+                return next;
+            } else if (ended.isDone()) {
+                throw new SluiceException(ErrorCode.CONFLICT, "this client no longer holds checkpoint " + id);
+            }
+        }
+        return null;
+    }
+
+    private static void confirm(CompletableFuture<Confirmation> outcome) throws InterruptedException {
+        try {
+            outcome.get(WAIT_MS, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+            throw new SluiceException(ErrorCode.UNAVAILABLE, "no confirm within " + WAIT_MS + " ms");
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof PublishRejectedException rejected
+                    ? new SluiceException(
+                            rejected.code(),
+                            String.valueOf(rejected.getMessage()).replace(rejected.code() + ": ", ""))
+                    : new SluiceException(ErrorCode.INTERNAL, String.valueOf(e.getCause()));
+        }
+    }
+
+    private static String token() {
+        return Long.toHexString(UUID.randomUUID().getLeastSignificantBits());
+    }
+
+    /** Lets another client take it. */
+    @Override
+    public void close() {
+        consumer.close();
+    }
+}
