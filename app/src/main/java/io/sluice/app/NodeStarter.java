@@ -140,7 +140,7 @@ final class NodeStarter {
         reports.inform(groups);
         shardsOpen.complete(new RoutedShards.Open(
                 groups.router(), () -> tenants.clusterMap().usableShards()));
-        OperatorRoutes routes = startOperatorRoutes(vertx, tenants, registry, token);
+        OperatorRoutes routes = startOperatorRoutes(vertx, tenants, registry);
         entry.joinGrid(vertx, meters, reports);
         Gateway gateway = startGateway(vertx, groups, tenants, cluster, meters, routes);
         certificate.serve(gateway);
@@ -158,10 +158,11 @@ final class NodeStarter {
         return new Node(endpoints.readyLine(data.path()), readiness, reports, gateway, certificate, parts);
     }
 
-    private OperatorRoutes startOperatorRoutes(
-            Vertx vertx, TenantManager tenants, MicrometerMeters registry, AdminToken token) throws IOException {
+    private OperatorRoutes startOperatorRoutes(Vertx vertx, TenantManager tenants, MicrometerMeters registry)
+            throws IOException {
         Handler<HttpServerRequest> admin = StartStep.await("the admin interface", tenants.adminRoutes())::handle;
-        OperatorRoutes routes = new OperatorRoutes(vertx, readiness, registry, token, tenants::admits, admin);
+        OperatorRoutes routes =
+                new OperatorRoutes(vertx, readiness, registry, tenants::admitsOperator, tenants::admits, admin);
         readiness.require("the listeners for clients are not open yet", listening::get);
         OperatorListener.start(vertx, config.admin(), routes);
         return routes;
@@ -279,7 +280,10 @@ final class NodeStarter {
     private TenantManager startTenants(TenantManagerEnvironment needed, AdminToken token) throws IOException {
         TenantManager tenants = TenantManager.start(
                 needed,
-                new AdminSettings(token.reveal(), config.admin().maxBodyBytes()),
+                new AdminSettings(
+                        token.reveal(),
+                        config.admin().maxBodyBytes(),
+                        config.admin().clientSecret()),
                 config.node().id(),
                 membership.controlMembers());
         parts.add("tenant manager", tenants);

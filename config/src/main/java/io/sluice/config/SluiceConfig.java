@@ -165,11 +165,17 @@ public record SluiceConfig(
                     oneOf = {"all", "dedicated"},
                     doc = "dedicated: TLS only on amqp.tlsPort and mqtt.tlsPort; all: also on gateway.tcpPort,"
                             + " gateway.httpPort and format0.port")
-            String ports) {
+            String ports,
+
+            @Setting(
+                    value = "none",
+                    oneOf = {"none", "tcp", "all"},
+                    doc = "which ports with TLS ask clients for a certificate; tcp: all but gateway.httpPort")
+            String clientCertificates) {
 
         /** For all ports. */
         public TlsSettings(String cert, String key) {
-            this(cert, key, "all");
+            this(cert, key, "all", "none");
         }
 
         /** Whether the ports of Sluice's own protocols and HTTP have TLS. */
@@ -205,7 +211,13 @@ public record SluiceConfig(
             int port,
 
             @Setting(value = "1MB", min = "1KB", max = "64MB", doc = "largest request body")
-            int maxBodyBytes) {}
+            int maxBodyBytes,
+
+            @Setting(
+                    value = "",
+                    secret = true,
+                    doc = "client secret of the console at the OpenID Connect provider; empty for a public client")
+            String clientSecret) {}
 
     /** The other nodes. */
     public record ClusterSettings(

@@ -19,6 +19,7 @@ import io.sluice.tenantmanager.control.AuditRecord;
 import io.sluice.tenantmanager.control.ControlCommand;
 import io.sluice.tenantmanager.control.ControlResult;
 import io.sluice.tenantmanager.control.NodeCommand;
+import io.sluice.tenantmanager.identity.IdentityProviders;
 import io.sluice.tenantmanager.lease.LeasedTokenSource;
 import io.sluice.tenantmanager.lists.ConnectionList;
 import io.sluice.tenantmanager.lists.EventList;
@@ -28,6 +29,7 @@ import io.sluice.tenantmanager.rest.Access;
 import io.sluice.tenantmanager.rest.AdminRoutes;
 import io.sluice.tenantmanager.rest.BodyCharge;
 import io.sluice.tenantmanager.rest.OperationCharge;
+import io.sluice.tenantmanager.rest.SignInRoutes;
 import io.sluice.tenantmanager.samples.Samples;
 import io.sluice.tenantmanager.service.ChangeRequests;
 import io.sluice.tenantmanager.service.ClientQueues;
@@ -46,6 +48,7 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +60,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Safe for any thread.
  */
 public final class TenantManager implements AutoCloseable {
+    private static final int PROVIDERS_EVERY_MS = 250;
+
     private final ControlService control;
     private final AdmissionControl admission;
     private final OpenOperations operations;
@@ -66,6 +71,7 @@ public final class TenantManager implements AutoCloseable {
     private final EventList events;
     private final VersionList versions;
     private final Access access;
+    private final long providersTimer;
     private final TenantManagerEnvironment parts;
     private final AdminSettings settings;
     private volatile OwnVersion own = OwnVersion.NEWEST;
@@ -77,7 +83,7 @@ public final class TenantManager implements AutoCloseable {
         this.settings = settings;
         this.admission = new AdmissionControl(control.directory(), parts.tokens(), parts.meters());
         this.operations = new OpenOperations(admission);
-        this.access = new Access(settings.token(), control.directory());
+        this.access = new Access(settings.token(), control);
         this.samples = new Samples(parts.vertx(), parts.meters(), parts.cluster());
         this.lists = new NodeLists(parts.vertx(), parts.cluster());
         this.connections = new ConnectionList(lists, parts.cluster().self());
@@ -86,6 +92,15 @@ public final class TenantManager implements AutoCloseable {
         control.directory().onRevokedKey(this::revokedKeyUsed);
         control.directory().onChange(admission::changed);
         control.directory().onChange(this::forget);
+        this.providersTimer = parts.vertx().setPeriodic(PROVIDERS_EVERY_MS, id -> maintainProviders());
+    }
+
+    /** Not while the log is replayed: its old entries name origins that may be forbidden by now. */
+    private void maintainProviders() {
+        IdentityProviders providers = control.directory().providers();
+        if (isReady() && providers.isDue()) {
+            parts.vertx().executeBlocking(Executors.callable(providers::maintain));
+        }
     }
 
     private void revokedKeyUsed(String tenant, String key) {
@@ -253,7 +268,9 @@ public final class TenantManager implements AutoCloseable {
         List<Handler<RoutingContext>> beforeBody = List.of(
                 access, new OperationCharge(operations), new BodyCharge(memory, control.directory(), maxBodyBytes));
         AdminRoutes.Figures figures = new AdminRoutes.Figures(admission, samples, connections, events, versions);
-        return AdminRoutes.create(parts, control, figures, beforeBody, maxBodyBytes);
+        SignInRoutes signIn = new SignInRoutes(control.directory().providers(), settings.clientSecret());
+        return AdminRoutes.create(parts, control, figures, beforeBody, maxBodyBytes)
+                .map(signIn::addTo);
     }
 
     /** Bodies of tenants' requests take their memory from here; before this is called, they take none. */
@@ -266,13 +283,20 @@ public final class TenantManager implements AutoCloseable {
         connections.serve(clients);
     }
 
-    /** Whether the value of an {@code Authorization} header shows the admin token, or a valid key of a tenant. */
+    /** Whether the value of an {@code Authorization} header shows a valid token or key. */
     public boolean admits(@Nullable String authorization) {
         return access.admits(authorization);
     }
 
+    /** Whether it shows the token of an operator, in any role. */
+    public boolean admitsOperator(@Nullable String authorization) {
+        return access.admitsOperator(authorization);
+    }
+
     @Override
     public void close() {
+        parts.vertx().cancelTimer(providersTimer);
+        control.directory().providers().close();
         samples.close();
         lists.close();
         control.close();

@@ -21,6 +21,7 @@ paths:
     get:
       operationId: getSession
       x-permission: tenant
+      x-role: metrics
       summary: Who the caller is and what it may do
       responses:
         "200":
@@ -915,6 +916,7 @@ paths:
     post:
       operationId: addNode
       x-permission: operator
+      x-role: admin
       summary: Add a node to a cluster of three or more; it follows first, and gets its votes and its share of the
         shards once it has caught up
       parameters:
@@ -936,6 +938,7 @@ paths:
     delete:
       operationId: removeNode
       x-permission: operator
+      x-role: admin
       summary: Remove a node for good; what it holds is replicated on the others first
       parameters:
         - $ref: "#/components/parameters/Node"
@@ -949,6 +952,7 @@ paths:
     post:
       operationId: addShard
       x-permission: operator
+      x-role: admin
       summary: Add a data shard, on the nodes that hold the fewest
       description: It takes groups once `changing` of the cluster no longer names it. A shard cannot be removed.
       parameters:
@@ -970,6 +974,7 @@ paths:
     post:
       operationId: setShardRole
       x-permission: operator
+      x-role: admin
       summary: Set which new groups a data shard takes
       parameters:
         - $ref: "#/components/parameters/DryRun"
@@ -998,6 +1003,7 @@ paths:
     post:
       operationId: raiseVersion
       x-permission: operator
+      x-role: admin
       summary: Use the newest format version, which nodes held back
       description: >-
         Every node must run this release and answer. Afterwards no earlier release opens the data folders.
@@ -1035,9 +1041,148 @@ paths:
           $ref: "#/components/responses/AuditPage"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/operators:
+    get:
+      operationId: listOperators
+      x-permission: operator
+      x-role: admin
+      summary: The named operators; their tokens are not kept
+      responses:
+        "200":
+          $ref: "#/components/responses/Operators"
+        default:
+          $ref: "#/components/responses/Problem"
+    post:
+      operationId: makeOperator
+      x-permission: operator
+      x-role: admin
+      summary: Make an operator, whose token is shown in the answer and never again
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/OperatorPost"
+      responses:
+        "201":
+          $ref: "#/components/responses/OperatorMade"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/operators/{operator}:
+    delete:
+      operationId: revokeOperator
+      x-permission: operator
+      x-role: admin
+      summary: Revoke an operator
+      parameters:
+        - $ref: "#/components/parameters/Operator"
+      responses:
+        "200":
+          $ref: "#/components/responses/IdentityAnswer"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/operators/{operator}/rotate:
+    post:
+      operationId: rotateOperator
+      x-permission: operator
+      x-role: admin
+      summary: Give an operator a new token; the old one stays valid for a while
+      parameters:
+        - $ref: "#/components/parameters/Operator"
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/OperatorRotation"
+      responses:
+        "200":
+          $ref: "#/components/responses/OperatorMade"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/identity:
+    get:
+      operationId: getIdentity
+      x-permission: operator
+      x-role: admin
+      summary: The origins that nodes may call, and the provider that people sign in with
+      responses:
+        "200":
+          $ref: "#/components/responses/Identity"
+        default:
+          $ref: "#/components/responses/Problem"
+    put:
+      operationId: putIdentity
+      x-permission: operator
+      x-role: admin
+      summary: Replace the origins and the provider as a whole
+      parameters:
+        - $ref: "#/components/parameters/DryRun"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/Identity"
+      responses:
+        "200":
+          $ref: "#/components/responses/IdentityAnswer"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/logins:
+    get:
+      operationId: getLogins
+      x-permission: tenant
+      summary: Which JWTs and certificates log in to the tenant
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+      responses:
+        "200":
+          $ref: "#/components/responses/Logins"
+        default:
+          $ref: "#/components/responses/Problem"
+    put:
+      operationId: putLogins
+      x-permission: keys
+      summary: Replace the logins as a whole; without `revoked`, the revocations stay
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/DryRun"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/Logins"
+      responses:
+        "200":
+          $ref: "#/components/responses/IdentityAnswer"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/logins/revoke:
+    post:
+      operationId: revokeLogin
+      x-permission: keys
+      summary: Refuse JWTs and certificates with a claim, and close their connections
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/LoginRevocation"
+      responses:
+        "200":
+          $ref: "#/components/responses/IdentityAnswer"
+        default:
+          $ref: "#/components/responses/Problem"
 components:
   securitySchemes:
     adminToken:
+      description: >-
+        The admin token, the token of a named operator, or a JWT of the sign-in provider. `x-role` is the least role for
+        an operation. Without it, a GET needs `viewer` and any other method `operator`.
       type: http
       scheme: bearer
     tenantKey:
@@ -1045,6 +1190,12 @@ components:
       type: http
       scheme: basic
   parameters:
+    Operator:
+      name: operator
+      in: path
+      required: true
+      schema:
+        $ref: "#/components/schemas/Name"
     Tenant:
       name: tenant
       in: path
@@ -1179,6 +1330,46 @@ components:
       schema:
         $ref: "#/components/schemas/Name"
   responses:
+    Operators:
+      description: The operators.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [operators]
+            properties:
+              operators:
+                type: array
+                items:
+                  $ref: "#/components/schemas/OperatorView"
+    OperatorMade:
+      description: The operator with the new token.
+      content:
+        application/json:
+          schema:
+            allOf:
+              - $ref: "#/components/schemas/OperatorView"
+              - $ref: "#/components/schemas/Changes"
+    Identity:
+      description: What `putIdentity` takes.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/Identity"
+    Logins:
+      description: What `putLogins` takes.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/Logins"
+    IdentityAnswer:
+      description: What changed, or with `dryRun` what would change.
+      content:
+        application/json:
+          schema:
+            anyOf:
+              - $ref: "#/components/schemas/Changes"
+              - $ref: "#/components/schemas/Preview"
     TenantPage:
       description: One page.
       content:
@@ -1547,6 +1738,209 @@ components:
     QueueName:
       type: string
       pattern: "^[A-Za-z0-9_-][A-Za-z0-9._-]{0,79}$"
+    OperatorRole:
+      type: string
+      enum: [admin, operator, viewer, metrics]
+    OperatorPost:
+      type: object
+      additionalProperties: false
+      required: [name, role]
+      properties:
+        name:
+          $ref: "#/components/schemas/Name"
+        role:
+          $ref: "#/components/schemas/OperatorRole"
+        validMs:
+          description: Lifetime of the token, 90 days if not given.
+          type: integer
+          minimum: 1
+          maximum: 315360000000
+    OperatorRotation:
+      type: object
+      additionalProperties: false
+      properties:
+        validMs:
+          description: Lifetime of the token, 90 days if not given.
+          type: integer
+          minimum: 1
+          maximum: 315360000000
+        oldValidMs:
+          description: How long the old token stays valid, an hour if not given.
+          type: integer
+          minimum: 0
+          maximum: 2592000000
+    OperatorView:
+      type: object
+      required: [name]
+      properties:
+        name:
+          $ref: "#/components/schemas/Name"
+        role:
+          $ref: "#/components/schemas/OperatorRole"
+        created:
+          $ref: "#/components/schemas/Time"
+        expires:
+          $ref: "#/components/schemas/Time"
+        oldTokenEnds:
+          $ref: "#/components/schemas/Time"
+        token:
+          description: Only in the answer that made it.
+          type: string
+    RevokedClaim:
+      description: CLAIM=VALUE
+      type: string
+      pattern: "^[^=]+=.+$"
+      maxLength: 256
+    LoginRevocation:
+      type: object
+      additionalProperties: false
+      required: [claim]
+      properties:
+        claim:
+          $ref: "#/components/schemas/RevokedClaim"
+    Identity:
+      type: object
+      additionalProperties: false
+      required: [origins]
+      properties:
+        origins:
+          description: Each `https://HOST[:PORT]`.
+          type: array
+          maxItems: 64
+          items:
+            type: string
+            minLength: 1
+            maxLength: 256
+        signIn:
+          type: object
+          additionalProperties: false
+          required: [issuer, clientId, grants]
+          properties:
+            issuer:
+              type: string
+              minLength: 1
+              maxLength: 256
+            clientId:
+              type: string
+              minLength: 1
+              maxLength: 256
+            audience:
+              description: Of bearer tokens, accepted beside the client id.
+              type: string
+              minLength: 1
+              maxLength: 256
+            scope:
+              description: By default `openid email`.
+              type: string
+              minLength: 1
+              maxLength: 256
+            nameClaim:
+              description: By default `email`.
+              type: string
+              minLength: 1
+              maxLength: 256
+            groupsClaim:
+              description: By default `groups`.
+              type: string
+              minLength: 1
+              maxLength: 256
+            grants:
+              description: Each has a role, or a tenant and permissions.
+              type: array
+              maxItems: 4096
+              items:
+                type: object
+                additionalProperties: false
+                required: [group]
+                properties:
+                  group:
+                    type: string
+                    minLength: 1
+                    maxLength: 256
+                  role:
+                    $ref: "#/components/schemas/OperatorRole"
+                  tenant:
+                    $ref: "#/components/schemas/Name"
+                  permissions:
+                    type: array
+                    maxItems: 64
+                    items:
+                      type: string
+                      minLength: 1
+                      maxLength: 256
+            revoked:
+              type: array
+              maxItems: 1000
+              items:
+                $ref: "#/components/schemas/RevokedClaim"
+    Logins:
+      type: object
+      additionalProperties: false
+      properties:
+        jwt:
+          type: object
+          additionalProperties: false
+          required: [issuer, audience]
+          properties:
+            issuer:
+              type: string
+              minLength: 1
+              maxLength: 256
+            audience:
+              type: string
+              minLength: 1
+              maxLength: 256
+            jwksUrl:
+              description: Without this and `jwks`, OpenID Connect discovery finds the keys.
+              type: string
+              minLength: 1
+              maxLength: 512
+            jwks:
+              description: The public keys themselves, as JSON text.
+              type: string
+              minLength: 1
+              maxLength: 16384
+        ca:
+          description: PEM with the authorities of client certificates.
+          type: string
+          minLength: 1
+          maxLength: 16384
+        rules:
+          description: The first one that matches gives the permissions.
+          type: array
+          maxItems: 32
+          items:
+            type: object
+            additionalProperties: false
+            required: [name, by, claim, value, permissions]
+            properties:
+              name:
+                type: string
+                pattern: "^[a-z0-9][a-z0-9._-]{0,47}$"
+              by:
+                type: string
+                enum: [jwt, certificate]
+              claim:
+                type: string
+                minLength: 1
+                maxLength: 256
+              value:
+                description: With `*` for any characters.
+                type: string
+                minLength: 1
+                maxLength: 128
+              permissions:
+                type: array
+                maxItems: 64
+                items:
+                  type: string
+                  minLength: 1
+                  maxLength: 256
+        revoked:
+          type: array
+          maxItems: 1000
+          items:
+            $ref: "#/components/schemas/RevokedClaim"
     ShardRolePost:
       type: object
       additionalProperties: false
@@ -3361,12 +3755,17 @@ components:
         role:
           type: string
           enum: [operator, tenant]
+        name:
+          description: Of an operator, as in the audit log.
+          type: string
+        operatorRole:
+          $ref: "#/components/schemas/OperatorRole"
         tenant:
           type: string
         key:
           type: string
         permissions:
-          description: Of the key; empty for the operator, who may do everything.
+          description: Of the key; empty for an operator.
           type: array
           items:
             type: string

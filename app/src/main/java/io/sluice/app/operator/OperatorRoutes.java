@@ -33,7 +33,7 @@ public final class OperatorRoutes {
     private final Vertx vertx;
     private final Readiness readiness;
     private final MicrometerMeters meters;
-    private final AdminToken token;
+    private final Predicate<@Nullable String> isOperator;
     private final Predicate<@Nullable String> admits;
     private final FailedLogins wrongTokens = new FailedLogins();
     private final Handler<HttpServerRequest> admin;
@@ -44,19 +44,19 @@ public final class OperatorRoutes {
             Vertx vertx,
             Readiness readiness,
             MicrometerMeters meters,
-            AdminToken token,
+            Predicate<@Nullable String> isOperator,
             Predicate<@Nullable String> admits,
             Handler<HttpServerRequest> admin) {
         this.vertx = vertx;
         this.readiness = readiness;
         this.meters = meters;
-        this.token = token;
+        this.isOperator = isOperator;
         this.admits = admits;
         this.admin = admin;
     }
 
     boolean isFromOperator(HttpServerRequest request) {
-        return token.authorizes(request.getHeader(HttpHeaders.AUTHORIZATION));
+        return isOperator.test(request.getHeader(HttpHeaders.AUTHORIZATION));
     }
 
     /** Every path. A wrong token is answered like a wrong key: later, the more of them come from its address. */

@@ -19,7 +19,7 @@ class AdminTokenTest {
 
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
-        assertThat(made.authorizes("Bearer " + Files.readString(file).strip())).isTrue();
+        assertThat(made.reveal()).isEqualTo(Files.readString(file).strip());
         assertThat(AdminToken.of("", dir).reveal()).isEqualTo(made.reveal()).hasSizeGreaterThan(40);
     }
 
@@ -27,19 +27,7 @@ class AdminTokenTest {
     void usesTheConfiguredTokenAndWritesNothing() throws Exception {
         AdminToken token = AdminToken.of("s3cret", dir);
 
-        assertThat(token.authorizes("bearer s3cret")).isTrue();
+        assertThat(token.reveal()).isEqualTo("s3cret");
         assertThat(dir).isEmptyDirectory();
-    }
-
-    @Test
-    void refusesEverythingElse() throws Exception {
-        AdminToken token = AdminToken.of("s3cret", dir);
-
-        assertThat(token.authorizes(null)).isFalse();
-        assertThat(token.authorizes("")).isFalse();
-        assertThat(token.authorizes("s3cret")).isFalse();
-        assertThat(token.authorizes("Basic s3cret")).isFalse();
-        assertThat(token.authorizes("Bearer s3cre")).isFalse();
-        assertThat(token.authorizes("Bearer s3cretx")).isFalse();
     }
 }

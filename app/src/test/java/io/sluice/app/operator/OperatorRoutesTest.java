@@ -19,7 +19,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -30,13 +29,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 @VertxTest
 class OperatorRoutesTest {
-    @TempDir
-    Path dir;
-
     private final MicrometerMeters meters = new MicrometerMeters(10, 10);
     private final AtomicBoolean led = new AtomicBoolean(true);
     private final Readiness readiness = new Readiness().require("shard-0 has no leader", led::get);
@@ -52,7 +47,7 @@ class OperatorRoutesTest {
                 vertx,
                 readiness,
                 meters,
-                AdminToken.of("s3cret", dir),
+                "Bearer s3cret"::equals,
                 "Bearer s3cret"::equals,
                 request -> request.response().end("admin " + request.path()));
         server = vertx.createHttpServer().requestHandler(request -> served.get().accept(routes, request));

@@ -1,12 +1,32 @@
 package io.sluice.tenantmanager.api;
 
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.function.Supplier;
+
 /**
  * What a client shows to prove who it is. Each kind is a record of its own, which {@link Directory#authenticate}
  * checks.
  */
 public sealed interface Credential {
-    /** A tenant's name and the secret of one of its keys: Sluice's own protocols, SASL PLAIN, MQTT. */
+    /** This, or the client's certificate where it gave no secret and showed one. */
+    default Credential orCertificate(Supplier<List<X509Certificate>> shown) {
+        return this;
+    }
+
+    /** A tenant's name and the secret of one of its keys, or a JWT: Sluice's own protocols, SASL PLAIN, MQTT. */
     record Key(String tenant, String secret) implements Credential {
+        /** A JWT begins with a JSON object in base64, and no key does. */
+        public boolean isToken() {
+            return secret.startsWith("e") && secret.indexOf('.') != secret.lastIndexOf('.');
+        }
+
+        @Override
+        public Credential orCertificate(Supplier<List<X509Certificate>> shown) {
+            List<X509Certificate> chain = secret.isEmpty() ? shown.get() : List.of();
+            return chain.isEmpty() ? this : new Certificate(tenant, chain);
+        }
+
         /** Without the secret. */
         @Override
         public String toString() {
@@ -27,4 +47,15 @@ public sealed interface Credential {
             return "Signature[" + accessKeyId + "]";
         }
     }
+
+    /**
+     * A client certificate whose key the TLS handshake has proved.
+     *
+     * @param tenant empty for the organisation in its subject
+     * @param chain not empty; the client's own first
+     */
+    record Certificate(String tenant, List<X509Certificate> chain) implements Credential {}
+
+    /** For a connection that the gateway opens itself, on behalf of clients that are logged in. No client can send it. */
+    record Vouched(long tenantId, String tenant, String keyName, List<String> permissions) implements Credential {}
 }

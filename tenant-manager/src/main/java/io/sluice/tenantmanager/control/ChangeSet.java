@@ -35,6 +35,7 @@ final class ChangeSet {
     ClusterMap cluster;
 
     Placements placements;
+    Identities identities;
 
     final List<ShardTask> tasks = new ArrayList<>();
     final Set<Long> droppedTasks = new LinkedHashSet<>();
@@ -49,6 +50,7 @@ final class ChangeSet {
         this.timeMs = timeMs;
         this.who = who;
         this.placements = state.placements();
+        this.identities = state.identities();
     }
 
     /** For tasks that follow from the entry that was just applied. Their ids come after those of its own tasks. */
@@ -171,6 +173,7 @@ final class ChangeSet {
             state.cluster(cluster);
         }
         state.placements(placements);
+        state.identities(identities);
         droppedTasks.forEach(state::removeTask);
         tasks.forEach(state::put);
         if (placed > 0) {

@@ -102,6 +102,8 @@ public final class ControlMachine {
             return KeyRules.seal(pending, seal);
         } else if (command instanceof ControlCommand.PutPlan plan) {
             return TenantRules.putPlan(pending, plan);
+        } else if (command instanceof IdentityCommand identity) {
+            return IdentityRules.decide(pending, identity);
         }
         return decideDefinition(pending, command);
     }

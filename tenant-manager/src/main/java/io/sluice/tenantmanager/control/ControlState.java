@@ -29,6 +29,7 @@ public final class ControlState {
     private volatile Counters counters = new Counters(0, 0, 0, 0);
     private volatile ClusterMap cluster = ClusterMap.EMPTY;
     private volatile Placements placements = Placements.NONE;
+    private volatile Identities identities = Identities.NONE;
 
     /**
      * @param lastIndex of the last entry applied
@@ -78,6 +79,14 @@ public final class ControlState {
 
     void cluster(ClusterMap map) {
         cluster = map;
+    }
+
+    public Identities identities() {
+        return identities;
+    }
+
+    void identities(Identities changed) {
+        identities = changed;
     }
 
     public Placements placements() {
@@ -206,7 +215,8 @@ public final class ControlState {
                 new ArrayList<>(tasks.values()),
                 new ArrayList<>(audit.records().values()),
                 cluster,
-                placements.equals(Placements.NONE) ? null : placements);
+                placements.equals(Placements.NONE) ? null : placements,
+                identities.equals(Identities.NONE) ? null : identities);
     }
 
     void load(Image image) {
@@ -222,9 +232,10 @@ public final class ControlState {
         counters = image.counters();
         cluster = image.cluster();
         placements = Objects.requireNonNullElse(image.placements(), Placements.NONE);
+        identities = Objects.requireNonNullElse(image.identities(), Identities.NONE);
     }
 
-    /** @param placements null while there are none, as in the formats before them */
+    /** @param placements and what follows: null while there are none, as in the formats before them */
     record Image(
             Counters counters,
             List<TenantRecord> tenants,
@@ -232,7 +243,8 @@ public final class ControlState {
             List<ShardTask> tasks,
             List<AuditRecord> audit,
             ClusterMap cluster,
-            @Nullable Placements placements) {}
+            @Nullable Placements placements,
+            @Nullable Identities identities) {}
 
     /** Checks what always holds. @throws IllegalStateException with what does not */
     public void verify() {

@@ -59,6 +59,12 @@ public final class EntryCodec {
         RESTORE(Restore.class),
         PLACE_TENANT(PlacementCommand.PlaceTenant.class),
         SET_SHARD_ROLE(PlacementCommand.SetShardRole.class),
+        ADD_OPERATOR(IdentityCommand.AddOperator.class),
+        ROTATE_OPERATOR(IdentityCommand.RotateOperator.class),
+        REVOKE_OPERATOR(IdentityCommand.RevokeOperator.class),
+        PUT_PROVIDERS(IdentityCommand.PutProviders.class),
+        PUT_TRUST(IdentityCommand.PutTrust.class),
+        REVOKE_LOGIN(IdentityCommand.RevokeLogin.class),
         NOTE(ControlCommand.Note.class);
 
         private final Class<? extends ControlCommand> commandClass;

@@ -107,6 +107,7 @@ final class TenantRules {
         }
         tenant.groups().values().forEach(group -> pending.deleteGroup(tenant, group));
         pending.removed = tenant;
+        pending.identities = pending.identities.withoutTenant(tenant.name());
         RoleRules.release(pending, tenant.name());
         pending.changes.add(Change.delete("tenant " + tenant.name()));
         return null;

@@ -33,9 +33,14 @@ public final class KeyMaterial {
 
     /** A new key. Does not block once the system's random source is seeded. */
     public Made make() {
+        return make(PREFIX);
+    }
+
+    /** A secret of another kind, which its prefix tells. */
+    public Made make(String prefix) {
         byte[] bytes = new byte[KEY_BYTES];
         random.nextBytes(bytes);
-        String key = PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+        String key = prefix + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
         return new Made(key, HexFormat.of().formatHex(hash(key)));
     }
 
@@ -53,7 +58,7 @@ public final class KeyMaterial {
         return random.nextLong(Bounds.FIRST_ACCOUNT, Bounds.LAST_ACCOUNT + 1);
     }
 
-    static byte[] hash(String key) {
+    public static byte[] hash(String key) {
         try {
             return MessageDigest.getInstance("SHA-256").digest(key.getBytes(StandardCharsets.UTF_8));
         } catch (NoSuchAlgorithmException e) {

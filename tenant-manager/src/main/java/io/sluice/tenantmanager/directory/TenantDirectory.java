@@ -12,6 +12,8 @@ import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.control.Key;
 import io.sluice.tenantmanager.control.ShardTask;
 import io.sluice.tenantmanager.control.TenantRecord;
+import io.sluice.tenantmanager.identity.IdentityProviders;
+import io.sluice.tenantmanager.identity.LoginRefused;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -39,6 +41,8 @@ public final class TenantDirectory implements Directory {
     private final ControlState state;
     private final SigningSecrets secrets;
     private final LongSupplier nowMs;
+    private final IdentityProviders providers;
+    private final ExternalLogins external;
     private final Signatures signatures = new Signatures();
     private final ConcurrentHashMap<String, TenantEntry> byName = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, TenantEntry> byId = new ConcurrentHashMap<>();
@@ -57,6 +61,12 @@ public final class TenantDirectory implements Directory {
         this.nowMs = nowMs;
         this.state = state;
         this.secrets = secrets;
+        this.providers = new IdentityProviders(state, nowMs);
+        this.external = new ExternalLogins(state, providers, nowMs);
+    }
+
+    public IdentityProviders providers() {
+        return providers;
     }
 
     /** From now on a tenant that is not here does not exist; before, this node may just not know it yet. */
@@ -132,22 +142,40 @@ public final class TenantDirectory implements Directory {
                     ErrorCode.UNAVAILABLE,
                     "this node has lost touch with the rest of the cluster and takes no new clients: try another node");
         }
-        AuthResult.Granted granted = credential instanceof Credential.Signature signature
-                ? find(signature)
-                : find((Credential.Key) credential);
+        AuthResult.Granted granted;
+        try {
+            granted = check(credential);
+        } catch (LoginRefused refused) {
+            return refusal(refused.result());
+        }
         TenantEntry entry =
                 granted == null ? null : byId.get(granted.principal().tenantId());
         if (entry == null || granted == null || hasExpired(entry, granted)) {
-            return caughtUp
-                    ? new AuthResult.Refused(ErrorCode.UNAUTHENTICATED, "tenant or key is not right")
-                    : new AuthResult.Refused(
-                            ErrorCode.UNAVAILABLE, "this node has not read all tenants yet: try again shortly");
+            return refusal(new AuthResult.Refused(ErrorCode.UNAUTHENTICATED, "tenant or key is not right"));
         }
         if (entry.view().suspended()) {
             return new AuthResult.Refused(
                     ErrorCode.TENANT_SUSPENDED, "tenant '" + entry.view().name() + "' is suspended: ask the operator");
         }
         return granted;
+    }
+
+    private AuthResult refusal(AuthResult.Refused reason) {
+        return caughtUp
+                ? reason
+                : new AuthResult.Refused(
+                        ErrorCode.UNAVAILABLE, "this node has not read all tenants yet: try again shortly");
+    }
+
+    private AuthResult.@Nullable Granted check(Credential credential) throws LoginRefused {
+        if (credential instanceof Credential.Key key) {
+            return key.isToken() ? external.byToken(key.tenant(), key.secret()) : find(key);
+        } else if (credential instanceof Credential.Certificate certificate) {
+            return external.byCertificate(certificate);
+        } else if (credential instanceof Credential.Vouched vouched) {
+            return external.byVouching(vouched);
+        }
+        return find((Credential.Signature) credential);
     }
 
     /** The key is revoked soon after, but only while the control shard has a leader. */
@@ -202,7 +230,9 @@ public final class TenantDirectory implements Directory {
     @Override
     public boolean hasKey(long tenantId, String keyName) {
         TenantEntry entry = byId.get(tenantId);
-        return entry != null && entry.tenant().keys().containsKey(keyName);
+        return entry != null
+                && (entry.tenant().keys().containsKey(keyName)
+                        || external.hasRule(entry.tenant().name(), keyName));
     }
 
     @Override

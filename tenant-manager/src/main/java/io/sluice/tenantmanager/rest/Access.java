@@ -4,38 +4,56 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.api.AuthResult;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.Directory;
+import io.sluice.tenantmanager.identity.LoginRefused;
+import io.sluice.tenantmanager.service.ControlService;
 import io.vertx.core.Handler;
 import io.vertx.ext.web.RoutingContext;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Base64;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets requests pass that show the operator's token ({@code Bearer}), or a tenant's name and key ({@code Basic}).
+ * Lets requests pass that show the token of an operator or a person ({@code Bearer}), or a tenant's name and key ({@code Basic}).
  * Comparing takes as long for a wrong secret as for the right one.
  */
 public final class Access implements Handler<RoutingContext> {
     private static final String BEARER = "bearer ";
     private static final String BASIC = "basic ";
+    private static final Pattern TENANT_PATH = Pattern.compile("/v1/tenants/([^/]+)");
 
     private final byte[] token;
     private final Directory directory;
+    private final BearerTokens bearers;
 
     /** @param adminToken the operator's */
-    public Access(String adminToken, Directory directory) {
+    public Access(String adminToken, ControlService control) {
         this.token = adminToken.getBytes(StandardCharsets.UTF_8);
-        this.directory = directory;
+        this.directory = control.directory();
+        this.bearers = new BearerTokens(control.state(), control.directory(), control::nowMs);
     }
 
     /** Whether the value of an {@code Authorization} header is right. */
     public boolean admits(@Nullable String header) {
-        return find(header).caller() != null;
+        return find(header, "").caller() != null;
+    }
+
+    /** Whether it is that of an operator, in any role. */
+    public boolean admitsOperator(@Nullable String header) {
+        Caller caller = isBasic(header) ? null : find(header, "").caller();
+        return caller != null && caller.isOperator();
+    }
+
+    private static boolean isBasic(@Nullable String header) {
+        return header != null && header.regionMatches(true, 0, BASIC, 0, BASIC.length());
     }
 
     @Override
     public void handle(RoutingContext ctx) {
-        Found found = find(ctx.request().getHeader("Authorization"));
+        Matcher path = TENANT_PATH.matcher(ctx.normalizedPath());
+        Found found = find(ctx.request().getHeader("Authorization"), path.lookingAt() ? path.group(1) : "");
         if (found.problem() != null) {
             found.problem().send(ctx);
         } else if (found.caller() != null) {
@@ -51,8 +69,8 @@ public final class Access implements Handler<RoutingContext> {
         }
     }
 
-    private Found find(@Nullable String header) {
-        if (header != null && header.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
+    private Found find(@Nullable String header, String pathTenant) {
+        if (header != null && isBasic(header)) {
             return tenant(header.substring(BASIC.length()).strip());
         }
         // Of an empty token not even the blank before it comes.
@@ -65,11 +83,21 @@ public final class Access implements Handler<RoutingContext> {
             return unauthenticated("send Authorization: Bearer TOKEN with the admin token (SLUICE_ADMIN_TOKEN, or"
                     + " DATA/admin.token), or as a tenant its name and key as user and password");
         }
+        try {
+            Caller caller = new Credential.Key("", given).isToken()
+                    ? bearers.holderOfJwt(given, pathTenant)
+                    : bearers.operator(given);
+            if (caller != null) {
+                return new Found(caller, null);
+            }
+        } catch (LoginRefused refused) {
+            return Found.of(problemOf(refused.result()));
+        }
         return unauthenticated(
                 given.isEmpty()
                         ? "the token in the Authorization header is empty: if it comes from a variable, that is not set"
-                        : "the token in the Authorization header is not the admin token; a tenant sends its name and"
-                                + " key as user and password");
+                        : "the token in the Authorization header is not the admin token, nor that of an operator;"
+                                + " a tenant sends its name and key as user and password");
     }
 
     private Found tenant(String encoded) {
@@ -83,18 +111,22 @@ public final class Access implements Handler<RoutingContext> {
         AuthResult result = directory.authenticate(
                 new Credential.Key(pair.substring(0, Math.max(0, colon)), pair.substring(colon + 1)));
         if (result instanceof AuthResult.Granted granted) {
-            return new Found(new Caller(granted.principal()), null);
+            return new Found(Caller.ofTenant(granted), null);
         }
-        AuthResult.Refused refused = (AuthResult.Refused) result;
+        return Found.of(problemOf((AuthResult.Refused) result));
+    }
+
+    static Problem problemOf(AuthResult.Refused refused) {
         return switch (refused.code()) {
-            case UNAVAILABLE -> Found.of(Problem.unavailable(refused.message()));
-            case TENANT_SUSPENDED -> Found.of(Problem.forbidden(refused.message()));
-            default -> unauthenticated(refused.message());
+            case UNAVAILABLE -> Problem.unavailable(refused.message());
+            case TENANT_SUSPENDED -> Problem.forbidden(refused.message());
+            default ->
+                new Problem(
+                        401, ErrorCode.UNAUTHENTICATED.name(), "A valid token or key is needed", "", refused.message());
         };
     }
 
     private static Found unauthenticated(String detail) {
-        return Found.of(
-                new Problem(401, ErrorCode.UNAUTHENTICATED.name(), "A valid token or key is needed", "", detail));
+        return Found.of(problemOf(new AuthResult.Refused(ErrorCode.UNAUTHENTICATED, detail)));
     }
 }

@@ -97,7 +97,7 @@ public final class AdminRoutes {
         handlers.put("listAllEvents", events::listAll);
         handlers.put("listEvents", events::list);
         handlers.put("listTenantAudit", new TenantAudit(control.state())::list);
-        handlers.put("getSession", new SessionHandler(control.state())::get);
+        new IdentityHandlers(control, changes).addTo(handlers);
         Consumer<Request> age = request -> request.age(control.staleMs());
         handlers.replaceAll((operation, handler) -> age.andThen(handler));
         return vertx.executeBlocking(AdminRoutes::readDescription).compose(text -> {
@@ -263,7 +263,9 @@ public final class AdminRoutes {
             }
             QueryCheck query = new QueryCheck(route.getOperation());
             OperationAccess access = OperationAccess.of(route.getOperation());
-            route.addHandler(ctx -> refuseOr(ctx, access.check(ctx), ctx::next))
+            RoleAccess role = RoleAccess.of(route.getOperation());
+            route.addHandler(ctx -> refuseOr(ctx, role.check(Caller.of(ctx)), ctx::next))
+                    .addHandler(ctx -> refuseOr(ctx, access.check(ctx), ctx::next))
                     .addHandler(ctx -> refuseOr(ctx, query.check(ctx), () -> handle(new Request(ctx), handler)));
         }
         return builder.createRouter();

@@ -18,7 +18,7 @@ record Request(RoutingContext ctx) {
     }
 
     Requester requester() {
-        return new Requester(caller().tenant(), remoteAddress(), isTrue("force"));
+        return new Requester(caller().tenant(), remoteAddress(), isTrue("force"), caller().name());
     }
 
     /** A path parameter; the schema made sure of it. */

@@ -6,7 +6,7 @@ import io.sluice.tenantmanager.control.Key;
 import io.sluice.tenantmanager.control.TenantRecord;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.util.List;
+import java.util.Objects;
 
 /** Tells callers who they are. */
 final class SessionHandler {
@@ -19,7 +19,16 @@ final class SessionHandler {
     void get(Request request) {
         Principal caller = request.caller().tenant();
         if (caller == null) {
-            request.answer(200, new JsonObject().put("role", "operator").put("permissions", new JsonArray()));
+            request.answer(
+                    200,
+                    new JsonObject()
+                            .put("role", "operator")
+                            .put("name", request.caller().name())
+                            .put(
+                                    "operatorRole",
+                                    Objects.requireNonNull(request.caller().role())
+                                            .label())
+                            .put("permissions", new JsonArray()));
             return;
         }
         TenantRecord tenant = state.tenant(caller.tenant());
@@ -29,7 +38,9 @@ final class SessionHandler {
                 new JsonObject()
                         .put("role", "tenant")
                         .put("tenant", caller.tenant())
-                        .put("key", caller.keyName())
-                        .put("permissions", new JsonArray(key == null ? List.of() : key.permissions())));
+                        .put("key", caller.label())
+                        .put(
+                                "permissions",
+                                new JsonArray(key == null ? request.caller().permissions() : key.permissions())));
     }
 }

@@ -195,7 +195,7 @@ public final class ControlService implements AutoCloseable {
     /**
      * What machine time is now: it must go on where clocks were ahead once, or keys that have an end would outlive it.
      */
-    private long nowMs() {
+    public long nowMs() {
         clock.applied(state.timeMs());
         return clock.getAsLong();
     }

@@ -17,15 +17,18 @@ import org.jspecify.annotations.Nullable;
  * @param key null for the operator, who may do everything
  * @param from remote address
  * @param force whether a change of form may drop messages
+ * @param operator the name of an operator in the audit log
  */
-public record Requester(@Nullable Principal key, String from, boolean force) {
+public record Requester(@Nullable Principal key, String from, boolean force, String operator) {
+    /** The holder of the admin token. */
+    public static final String ADMIN = "admin";
 
     public Requester(@Nullable Principal key, String from) {
-        this(key, from, false);
+        this(key, from, false, ADMIN);
     }
     /** As the audit log names it. */
     public String who() {
-        return key == null ? "admin" : AuditRecord.KEY + key.keyName();
+        return key == null ? operator : AuditRecord.KEY + key.label();
     }
 
     /** Why it may not change that queue, or null. */

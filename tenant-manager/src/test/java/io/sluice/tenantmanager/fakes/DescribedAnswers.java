@@ -32,6 +32,9 @@ public final class DescribedAnswers {
             "const",
             "pattern",
             "format",
+            "minLength",
+            "maxLength",
+            "maxItems",
             "maxProperties");
 
     private final JsonObject description;
@@ -119,6 +122,11 @@ public final class DescribedAnswers {
         boolean fits = hasType(schema.getValue("type"), value)
                 && (!(value instanceof JsonObject map)
                         || map.size() <= schema.getInteger("maxProperties", Integer.MAX_VALUE))
+                && (!(value instanceof JsonArray list)
+                        || list.size() <= schema.getInteger("maxItems", Integer.MAX_VALUE))
+                && (!(value instanceof String text)
+                        || text.length() >= schema.getInteger("minLength", 0)
+                                && text.length() <= schema.getInteger("maxLength", Integer.MAX_VALUE))
                 && (!schema.containsKey("const") || schema.getValue("const").equals(value))
                 && (!schema.containsKey("enum") || schema.getJsonArray("enum").contains(value))
                 && (!schema.containsKey("pattern")
@@ -154,7 +162,8 @@ public final class DescribedAnswers {
             }
         }
         for (Map.Entry<String, Object> field : object) {
-            JsonObject described = fields.getJsonObject(field.getKey(), schema.getJsonObject("additionalProperties"));
+            JsonObject described = fields.getJsonObject(
+                    field.getKey(), schema.getValue("additionalProperties") instanceof JsonObject other ? other : null);
             if (described == null) {
                 problems.add(place + "." + field.getKey() + " is not described");
             } else {

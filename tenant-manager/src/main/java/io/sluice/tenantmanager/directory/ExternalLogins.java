@@ -1,0 +1,189 @@
+package io.sluice.tenantmanager.directory;
+
+import io.sluice.tenantmanager.api.AuthResult;
+import io.sluice.tenantmanager.api.Credential;
+import io.sluice.tenantmanager.api.Principal;
+import io.sluice.tenantmanager.control.ClientTrust;
+import io.sluice.tenantmanager.control.ControlState;
+import io.sluice.tenantmanager.control.SignInProvider;
+import io.sluice.tenantmanager.control.TenantRecord;
+import io.sluice.tenantmanager.control.TokenIssuer;
+import io.sluice.tenantmanager.identity.CertificateCheck;
+import io.sluice.tenantmanager.identity.IdentityProviders;
+import io.sluice.tenantmanager.identity.IssuerKeys;
+import io.sluice.tenantmanager.identity.LoginRefused;
+import io.sluice.tenantmanager.identity.SignedClaims;
+import io.sluice.tenantmanager.identity.SignedInPerson;
+import io.sluice.tenantmanager.identity.TokenCheck;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Gives clients with a JWT or a certificate the permissions that their tenant's rules name. Safe for any thread. */
+final class ExternalLogins {
+    /** These stand where the name of a key does, which has no colon. */
+    private static final String RULE_PREFIX = "login:";
+
+    private static final String PEOPLE = "oidc:person";
+
+    private final ControlState state;
+    private final IdentityProviders providers;
+    private final LongSupplier nowMs;
+
+    ExternalLogins(ControlState state, IdentityProviders providers, LongSupplier nowMs) {
+        this.state = state;
+        this.providers = providers;
+        this.nowMs = nowMs;
+    }
+
+    /** Who a client is, and what it may do. */
+    private record Match(String keyName, String subject, List<String> permissions) {}
+
+    /** Decides about verified claims by the rules of this moment, without cryptography. */
+    private interface Decision {
+        Match decide() throws LoginRefused;
+    }
+
+    boolean hasRule(String tenant, String keyName) {
+        return keyName.equals(PEOPLE)
+                ? providers.signIn() != null
+                : trustOf(tenant).rules().stream().anyMatch(rule -> keyName.equals(RULE_PREFIX + rule.name()));
+    }
+
+    /** The tenant's own issuer comes before the sign-in provider; they may be the same. */
+    AuthResult.Granted byToken(String tenant, String token) throws LoginRefused {
+        try {
+            SignedClaims signed =
+                    providers.tokens().verify(token, trustOf(tenant).jwt());
+            return grant(tenant, signed, () -> matchToken(tenant, signed));
+        } catch (LoginRefused own) {
+            try {
+                SignedClaims signed = providers.person(token).signed();
+                return grant(tenant, signed, () -> matchPerson(tenant, signed));
+            } catch (LoginRefused asPerson) {
+                throw TokenCheck.UNTRUSTED.equals(own.getMessage()) ? asPerson : own;
+            }
+        }
+    }
+
+    AuthResult.Granted byCertificate(Credential.Certificate shown) throws LoginRefused {
+        String tenant = shown.tenant().isEmpty()
+                ? CertificateCheck.organisation(shown.chain().get(0))
+                : shown.tenant();
+        SignedClaims signed = providers.certificates(trustOf(tenant)).verify(shown.chain(), nowMs.getAsLong());
+        return grant(tenant, signed, () -> {
+            ClientTrust trust = trustOf(tenant);
+            if (!providers.certificates(trust).authorities().contains(signed.signer())) {
+                throw new LoginRefused(CertificateCheck.UNTRUSTED);
+            }
+            return matchRule(trust, ClientTrust.CERTIFICATE, signed, signed.name("cn", "uri", "dns", "serial"));
+        });
+    }
+
+    AuthResult.Granted byVouching(Credential.Vouched vouched) {
+        Principal principal = new Principal(
+                vouched.tenantId(), vouched.tenant(), vouched.keyName(), CompiledPermissions.of(vouched.permissions()));
+        return new AuthResult.Granted(principal, 0, seed(principal));
+    }
+
+    private ClientTrust trustOf(String tenant) {
+        return state.identities().trustOf(tenant);
+    }
+
+    private Match matchToken(String tenant, SignedClaims signed) throws LoginRefused {
+        ClientTrust trust = trustOf(tenant);
+        TokenIssuer issuer = trust.jwt();
+        if (issuer == null || !providers.tokens().vouchesFor(signed, issuer)) {
+            throw new LoginRefused(TokenCheck.UNTRUSTED);
+        }
+        signed.requireAudience(List.of(issuer.audience()));
+        return matchRule(trust, ClientTrust.JWT, signed, signed.name("sub", "client_id"));
+    }
+
+    private Match matchRule(ClientTrust trust, String by, SignedClaims signed, String subject) throws LoginRefused {
+        signed.requireCurrent(nowMs.getAsLong(), trust.revoked());
+        for (ClientTrust.Rule rule : trust.rules()) {
+            if (rule.by().equals(by)
+                    && signed.values(rule.claim()).stream().anyMatch(new Glob(rule.value())::matches)) {
+                return new Match(RULE_PREFIX + rule.name(), subject, rule.permissions());
+            }
+        }
+        throw new LoginRefused("no rule of the tenant matches the claims of " + subject + ": add one to its logins");
+    }
+
+    private Match matchPerson(String tenant, SignedClaims signed) throws LoginRefused {
+        SignInProvider provider = providers.signIn();
+        if (provider == null || !providers.tokens().vouchesFor(signed, provider.tokens())) {
+            throw new LoginRefused(TokenCheck.UNTRUSTED);
+        }
+        SignedInPerson person = SignedInPerson.of(signed, provider, nowMs.getAsLong());
+        if (!person.tenants().contains(tenant)) {
+            throw new LoginRefused(
+                    "no group of " + person.name() + " has a grant in this tenant: ask an admin for one");
+        }
+        return new Match(PEOPLE, person.name(), person.permissionsIn(tenant));
+    }
+
+    private AuthResult.Granted grant(String name, SignedClaims signed, Decision decision) throws LoginRefused {
+        // Read first: if the tenant is replaced meanwhile, this id is gone and the login fails.
+        TenantRecord tenant = state.tenant(name);
+        Match match = decision.decide();
+        if (tenant == null) {
+            throw new LoginRefused(TokenCheck.UNTRUSTED);
+        }
+        Principal principal = new Principal(
+                tenant.id(), name, match.keyName(), CompiledPermissions.of(match.permissions()), match.subject());
+        return new AuthResult.Granted(
+                principal, 0, seed(principal), new Standing(name, signed.expiresMs(), match, decision));
+    }
+
+    private String seed(Principal principal) {
+        return state.identities().seed() + "/" + principal.tenantId() + "/" + principal.keyName() + "/"
+                + principal.subject();
+    }
+
+    /** Decides again only when something changed that the decision rests on. */
+    private final class Standing implements AuthResult.External {
+        private final String tenant;
+        private final long expiresMs;
+        private final Match match;
+        private final Decision decision;
+        private List<Object> grounds = List.of();
+
+        Standing(String tenant, long expiresMs, Match match, Decision decision) {
+            this.tenant = tenant;
+            this.expiresMs = expiresMs;
+            this.match = match;
+            this.decision = decision;
+        }
+
+        @Override
+        public List<String> permissions() {
+            return match.permissions();
+        }
+
+        @Override
+        public @Nullable String ended() {
+            List<Object> now = groundsNow();
+            try {
+                boolean unchanged = nowMs.getAsLong() < expiresMs && now.equals(grounds);
+                if (!unchanged && !decision.decide().equals(match)) {
+                    return "the permissions of this login were changed: connect again";
+                }
+            } catch (LoginRefused refused) {
+                return refused.getMessage();
+            }
+            grounds = now;
+            return null;
+        }
+
+        private List<Object> groundsNow() {
+            SignInProvider signIn = match.keyName().equals(PEOPLE) ? providers.signIn() : null;
+            ClientTrust trust = trustOf(tenant);
+            TokenIssuer issuer = signIn == null ? trust.jwt() : signIn.tokens();
+            IssuerKeys keys = issuer == null ? null : providers.issuers().keys(issuer);
+            Object rules = signIn == null ? trust : signIn;
+            return keys == null ? List.of(rules) : List.of(rules, keys);
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.sluice.tenantmanager.identity;
+
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertPathValidator;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.PKIXCertPathValidatorResult;
+import java.security.cert.PKIXParameters;
+import java.security.cert.TrustAnchor;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.RSAPublicKey;
+import java.util.ArrayList;
+import java.util.Date;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
+
+/** Verifies client certificates against the authorities of one tenant. Calls no host. Immutable. */
+public record CertificateCheck(List<X509Certificate> authorities) {
+    /** The same for a tenant that does not exist. */
+    public static final String UNTRUSTED =
+            "the certificate is not valid now, or not from an authority that the tenant trusts";
+
+    private static final int MOST_IN_CHAIN = 4;
+    private static final int MOST_AUTHORITIES = 8;
+    private static final String CLIENT_USE = "1.3.6.1.5.5.7.3.2";
+    private static final Map<Integer, String> ALTERNATIVE_NAMES = Map.of(1, "email", 2, "dns", 6, "uri");
+
+    /** @throws CertificateException with what is wrong with the text */
+    public static CertificateCheck of(String pem) throws CertificateException {
+        if (pem.contains("PRIVATE KEY")) {
+            throw new CertificateException("it holds a private key");
+        }
+        List<X509Certificate> authorities = CertificateFactory.getInstance("X.509")
+                .generateCertificates(new ByteArrayInputStream(pem.strip().getBytes(StandardCharsets.UTF_8)))
+                .stream()
+                .map(X509Certificate.class::cast)
+                .toList();
+        if (authorities.isEmpty()
+                || authorities.size() > MOST_AUTHORITIES
+                || !authorities.stream().allMatch(CertificateCheck::hasUsableKey)) {
+            throw new CertificateException(
+                    "it needs 1 to " + MOST_AUTHORITIES + " with keys of EC, EdDSA, or RSA of 2048 to 4096 bits");
+        }
+        return new CertificateCheck(authorities);
+    }
+
+    private static boolean hasUsableKey(X509Certificate certificate) {
+        return certificate.getPublicKey() instanceof RSAPublicKey rsa
+                ? IssuerKeys.isUsable(rsa.getModulus(), rsa.getPublicExponent())
+                : !certificate.getPublicKey().getAlgorithm().equals("DSA");
+    }
+
+    /** The tenant of a client that names none: the organisation in its certificate's subject, or empty. */
+    public static String organisation(X509Certificate certificate) {
+        return subject(certificate).getOrDefault("o", List.of("")).get(0);
+    }
+
+    /** @param chain the client's own first; the TLS handshake has proved that the client has its key */
+    public SignedClaims verify(List<X509Certificate> chain, long nowMs) throws LoginRefused {
+        List<X509Certificate> path = new ArrayList<>(chain.subList(0, 1));
+        chain.stream()
+                .skip(1)
+                .takeWhile(issuer -> !authorities.contains(issuer))
+                .forEach(path::add);
+        if (path.size() > MOST_IN_CHAIN || !path.stream().allMatch(CertificateCheck::hasUsableKey)) {
+            throw new LoginRefused(UNTRUSTED);
+        }
+        try {
+            X509Certificate authority = authorityOf(path, nowMs);
+            List<String> uses = chain.get(0).getExtendedKeyUsage();
+            if (uses != null && !uses.contains(CLIENT_USE)) {
+                throw new LoginRefused(
+                        "the certificate is not for clients: it needs the extended key usage clientAuth");
+            }
+            path.add(authority);
+            long expiresMs = path.stream()
+                    .mapToLong(each -> each.getNotAfter().getTime())
+                    .min()
+                    .orElseThrow();
+            return new SignedClaims(claims(chain.get(0)), expiresMs, authority);
+        } catch (GeneralSecurityException e) {
+            throw new LoginRefused(UNTRUSTED);
+        }
+    }
+
+    private X509Certificate authorityOf(List<X509Certificate> path, long nowMs) throws GeneralSecurityException {
+        PKIXParameters rules = new PKIXParameters(
+                authorities.stream().map(each -> new TrustAnchor(each, null)).collect(Collectors.toSet()));
+        // Revocation lists are at addresses that the certificate chooses.
+        rules.setRevocationEnabled(false);
+        rules.setDate(new Date(nowMs));
+        var result = (PKIXCertPathValidatorResult) CertPathValidator.getInstance("PKIX")
+                .validate(CertificateFactory.getInstance("X.509").generateCertPath(path), rules);
+        return result.getTrustAnchor().getTrustedCert();
+    }
+
+    private static Map<String, List<String>> claims(X509Certificate certificate) throws CertificateException {
+        Map<String, List<String>> claims = subject(certificate);
+        claims.put("serial", List.of(certificate.getSerialNumber().toString(16)));
+        for (List<?> name : Objects.requireNonNullElse(certificate.getSubjectAlternativeNames(), List.<List<?>>of())) {
+            String claim = ALTERNATIVE_NAMES.get((Integer) name.get(0));
+            if (claim != null) {
+                claims.computeIfAbsent(claim, first -> new ArrayList<>()).add(String.valueOf(name.get(1)));
+            }
+        }
+        return claims;
+    }
+
+    private static Map<String, List<String>> subject(X509Certificate certificate) {
+        Map<String, List<String>> parts = new HashMap<>();
+        try {
+            for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
+                if (part.getValue() instanceof String text) {
+                    parts.computeIfAbsent(part.getType().toLowerCase(Locale.ROOT), first -> new ArrayList<>())
+                            .add(text);
+                }
+            }
+            return parts;
+        } catch (InvalidNameException e) {
+            return new HashMap<>();
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package io.sluice.tenantmanager.identity;
+
+import io.sluice.tenantmanager.control.ClientTrust;
+import io.sluice.tenantmanager.control.ControlState;
+import io.sluice.tenantmanager.control.SignInProvider;
+import java.security.cert.CertificateException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** What a node knows of the issuers and authorities that the control state names. Safe for any thread. */
+public final class IdentityProviders implements AutoCloseable {
+    private static final long MAINTAIN_MS = 5_000;
+
+    private final ControlState state;
+    private final LongSupplier nowMs;
+    private final ProviderCalls calls;
+    private final IssuerCache issuers;
+    private final TokenCheck tokens;
+    private final Map<String, CertificateCheck> byPem = new ConcurrentHashMap<>();
+    private volatile long maintainedMs;
+    private volatile long maintainedIndex;
+
+    public IdentityProviders(ControlState state, LongSupplier nowMs) {
+        this.state = state;
+        this.nowMs = nowMs;
+        this.calls = new ProviderCalls(() -> state.identities().providers().origins());
+        this.issuers = new IssuerCache(calls, nowMs);
+        this.tokens = new TokenCheck(issuers, nowMs);
+    }
+
+    public TokenCheck tokens() {
+        return tokens;
+    }
+
+    public IssuerCache issuers() {
+        return issuers;
+    }
+
+    public CodeFlow codeFlow(String clientSecret) {
+        return new CodeFlow(calls, issuers, clientSecret);
+    }
+
+    public @Nullable SignInProvider signIn() {
+        return state.identities().providers().signIn();
+    }
+
+    /** Whose token of the sign-in provider that is. */
+    public SignedInPerson person(String token) throws LoginRefused {
+        SignInProvider provider = signIn();
+        if (provider == null) {
+            throw new LoginRefused(TokenCheck.UNTRUSTED);
+        }
+        return SignedInPerson.of(tokens.verify(token, provider.tokens()), provider, nowMs.getAsLong());
+    }
+
+    /** Without authorities where the tenant has none that this Java can read. */
+    public CertificateCheck certificates(ClientTrust trust) {
+        return byPem.computeIfAbsent(Objects.requireNonNullElse(trust.ca(), ""), pem -> {
+            try {
+                return CertificateCheck.of(pem);
+            } catch (CertificateException none) {
+                return new CertificateCheck(List.of());
+            }
+        });
+    }
+
+    /** Whether {@link #maintain} has something to do. */
+    public boolean isDue() {
+        return !state.identities().seed().isEmpty()
+                && (state.lastIndex() != maintainedIndex || nowMs.getAsLong() - maintainedMs >= MAINTAIN_MS);
+    }
+
+    /** Fetches keys ahead and forgets unused ones. Goes through all tenants with logins: not for event loops. */
+    public void maintain() {
+        maintainedIndex = state.lastIndex();
+        maintainedMs = nowMs.getAsLong();
+        Collection<ClientTrust> trusts = state.identities().trusts().values();
+        byPem.keySet().retainAll(trusts.stream().map(ClientTrust::ca).collect(Collectors.toSet()));
+        issuers.maintain(Stream.concat(
+                trusts.stream().flatMap(trust -> Stream.ofNullable(trust.jwt())),
+                Stream.ofNullable(signIn()).map(SignInProvider::tokens)));
+    }
+
+    @Override
+    public void close() {
+        calls.close();
+    }
+}

@@ -1,0 +1,151 @@
+package io.sluice.tenantmanager.identity;
+
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * All HTTP requests of a node to identity providers.
+ *
+ * <p><em>Invariants:</em> only origins that an admin has listed are called, and no redirect is followed. Safe for any
+ * thread.
+ */
+public final class ProviderCalls implements AutoCloseable {
+    private static final int TIMEOUT_MS = 5_000;
+    private static final int MOST_BYTES = 64 * 1024;
+    private static final int THREADS_PER_LANE = 2;
+    private static final int MOST_WAITING = 256;
+
+    private final Supplier<List<String>> origins;
+    private final Map<String, ExecutorService> lanes = new ConcurrentHashMap<>();
+
+    public ProviderCalls(Supplier<List<String>> origins) {
+        this.origins = origins;
+    }
+
+    /** {@code scheme://host:port}; empty for anything but an HTTPS address or an HTTP address on loopback. */
+    public static String originOf(String url) {
+        try {
+            URI uri = new URI(url);
+            String host = Objects.requireNonNullElse(uri.getHost(), "").toLowerCase(Locale.ROOT);
+            boolean https = "https".equals(uri.getScheme());
+            boolean local = "http".equals(uri.getScheme())
+                    && Set.of("localhost", "127.0.0.1", "[::1]").contains(host);
+            int port = uri.getPort() >= 0 ? uri.getPort() : https ? 443 : 80;
+            return (https || local) && !host.isEmpty() && uri.getRawUserInfo() == null
+                    ? uri.getScheme() + "://" + host + ":" + port
+                    : "";
+        } catch (URISyntaxException e) {
+            return "";
+        }
+    }
+
+    boolean allows(String url) {
+        String origin = originOf(url);
+        return !origin.isEmpty()
+                && origins.get().stream().map(ProviderCalls::originOf).anyMatch(origin::equals);
+    }
+
+    /** Runs a task that blocks. Each lane has its own threads, so a provider that hangs delays no other. */
+    <T> CompletableFuture<T> inLane(String lane, Callable<T> task) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        try {
+            lanes.computeIfAbsent(lane, first -> newLane()).execute(() -> {
+                try {
+                    result.complete(task.call());
+                } catch (Exception e) {
+                    result.completeExceptionally(e);
+                }
+            });
+        } catch (RejectedExecutionException full) {
+            result.completeExceptionally(new IOException("too many requests wait for the provider: try again"));
+        }
+        return result;
+    }
+
+    private static ExecutorService newLane() {
+        ThreadPoolExecutor lane = new ThreadPoolExecutor(
+                THREADS_PER_LANE,
+                THREADS_PER_LANE,
+                10,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(MOST_WAITING),
+                task -> new Thread(task, "identity-provider"));
+        lane.allowCoreThreadTimeOut(true);
+        return lane;
+    }
+
+    /** Blocks. */
+    JsonObject get(String url) throws IOException {
+        return call(url, "", "");
+    }
+
+    /** Blocks. @param form body of a POST, or empty for a GET @param authorization that header, or empty */
+    JsonObject call(String url, String form, String authorization) throws IOException {
+        if (!allows(url)) {
+            throw notListed(url);
+        }
+        HttpURLConnection http = (HttpURLConnection) URI.create(url).toURL().openConnection();
+        try {
+            http.setInstanceFollowRedirects(false);
+            http.setConnectTimeout(TIMEOUT_MS);
+            http.setReadTimeout(TIMEOUT_MS);
+            http.setRequestProperty("Accept", "application/json, */*");
+            if (!authorization.isEmpty()) {
+                http.setRequestProperty("Authorization", authorization);
+            }
+            if (!form.isEmpty()) {
+                http.setDoOutput(true);
+                http.getOutputStream().write(form.getBytes(StandardCharsets.UTF_8));
+            }
+            return answer(http);
+        } catch (IOException e) {
+            throw new IOException(url + " cannot be read: " + e.getMessage(), e);
+        } finally {
+            http.disconnect();
+        }
+    }
+
+    static IOException notListed(String url) {
+        return new IOException("nodes may not call " + url + ": an admin has to list its origin (sluice identity put)");
+    }
+
+    /** An error shows nothing of the body: a tenant may have chosen the path. */
+    private static JsonObject answer(HttpURLConnection http) throws IOException {
+        if (http.getResponseCode() != HttpURLConnection.HTTP_OK) {
+            throw new IOException("it answers with the status " + http.getResponseCode());
+        }
+        byte[] body = http.getInputStream().readNBytes(MOST_BYTES + 1);
+        if (body.length > MOST_BYTES) {
+            throw new IOException("its answer has more than " + MOST_BYTES + " bytes");
+        }
+        try {
+            return new JsonObject(Buffer.buffer(body));
+        } catch (RuntimeException e) {
+            throw new IOException("its answer is no JSON object", e);
+        }
+    }
+
+    @Override
+    public void close() {
+        lanes.values().forEach(ExecutorService::shutdownNow);
+    }
+}

@@ -1,0 +1,48 @@
+package io.sluice.tenantmanager.identity;
+
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * What a JWT or a certificate says of its holder, once its signature is verified. Immutable.
+ *
+ * @param signer the key or the authority that vouches for it
+ */
+public record SignedClaims(Map<String, List<String>> claims, long expiresMs, Object signer) {
+    private static final int MOST_NAME_CHARS = 128;
+
+    public List<String> values(String claim) {
+        return claims.getOrDefault(claim, List.of());
+    }
+
+    /** The first value that one of these claims has, made fit for logs. */
+    public String name(String... preferred) {
+        String name = Stream.of(preferred)
+                .flatMap(claim -> values(claim).stream())
+                .findFirst()
+                .orElse("unnamed");
+        return name.substring(0, Math.min(name.length(), MOST_NAME_CHARS)).replaceAll("\\p{C}", "?");
+    }
+
+    /** @param revoked each {@code CLAIM=VALUE} */
+    public void requireCurrent(long nowMs, Set<String> revoked) throws LoginRefused {
+        if (expiresMs <= nowMs) {
+            throw new LoginRefused("the credential expired at " + Instant.ofEpochMilli(expiresMs) + ": get a new one");
+        }
+        for (Map.Entry<String, List<String>> claim : claims.entrySet()) {
+            if (claim.getValue().stream().anyMatch(value -> revoked.contains(claim.getKey() + "=" + value))) {
+                throw new LoginRefused("the credential was revoked by its claim " + claim.getKey());
+            }
+        }
+    }
+
+    public void requireAudience(List<String> accepted) throws LoginRefused {
+        if (Collections.disjoint(values("aud"), accepted)) {
+            throw new LoginRefused("the token is for the audience " + values("aud") + ": get one for " + accepted);
+        }
+    }
+}
