@@ -11,7 +11,10 @@ import io.sluice.gateway.spi.Peer;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Frame;
+import io.sluice.tenantmanager.api.AuthResult;
 import io.sluice.tenantmanager.api.Credential;
+import io.sluice.tenantmanager.api.Directory;
+import io.sluice.tenantmanager.api.Principal;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +33,23 @@ public final class SharedProducers {
 
     public SharedProducers(LoopServices services) {
         this.services = services;
+    }
+
+    /** Each client has its own JWT or certificate, so these share by their rule. */
+    public static Credential common(Credential own, Peer peer, Directory directory) {
+        Credential shown = own.orCertificate(peer::certificates);
+        boolean plainKey = shown instanceof Credential.Key key && !key.isToken();
+        if (!plainKey
+                && directory.authenticate(shown) instanceof AuthResult.Granted granted
+                && granted.external() != null) {
+            Principal who = granted.principal();
+            return new Credential.Vouched(
+                    who.tenantId(),
+                    who.tenant(),
+                    who.keyName(),
+                    granted.external().permissions());
+        }
+        return shown;
     }
 
     /** See {@link LoopServices#sharedSender}. */

@@ -14,6 +14,8 @@ import io.sluice.gateway.spi.WireReceiver;
 import io.sluice.vertxaccess.VertxSockets;
 import io.vertx.core.Future;
 import io.vertx.core.net.NetSocket;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +74,11 @@ public final class TcpWire implements Wire {
         } finally {
             bytes.release();
         }
+    }
+
+    @Override
+    public List<X509Certificate> certificates() {
+        return ClientCertificates.of(socket.sslSession());
     }
 
     @Override

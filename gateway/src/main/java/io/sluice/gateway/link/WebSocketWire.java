@@ -23,6 +23,8 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClosedException;
 import io.vertx.core.http.ServerWebSocket;
 import io.vertx.core.http.WebSocketFrame;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -167,6 +169,11 @@ public final class WebSocketWire implements Wire {
     @Override
     public Outflow outflow() {
         return outflow;
+    }
+
+    @Override
+    public List<X509Certificate> certificates() {
+        return ClientCertificates.of(socket);
     }
 
     @Override

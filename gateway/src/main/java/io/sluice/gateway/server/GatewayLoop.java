@@ -176,14 +176,13 @@ public final class GatewayLoop extends VerticleBase {
 
     /** Replaces the certificate of all listeners; any thread, after the start. */
     public Future<?> useCertificate(KeyCertOptions certificate) {
-        ServerSSLOptions tls = ListenerOptions.tls(node.settings());
-        tls.setKeyCertOptions(certificate);
+        ServerSSLOptions tls = ListenerOptions.tls(node.settings(), certificate, false);
         List<Future<?>> updates = new ArrayList<>();
         tcp.stream()
                 .filter(each -> each.port.tls())
                 .forEach(each -> updates.add(each.server.updateSSLOptions(tls, true)));
         if (http != null && node.settings().tls().onMainPorts()) {
-            updates.add(http.updateSSLOptions(tls, true));
+            updates.add(http.updateSSLOptions(ListenerOptions.tls(node.settings(), certificate, true), true));
         }
         return Future.all(updates);
     }

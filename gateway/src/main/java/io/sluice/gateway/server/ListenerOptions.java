@@ -2,11 +2,15 @@ package io.sluice.gateway.server;
 
 import io.sluice.config.SluiceConfig.GatewaySettings;
 import io.sluice.config.TextFiles;
+import io.sluice.gateway.link.ClientCertificates;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.ServerSSLOptions;
+import io.vertx.core.net.TrustOptions;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -26,6 +30,7 @@ final class ListenerOptions {
                 .setSslHandshakeTimeoutUnit(TimeUnit.MILLISECONDS);
         if (tls) {
             options.setSsl(true).setKeyCertOptions(pem(settings));
+            askForCertificates(options.getSslOptions(), settings, false);
         }
         return options;
     }
@@ -53,15 +58,28 @@ final class ListenerOptions {
                 .setUseAlpn(false);
         if (settings.tls().onMainPorts()) {
             options.setSsl(true).setKeyCertOptions(pem(settings));
+            askForCertificates(options.getSslOptions(), settings, true);
         }
         return options;
     }
 
-    /** Without a certificate. */
-    static ServerSSLOptions tls(GatewaySettings settings) {
-        return new ServerSSLOptions()
+    /** For a listener that gets another certificate. */
+    static ServerSSLOptions tls(GatewaySettings settings, KeyCertOptions certificate, boolean http) {
+        ServerSSLOptions tls = new ServerSSLOptions()
                 .setSslHandshakeTimeout(settings.connectTimeoutMs())
                 .setSslHandshakeTimeoutUnit(TimeUnit.MILLISECONDS);
+        tls.setKeyCertOptions(certificate);
+        askForCertificates(tls, settings, http);
+        return tls;
+    }
+
+    /** The HTTP port has a setting of its own, since browsers then ask their users to choose a certificate. */
+    private static void askForCertificates(ServerSSLOptions tls, GatewaySettings settings, boolean http) {
+        String ports = settings.tls().clientCertificates();
+        if (ports.equals("all") || ports.equals("tcp") && !http) {
+            tls.setClientAuth(ClientAuth.REQUEST);
+            tls.setTrustOptions(TrustOptions.wrap(new ClientCertificates()));
+        }
     }
 
     private static PemKeyCertOptions pem(GatewaySettings settings) {

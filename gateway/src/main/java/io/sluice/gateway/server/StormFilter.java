@@ -62,7 +62,7 @@ final class StormFilter {
             return false;
         }
         Credential.Key key = FirstRequest.keyIn(first);
-        if (key != null && directory.tenantOf(key) == 0) {
+        if (key != null && !key.isToken() && directory.tenantOf(key) == 0) {
             refused.run();
             return true;
         }

@@ -12,8 +12,10 @@ import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.FrameType;
 import io.sluice.protocol.frame.GoAway;
+import io.sluice.tenantmanager.api.AuthResult;
 import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.spi.NodeClients;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -215,7 +217,7 @@ final class Connection implements ClientConnection {
                         login.connected().session(),
                         ClientList.sinceMs(login.connected().session()),
                         login.principal().tenant(),
-                        login.principal().keyName(),
+                        login.principal().label(),
                         clientName,
                         link.peer().remoteHost(),
                         link.protocol(),
@@ -385,11 +387,21 @@ final class Connection implements ClientConnection {
         } else if (session != null) {
             liveness.speak(nowNs);
             session.check(nowNs);
+            checkLogin();
         }
         if (state == State.OPEN && liveness.isSilent(nowNs)) {
             giveUp("sent nothing for longer than its heartbeats permit");
         } else if (liveness.isStalled(nowNs, loop.settings().writeStallTimeoutMs())) {
             giveUp("has not read for " + loop.settings().writeStallTimeoutMs() + " ms");
+        }
+    }
+
+    /** With its next token or certificate the client may come back and resume. */
+    private void checkLogin() {
+        AuthResult.External login = opened == null ? null : opened.granted().external();
+        String ended = login == null ? null : login.ended();
+        if (ended != null) {
+            dismissResumable(new GoAway(ErrorCode.UNAUTHENTICATED, ended, List.of()));
         }
     }
 

@@ -79,7 +79,7 @@ final class Handshake {
         if (isolation != null) {
             return refused(Refusal.of(isolation.code(), isolation.message()));
         }
-        AuthResult auth = loop.directory().authenticate(login.credential());
+        AuthResult auth = loop.directory().authenticate(login.credential().orCertificate(link.peer()::certificates));
         if (auth instanceof AuthResult.Refused no) {
             return refused(Refusal.of(no.code(), no.message()));
         }

@@ -229,7 +229,7 @@ public final class Loop implements LoopServices {
 
     @Override
     public BatchSender sharedSender(Credential credential, ClientLink client, HeldPublishers.Answers answers) {
-        return sharedProducers.sender(credential, client, answers);
+        return sharedProducers.sender(SharedProducers.common(credential, client.peer(), directory()), client, answers);
     }
 
     @Override
