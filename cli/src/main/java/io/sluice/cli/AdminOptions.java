@@ -109,6 +109,7 @@ final class AdminOptions {
     void onboarded(String tenant, JsonNode answer) {
         printer().print(answer);
         output.showKeys(tenant, answer.path("keys"));
+        output.showUrls(tenant, answer);
     }
 
     /** For people, not for scripts. */

@@ -25,6 +25,8 @@ import picocli.CommandLine.Spec;
 final class DemoCommand implements Callable<Integer> {
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
     private static final List<Integer> DEFAULT_PORTS = List.of(7610, 7611, 7612, 7613, 7614);
+    private static final int AMQP_PORT = 5672;
+    private static final int MQTT_PORT = 1883;
 
     @Option(names = "--exit", description = "stop the node afterwards; exit code 0 only if everything was as promised")
     private boolean exit;
@@ -62,7 +64,11 @@ final class DemoCommand implements Callable<Integer> {
         String heap = System.getenv().getOrDefault("SLUICE_HEAP", "512m");
         LocalNodeSpec free = LocalNodeSpec.of(data.toAbsolutePath(), heap);
         boolean usual = DEFAULT_PORTS.stream().allMatch(DemoCommand::isFree);
-        return usual ? new LocalNodeSpec(free.classPath(), heap, free.data(), List.of(), List.of()) : free;
+        LocalNodeSpec node =
+                usual ? new LocalNodeSpec(free.classPath(), heap, free.data(), List.of(), List.of()) : free;
+        return node.withFlags(List.of(
+                "--amqp-port=" + (usual && isFree(AMQP_PORT) ? AMQP_PORT : 0),
+                "--mqtt-port=" + (usual && isFree(MQTT_PORT) ? MQTT_PORT : 0)));
     }
 
     private static boolean isFree(int port) {
@@ -82,6 +88,11 @@ final class DemoCommand implements Callable<Integer> {
     private static void where(LocalNode node, PrintWriter out) throws IOException {
         out.println();
         out.println("gateway      " + node.tcp() + " (TCP), " + node.ws() + " (WebSocket)");
+        for (String scheme : List.of("amqp", "mqtt")) {
+            if (node.readyLine().contains('"' + scheme + '"')) {
+                out.println("             " + scheme + "://TENANT:KEY@" + node.address(scheme));
+            }
+        }
         out.println("admin API    " + node.http() + "/v1/tenants   described at " + node.http() + "/v1/openapi.yaml");
         out.println("metrics      " + node.http() + "/metrics   health at " + node.http() + "/healthz, " + node.http()
                 + "/readyz");

@@ -1,6 +1,7 @@
 package io.sluice.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -41,6 +42,16 @@ final class Output {
                         + (id.isEmpty()
                                 ? ""
                                 : "\n  export AWS_ACCESS_KEY_ID=" + id + " AWS_SECRET_ACCESS_KEY=" + secret));
+            }
+        }
+    }
+
+    /** For clients of AMQP and MQTT, where the answer has a new key and those ports are open. */
+    void showUrls(String tenant, JsonNode onboarded) {
+        for (String scheme : List.of("amqp", "amqps", "mqtt", "mqtts")) {
+            JsonNode address = onboarded.path("endpoints").path(scheme);
+            if (!json && address.isTextual() && onboarded.path("keys").findValue("key") != null) {
+                say("  " + scheme + "://" + tenant + ":$SLUICE_KEY@" + address.asText());
             }
         }
     }

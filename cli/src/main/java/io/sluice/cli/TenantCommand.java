@@ -1,14 +1,9 @@
 package io.sluice.cli;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sluice.config.TextFiles;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Collections;
@@ -163,7 +158,7 @@ final class TenantCommand extends CommandGroup {
         private List<String> keys = List.of();
 
         JsonNode toJson() {
-            ObjectNode body = file == null ? JsonNodeFactory.instance.objectNode() : read(file);
+            ObjectNode body = file == null ? JsonNodeFactory.instance.objectNode() : StrictJson.file("--file", file);
             if (displayName != null) {
                 body.put("displayName", displayName);
             }
@@ -211,24 +206,6 @@ final class TenantCommand extends CommandGroup {
                     keys.addObject().put("name", text.substring(0, equals)).putArray("permissions");
             for (String permission : text.substring(equals + 1).split(",")) {
                 permissions.add(permission);
-            }
-        }
-
-        private static ObjectNode read(Path file) {
-            try {
-                JsonNode node = StrictJson.read(TextFiles.read(file).getBytes(StandardCharsets.UTF_8));
-                if (node instanceof ObjectNode object) {
-                    return object;
-                }
-                throw new CliException("--file: " + file + " should hold one JSON object");
-            } catch (JsonProcessingException e) {
-                String line =
-                        e.getLocation() == null ? "" : ":" + e.getLocation().getLineNr();
-                throw new CliException("--file: " + file + line + " cannot be read: " + e.getOriginalMessage());
-            } catch (NoSuchFileException e) {
-                throw new CliException("--file: " + file + " cannot be read: there is no such file");
-            } catch (IOException e) {
-                throw new CliException("--file: " + file + " cannot be read: " + e.getMessage());
             }
         }
     }

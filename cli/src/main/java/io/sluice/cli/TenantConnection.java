@@ -35,6 +35,12 @@ final class TenantConnection {
             description = "connect with TLS, trusting the certificates in this file")
     private @Nullable Path trust;
 
+    @Option(names = "--tls-cert", paramLabel = "PEM", description = "log in by this certificate in place of a key")
+    private @Nullable Path certificate;
+
+    @Option(names = "--tls-key", paramLabel = "PEM", description = "its private key, unless that is in the same file")
+    private @Nullable Path privateKey;
+
     @Mixin
     private ContextOption context;
 
@@ -44,9 +50,15 @@ final class TenantConnection {
         ClientOptions.Builder options = ClientOptions.builder()
                 .seeds(address.split(","))
                 .tenant(need(context.find(Setting.TENANT, tenant), "--tenant", "SLUICE_TENANT"))
-                .key(key(address))
                 .name("sluice-cli")
                 .listener(listener);
+        if (certificate != null) {
+            options.certificate(certificate, privateKey == null ? certificate : privateKey);
+        } else if (privateKey != null) {
+            throw CliException.usage("--tls-key is the key of a certificate: add --tls-cert");
+        } else {
+            options.key(key(address));
+        }
         String trusted = context.find(Setting.TLS_TRUST, trust == null ? null : trust.toString());
         if (trusted != null) {
             Path pem = Path.of(trusted);

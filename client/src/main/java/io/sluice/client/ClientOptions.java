@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param minBackoffMs wait before the first attempt to reconnect; doubles, with jitter, up to {@code maxBackoffMs}
  * @param maxFrameBytes largest frame taken from the server
  * @param maxBodyBytes largest body after decompression
+ * @param certificate that the client shows, or null
  */
 public record ClientOptions(
         List<String> seeds,
@@ -30,7 +31,43 @@ public record ClientOptions(
         long maxBackoffMs,
         int maxFrameBytes,
         int maxBodyBytes,
-        ClientListener listener) {
+        ClientListener listener,
+        @Nullable Certificate certificate) {
+
+    /** PEM files of a client certificate, which are read when the client is made. */
+    public record Certificate(Path chain, Path key) {}
+
+    /** Without a client certificate. */
+    public ClientOptions(
+            List<String> seeds,
+            String tenant,
+            String key,
+            String name,
+            boolean tls,
+            @Nullable Path trustPem,
+            long connectTimeoutMs,
+            int heartbeatMs,
+            long minBackoffMs,
+            long maxBackoffMs,
+            int maxFrameBytes,
+            int maxBodyBytes,
+            ClientListener listener) {
+        this(
+                seeds,
+                tenant,
+                key,
+                name,
+                tls,
+                trustPem,
+                connectTimeoutMs,
+                heartbeatMs,
+                minBackoffMs,
+                maxBackoffMs,
+                maxFrameBytes,
+                maxBodyBytes,
+                listener,
+                null);
+    }
 
     public static Builder builder() {
         return new Builder();
@@ -50,6 +87,7 @@ public record ClientOptions(
         private String name = "java";
         private boolean tls;
         private @Nullable Path trustPem;
+        private @Nullable Certificate certificate;
         private long connectTimeoutMs = 5_000;
         private int heartbeatMs = 10_000;
         private long minBackoffMs = 50;
@@ -102,6 +140,14 @@ public record ClientOptions(
         public Builder tls(Path trustedPem) {
             tls = true;
             trustPem = trustedPem;
+            return this;
+        }
+
+        /** TLS, and a login by this certificate in place of a key. Both are PEM files. */
+        public Builder certificate(Path chain, Path privateKey) {
+            tls = true;
+            key = "certificate";
+            certificate = new Certificate(chain, privateKey);
             return this;
         }
 
@@ -162,7 +208,8 @@ public record ClientOptions(
                     maxBackoffMs,
                     maxFrameBytes,
                     maxBodyBytes,
-                    listener);
+                    listener,
+                    certificate);
         }
 
         private static void require(boolean holds, String problem) {

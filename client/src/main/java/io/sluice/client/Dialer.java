@@ -14,6 +14,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -60,7 +61,20 @@ final class Dialer {
         if (options.trustPem() != null) {
             net.setTrustOptions(trusted(options.trustPem()));
         }
+        ClientOptions.Certificate own = options.certificate();
+        if (own != null) {
+            net.setKeyCertOptions(
+                    new PemKeyCertOptions().addCertValue(pem(own.chain())).addKeyValue(pem(own.key())));
+        }
         return net;
+    }
+
+    private static Buffer pem(Path file) {
+        try {
+            return Buffer.buffer(Files.readAllBytes(file));
+        } catch (IOException e) {
+            throw new IllegalArgumentException("certificate: " + file + " cannot be read: " + e, e);
+        }
     }
 
     private static PemTrustOptions trusted(Path file) {

@@ -20,12 +20,14 @@ export const hasCredential = () => sessionStorage.getItem(KEY) !== null;
 
 export const isOperator = () => me?.role === "operator";
 
+const changesAll = () => isOperator() && !["viewer", "metrics"].includes(me.operatorRole);
+
 /** Whether the signed-in key has a permission such as `manage:keys`, by its own name. The server decides in the end. */
-export const may = (permission) => isOperator() || me.permissions.includes(permission);
+export const may = (permission) => changesAll() || me.permissions.includes(permission);
 
 /** Whether it may do something, such as `manage`, with a queue. @param address GROUP/QUEUE */
 export const mayWith = (verb, address) =>
-  isOperator() || me.permissions.some((pattern) => matches(pattern, `${verb}:${address}`));
+  changesAll() || me.permissions.some((pattern) => matches(pattern, `${verb}:${address}`));
 
 function matches(pattern, text) {
   const [first, ...parts] = pattern.split("*");
@@ -90,7 +92,7 @@ export async function call(method, path, body) {
     response = await fetch(new URL(path, BASE), {
       method,
       headers: {
-        Authorization: sessionStorage.getItem(KEY),
+        ...(hasCredential() && path !== "sign-in" ? { Authorization: sessionStorage.getItem(KEY) } : {}),
         ...(body === undefined ? {} : { "Content-Type": "application/json" }),
       },
       body: body === undefined ? undefined : JSON.stringify(body),

@@ -6,21 +6,23 @@ import * as store from "./store.js";
 import * as ui from "./ui.js";
 import { time } from "./format.js";
 import { live, onChange, pause, start, stop } from "./live.js";
+import { access } from "./pages/access.js";
 import { cluster } from "./pages/cluster.js";
 import { connections } from "./pages/connections.js";
 import { history } from "./pages/history.js";
 import { now } from "./pages/now.js";
 import { onboarding } from "./pages/onboarding.js";
 import { plans } from "./pages/plans.js";
+import { finishSignOn, signOn } from "./pages/sign-on.js";
 import { tenant } from "./pages/tenant.js";
 import { tenants } from "./pages/tenants.js";
 
-const PAGES = { now, tenants, tenant, new: onboarding, connections, cluster, plans, history };
+const PAGES = { now, tenants, tenant, new: onboarding, connections, cluster, plans, history, access };
 const MENU = [
   ["now", "Now"], ["tenants", "Tenants"], ["connections", "Connections"], ["cluster", "Cluster"], ["plans", "Plans"],
-  ["history", "History"],
+  ["history", "History"], ["access", "Access"],
 ];
-const KEYS = { n: "now", t: "tenants", o: "connections", c: "cluster", p: "plans", h: "history" };
+const KEYS = { n: "now", t: "tenants", o: "connections", c: "cluster", p: "plans", h: "history", a: "access" };
 /** Parts of the address go into requests. With `..`, a link could send the credential to any path of this host. */
 const NAME = /^[\w-][\w.-]*$/;
 const THEME = "sluice.theme";
@@ -62,6 +64,7 @@ function frame(at) {
     <header>
       <a class="brand" href="#now">Sluice</a>
       ${api.isOperator() ? html`${menu(at.page)} ${find()}` : html`<span class="faint end">key ${api.me.key}</span>`}
+      ${api.me.name?.includes(" ") ? html`<span class="faint">${api.me.name}, ${api.me.operatorRole}</span>` : nothing}
       ${state()}
       <button class="quiet" title="Light or dark" aria-label="Switch between light and dark" @click=${switchTheme}>
         ◐</button>
@@ -77,7 +80,7 @@ const outdated = () => html`<p class="outdated" role="alert">
 
 function menu(current) {
   return html`<nav aria-label="Pages">
-    ${MENU.map(([page, name]) => html`
+    ${MENU.filter(([page]) => page !== "access" || api.me.operatorRole === "admin").map(([page, name]) => html`
       <a href="#${page}" aria-current=${isIn(current, page) ? "page" : nothing}>${name}</a>`)}
   </nav>`;
 }
@@ -131,6 +134,7 @@ function signIn() {
   });
   return html`<main class="sign-in">
     <h1>Sluice</h1>
+    ${signOn()}
     <form @submit=${enter}>
       <label>Tenant <input name="tenant" placeholder="empty for the operator" autofocus autocomplete="username"></label>
       <label>Key, or admin token <input name="secret" type="password" required autocomplete="current-password"></label>
@@ -208,4 +212,4 @@ addEventListener("hashchange", () => {
 });
 addEventListener("keydown", key);
 onChange(update);
-enterAtOnce();
+finishSignOn().then(enterAtOnce);

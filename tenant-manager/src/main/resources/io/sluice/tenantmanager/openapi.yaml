@@ -2761,6 +2761,14 @@ components:
                   type: string
                 ws:
                   type: string
+                amqp:
+                  type: string
+                amqps:
+                  type: string
+                mqtt:
+                  type: string
+                mqtts:
+                  type: string
     TenantChanged:
       allOf:
         - $ref: "#/components/schemas/TenantView"

@@ -8,6 +8,7 @@ import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.spi.ClusterView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,12 @@ public final class ClusterOverview implements ClusterView {
                         alive,
                         report.freeDiskBytes(),
                         report.diskShort());
+    }
+
+    @Override
+    public Map<String, String> adapterAddresses() {
+        Endpoints own = reports.own().endpoints();
+        return own == null ? Map.of() : own.adapters();
     }
 
     @Override

@@ -6,6 +6,7 @@ import { count, time } from "../format.js";
 import { tenantNow } from "../live.js";
 import { reload } from "../store.js";
 import * as ui from "../ui.js";
+import { logins } from "./logins.js";
 import { secret } from "./secret.js";
 
 /** The newest secret. Only the sign-in that made it is shown it. */
@@ -25,7 +26,8 @@ export function keys(data) {
   return html`${made?.tenant === name && made.by === me ? secret(data, made) : nothing}
     ${ui.trouble("keys")}
     ${ui.table(columns, data.keys, "It has no key, so no client can connect.")}
-    ${may("manage:keys") ? create(data) : nothing}`;
+    ${may("manage:keys") ? create(data) : nothing}
+    ${logins(name)}`;
 }
 
 function actions(tenant, key) {

@@ -10,6 +10,8 @@ export function secret({ tenant, endpoints, groups = [] }, { name, key, signing 
   const queues = groups.flatMap((group) => group.queues.map((one) => `${group.name}/${one.name}`));
   const queue = queues[0] ?? "GROUP/QUEUE";
   const environment = `SLUICE_TENANT=${tenant}\nSLUICE_KEY=${key}\nSLUICE_TCP=${endpoints?.tcp ?? ""}\n`
+    + ["amqp", "amqps", "mqtt", "mqtts"].filter((scheme) => endpoints?.[scheme])
+      .map((scheme) => `${scheme.toUpperCase()}_URL=${scheme}://${tenant}:${key}@${endpoints[scheme]}\n`).join("")
     + (signing ? `AWS_ACCESS_KEY_ID=${signing.accessKeyId}\nAWS_SECRET_ACCESS_KEY=${key}\n` : "");
   const command = `${environment.trim().split("\n").map((line) => `export ${line}`).join("\n")}
 ./sluice publish ${queue} 'hello'

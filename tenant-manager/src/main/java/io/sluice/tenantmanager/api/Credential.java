@@ -16,6 +16,9 @@ public sealed interface Credential {
 
     /** A tenant's name and the secret of one of its keys, or a JWT: Sluice's own protocols, SASL PLAIN, MQTT. */
     record Key(String tenant, String secret) implements Credential {
+        /** For client libraries that refuse an empty password. */
+        private static final String NO_SECRET = "certificate";
+
         /** A JWT begins with a JSON object in base64, and no key does. */
         public boolean isToken() {
             return secret.startsWith("e") && secret.indexOf('.') != secret.lastIndexOf('.');
@@ -23,7 +26,7 @@ public sealed interface Credential {
 
         @Override
         public Credential orCertificate(Supplier<List<X509Certificate>> shown) {
-            List<X509Certificate> chain = secret.isEmpty() ? shown.get() : List.of();
+            List<X509Certificate> chain = secret.isEmpty() || secret.equals(NO_SECRET) ? shown.get() : List.of();
             return chain.isEmpty() ? this : new Certificate(tenant, chain);
         }
 

@@ -175,8 +175,11 @@ final class TenantHandlers {
                 best = node;
             }
         }
-        return best == null
-                ? view
-                : view.put("endpoints", new JsonObject().put("tcp", best.tcp()).put("ws", best.ws()));
+        if (best == null) {
+            return view;
+        }
+        JsonObject endpoints = new JsonObject().put("tcp", best.tcp()).put("ws", best.ws());
+        cluster.adapterAddresses().forEach(endpoints::put);
+        return view.put("endpoints", endpoints);
     }
 }

@@ -14,6 +14,11 @@ public interface ClusterView {
         return "";
     }
 
+    /** {@code host:port} of this node's open ports for AMQP and MQTT, by their URL schemes. */
+    default Map<String, String> adapterAddresses() {
+        return Map.of();
+    }
+
     List<Shard> shards();
 
     /** Null where the node does not answer, or is still starting. */

@@ -1,0 +1,62 @@
+// Sign-in by OpenID Connect. The node redeems the code, since the page may call no other host.
+
+import { html, nothing } from "../lit-html.js";
+import { call, Problem, signIn } from "../api.js";
+import { start } from "../live.js";
+import { use } from "../store.js";
+import * as ui from "../ui.js";
+
+const KEY = "sluice.sign-on";
+const redirect = location.origin + location.pathname;
+
+/**
+ * Set while a person with several grants chooses one.
+ *
+ * @type {{token: string, role: string, tenants: string[]} | undefined}
+ */
+let person;
+
+/** The part of the sign-in page. */
+export function signOn() {
+  if (person) {
+    const { token, role, tenants } = person;
+    return html`<p class="buttons">${(role ? ["", ...tenants] : tenants).map((tenant) => html`
+      <button @click=${ui.act("sign-on", () => enter(tenant, token))}>
+        ${tenant ? `Open ${tenant}` : `Go on as ${role}`}</button>`)}</p>`;
+  }
+  const button = html`<p><button class="primary" @click=${ui.act("sign-on", begin)}>Use single sign-on</button></p>`;
+  return html`${use("sign-in").data?.offered ? button : nothing} ${ui.trouble("sign-on")}`;
+}
+
+async function begin() {
+  const { url, state, verifier } = await call("POST", "sign-in", { redirect });
+  sessionStorage.setItem(KEY, JSON.stringify({ state, verifier, page: location.hash }));
+  location.assign(url);
+}
+
+/** Goes on if the provider has sent the browser back. */
+export async function finishSignOn() {
+  const answer = new URLSearchParams(location.search);
+  if (answer.has("state")) await ui.act("sign-on", () => redeem(answer))(new Event("load"));
+}
+
+/** @param {URLSearchParams} answer */
+async function redeem(answer) {
+  const { state, verifier, page = "" } = JSON.parse(sessionStorage.getItem(KEY) ?? "{}");
+  sessionStorage.removeItem(KEY);
+  history.replaceState(null, "", redirect + page);
+  if (answer.get("state") !== state) throw new Problem(400, { detail: "This tab began no such sign-in. Try again." });
+  if (!answer.has("code")) {
+    throw new Problem(401, { detail: `The provider says: ${answer.get("error_description") ?? answer.get("error")}` });
+  }
+  const found = await call("POST", "sign-in", { redirect, code: answer.get("code"), verifier });
+  if (found.tenants.length > (found.role ? 0 : 1)) person = found;
+  else await enter(found.tenants[0] ?? "", found.token);
+}
+
+/** @param {string} tenant empty for the role @param {string} token */
+async function enter(tenant, token) {
+  person = undefined;
+  await signIn(tenant, token);
+  start();
+}
