@@ -263,7 +263,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         if (state == State.OPENING && unavailable && waitsForShard(failed)) {
             retry();
         } else if (state == State.OPENING) {
-            scope.refuse(requestId, failed.code(), failed.message());
+            scope.refuse(requestId, failed.code(), queue.explain(failed.message()));
             if (unavailable) {
                 // It may have become a consumer nevertheless.
                 leave(commands::unsubscribe);

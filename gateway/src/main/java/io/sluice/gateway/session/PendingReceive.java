@@ -39,7 +39,7 @@ final class PendingReceive implements PullReceive.Client {
         this.answered = answered;
     }
 
-    void start(Receive wanted) {
+    void start(Receive wanted, long presence) {
         if (cancelled) {
             return;
         }
@@ -50,7 +50,7 @@ final class PendingReceive implements PullReceive.Client {
         }
         Route route =
                 scope.shards.routes().of(scope.principal.tenantId(), queue.group(), queue.groupId(), queue.shard());
-        PullReceive opened = scope.loop.pulls().open(route, wish(wanted), this);
+        PullReceive opened = scope.loop.pulls().open(route, wish(wanted, presence), this);
         asked = opened;
         if (opened == null) {
             refused(
@@ -63,10 +63,10 @@ final class PendingReceive implements PullReceive.Client {
         }
     }
 
-    private PullReceive.Wish wish(Receive wanted) {
+    private PullReceive.Wish wish(Receive wanted, long presence) {
         return new PullReceive.Wish(
                 queue.queueId(),
-                wanted.spec(),
+                wanted.spec().withPresence(presence),
                 Math.min(wanted.maxMessages(), Receive.MAX_MESSAGES),
                 wanted.maxBytes() == 0 ? MOST_BYTES : Math.min(wanted.maxBytes(), MOST_BYTES),
                 Math.min(wanted.waitMs(), Receive.MAX_WAIT_MS),
@@ -108,7 +108,7 @@ final class PendingReceive implements PullReceive.Client {
     @Override
     public void refused(ErrorCode code, String message) {
         answered.run();
-        scope.refuse(requestId, code, message);
+        scope.refuse(requestId, code, queue.explain(message));
     }
 
     private void answer(List<Item> items) {

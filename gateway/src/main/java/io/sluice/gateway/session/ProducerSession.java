@@ -54,6 +54,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
     private final GroupView group;
     private final Route route;
     private final PublishTarget target;
+    private final LocalTargets localTargets = new LocalTargets();
     private final TransactionTarget transactions;
     private final String name;
     private final RetransmissionTimer timer;
@@ -215,6 +216,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
             scope.flow.operations.settled(
                     checked.acks().size() + publish.settlements().size());
             TransactionParts parts = publish.isTransaction() ? transactions.parts(publish, checked.groupIds()) : null;
+            localTargets.sent(publish, checked.sections());
             log.publish(publish, checked.sections(), checked.acks(), parts, cost);
         } else {
             scope.flow.operations.charge(1);
@@ -227,7 +229,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
             resolved(log.confirmed(confirmed.firstSequence(), confirmed.lastSequence()));
             transactions.confirmed(confirmed.firstSequence(), confirmed.lastSequence());
         } else if (event instanceof ShardEvent.Rejected rejected) {
-            resolved(log.rejected(rejected));
+            resolved(log.rejected(localTargets.explain(rejected, group.name())));
             transactions.rejected(rejected);
         } else if (event instanceof ShardEvent.Returned returned) {
             scope.link.send(new Unrouted(handle, returned.sequence(), returned.firstIndex(), returned.count()));

@@ -6,6 +6,8 @@ import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.shards.Routes;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.Names;
@@ -38,6 +40,9 @@ import org.jspecify.annotations.Nullable;
  * <em>Confined to:</em> one event loop.
  */
 final class PublishTarget {
+    /** The names of local queues are the client's choice. */
+    private static final int MAX_CACHED = 1024;
+
     private final Directory directory;
     private final Principal principal;
     private final MessageValidator validator;
@@ -192,7 +197,7 @@ final class PublishTarget {
             if (from == null || queue == null) {
                 return Refusal.of(ErrorCode.CONFLICT, "the queue of a message to ack was deleted");
             }
-            if (!principal.permissions().mayConsume(from.group, queue)) {
+            if (!LocalTargets.maySettle(principal.permissions(), from.group, queue)) {
                 String denied = "key " + principal.keyName() + " may not consume " + from.group + "/" + queue
                         + ", so it cannot ack receipt " + (1 + acks.size());
                 return Refusal.of(ErrorCode.FORBIDDEN, denied);
@@ -209,7 +214,7 @@ final class PublishTarget {
     @SuppressWarnings("ReferenceEquality")
     private Queue queue(String name) {
         TenantView view = directory.tenant(principal.tenantId());
-        if (view != known) {
+        if (view != known || queues.size() >= MAX_CACHED) {
             queues.clear();
             known = view;
         }
@@ -244,6 +249,12 @@ final class PublishTarget {
                             + group + ": keep both on disk, or both in memory");
         }
         QueueView queue = now.queues().get(name);
+        // Another shard drops what it has no queue for after the confirm, so a mistyped name must not get there.
+        if (queue == null
+                && LocalTargets.areKnown(directory)
+                && (own || name.startsWith(MappedNames.GENERATED_PREFIX))) {
+            return new Queue(now.groupId(), LocalQueueIds.of(now.groupId(), name), false, null);
+        }
         return queue == null
                 ? refused(ErrorCode.NOT_FOUND, "queue group " + group + " has no queue " + name)
                 : new Queue(

@@ -35,7 +35,8 @@ final class PullSession {
         this.receipts = new Receipts(scope.loop.keys(), scope.principal.tenantId());
     }
 
-    void receive(Receive wanted, QueueRef queue) {
+    /** @param presence by which the connection may own the queue, or 0 */
+    void receive(Receive wanted, QueueRef queue, long presence) {
         int id = wanted.requestId();
         String problem = wanted.spec().pullProblem();
         if (wanted.maxMessages() < 1 || waiting.containsKey(id)) {
@@ -45,7 +46,7 @@ final class PullSession {
         } else if (mayReceive(id)) {
             PendingReceive pending = new PendingReceive(scope, receipts, queue, id, () -> waiting.remove(id));
             waiting.put(id, pending);
-            atOperationRate(1, () -> pending.start(wanted));
+            atOperationRate(1, () -> pending.start(wanted, presence));
         }
     }
 
@@ -127,7 +128,7 @@ final class PullSession {
                 close();
                 return;
             }
-            if (!scope.principal.permissions().mayConsume(route.group, queue)) {
+            if (!LocalTargets.maySettle(scope.principal.permissions(), route.group, queue)) {
                 states[i] = State.INVALID;
                 close();
                 return;

@@ -1,35 +1,33 @@
 package io.sluice.gateway.session;
 
 import io.sluice.gateway.shards.Route;
-import io.sluice.gateway.shards.RoutingRequest;
+import io.sluice.gateway.shards.ShardCall;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.ChangeRouting;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.RoutingChanged;
 import io.sluice.protocol.routing.RoutingChange;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.ChangeRoutingCommand;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.RoutingAccess;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One client's changes of exchanges and bindings. <em>Confined to:</em> the connection's event loop. */
 final class RoutingSession {
-    /** One for each channel that AMQP allows. */
-    private static final int MOST_OPEN = 2048;
-
-    private static final int OVERHEAD_BYTES = 512;
-
     private final SessionScope scope;
-    private int openCount;
-    private boolean ended;
+    private final OpenRequests requests;
 
     RoutingSession(SessionScope scope) {
         this.scope = scope;
+        this.requests = new OpenRequests(scope);
     }
 
     /** @param group null if the tenant has none of that name */
     void change(ChangeRouting request, @Nullable GroupView group) {
         int id = request.requestId();
-        if (!scope.supports(id, request) || !scope.takeOperations(id, 1)) {
+        if (!scope.supports(id, request)) {
             return;
         }
         String problem = request.change().problem();
@@ -41,9 +39,6 @@ final class RoutingSession {
             scope.refuse(id, ErrorCode.FORBIDDEN, denied);
         } else if (group == null) {
             scope.refuse(id, ErrorCode.NOT_FOUND, "there is no queue group " + request.group());
-        } else if (openCount >= MOST_OPEN) {
-            scope.refuse(
-                    id, ErrorCode.THROTTLED, MOST_OPEN + " changes of this connection are under way: wait for answers");
         } else {
             send(id, group, request.change());
         }
@@ -52,23 +47,19 @@ final class RoutingSession {
     private void send(int id, GroupView group, RoutingChange change) {
         Route route =
                 scope.shards.routes().of(scope.principal.tenantId(), group.name(), group.groupId(), group.shard());
-        long bytes = OVERHEAD_BYTES + (long) change.toBytes().length;
-        openCount++;
-        scope.peer.memory().received().add(bytes);
-        new RoutingRequest(scope.shards, route, change, refusal -> {
-                    openCount--;
-                    if (!ended) {
-                        scope.peer.memory().received().add(-bytes);
-                        scope.link.send(
-                                refusal == null
-                                        ? new RoutingChanged(id)
-                                        : new Failure(id, refusal.code(), refusal.message()));
-                    }
-                })
-                .start();
+        long bytes = change.toBytes().length;
+        Consumer<ShardEvent> answer = event -> requests.answer(
+                bytes,
+                event instanceof ShardEvent.Failed failed
+                        ? new Failure(id, failed.code(), failed.message())
+                        : new RoutingChanged(id));
+        if (requests.open(id, bytes)) {
+            requests.paced(() -> ShardCall.start(
+                    scope.shards, route, new ChangeRoutingCommand(change), ShardCall.FOR_A_WHILE, answer));
+        }
     }
 
     void end() {
-        ended = true;
+        requests.end();
     }
 }

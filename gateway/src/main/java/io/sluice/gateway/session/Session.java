@@ -4,13 +4,18 @@ import io.sluice.gateway.flow.Pace;
 import io.sluice.gateway.flow.Prefetch;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.Names;
 import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.Ack;
 import io.sluice.protocol.frame.Browse;
 import io.sluice.protocol.frame.CancelReceive;
+import io.sluice.protocol.frame.ChangePresence;
 import io.sluice.protocol.frame.ChangeRouting;
+import io.sluice.protocol.frame.Claim;
 import io.sluice.protocol.frame.CloseProducer;
+import io.sluice.protocol.frame.Declare;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.Nack;
 import io.sluice.protocol.frame.OpenProducer;
@@ -54,6 +59,8 @@ final class Session {
     private final Handles<ProducerSession> producers = new Handles<>(this::nextHandle);
     private final Handles<ConsumerSession> consumers = new Handles<>(this::nextHandle);
     private final PullSession pulls;
+    private final PresenceSession presences;
+    private final DeclareSession declarations;
     private final BrowseSession browsing;
     private final ReplySession replies;
     private final RoutingSession routing;
@@ -65,6 +72,8 @@ final class Session {
         this.scope = scope;
         this.earlierOrigin = earlierOrigin;
         this.pulls = new PullSession(scope);
+        this.presences = new PresenceSession(scope);
+        this.declarations = new DeclareSession(scope, presences);
         this.browsing = new BrowseSession(scope);
         this.replies = new ReplySession(scope);
         this.routing = new RoutingSession(scope);
@@ -91,6 +100,9 @@ final class Session {
             case SETTLE_RECEIPTS -> pulls.settle((SettleReceipts) frame);
             case CANCEL_RECEIVE -> pulls.cancel(((CancelReceive) frame).requestId());
             case CHANGE_ROUTING -> routing.change((ChangeRouting) frame, group(((ChangeRouting) frame).group()));
+            case CLAIM -> presences.claim((Claim) frame, group(((Claim) frame).group()));
+            case CHANGE_PRESENCE -> presences.change((ChangePresence) frame);
+            case DECLARE -> declarations.declare((Declare) frame);
             case OPEN_REPLIES -> replies.open((OpenReplies) frame);
             case REPLY -> replies.send((SendReply) frame);
             default -> scope.violated(frame.type() + " is not for this side or not for this moment");
@@ -156,10 +168,11 @@ final class Session {
             return;
         }
         Prefetch prefetch = prefetch(subscribe.prefetchCount(), subscribe.prefetchBytes());
-        if (reserve(subscribe.requestId(), prefetch)) {
+        SubscriptionSpec spec = presences.resolve(subscribe.requestId(), queue, subscribe.subscription());
+        if (spec != null && reserve(subscribe.requestId(), prefetch)) {
             ConsumerSession consumer = new ConsumerSession(scope, consumers, subscribe.requestId(), queue, prefetch);
             consumers.opening(consumer);
-            consumer.subscribe(subscribe.subscription());
+            consumer.subscribe(spec);
         }
     }
 
@@ -190,7 +203,7 @@ final class Session {
         }
     }
 
-    /** The queue, if it is there and this client may consume it; else the request is refused and the answer null. */
+    /** The queue, if it may be there and this client may consume it; else the request is refused and the answer null. */
     private @Nullable QueueRef consumable(int requestId, String address) {
         QueueAddress parsed = QueueAddress.parse(address);
         if (parsed == null) {
@@ -204,12 +217,17 @@ final class Session {
         }
         GroupView group = group(parsed.group());
         QueueView queue = group == null ? null : group.queues().get(parsed.queue());
-        if (group == null || queue == null) {
+        if (group == null || queue == null && !LocalTargets.areKnown(scope.loop.directory())) {
             scope.refuse(requestId, ErrorCode.NOT_FOUND, "there is no queue " + address);
             return null;
         }
         durabilities.tell(group);
-        return new QueueRef(parsed.group(), parsed.queue(), group.shard(), group.groupId(), queue.queueId());
+        return new QueueRef(
+                parsed.group(),
+                parsed.queue(),
+                group.shard(),
+                group.groupId(),
+                queue == null ? LocalQueueIds.of(group.groupId(), parsed.queue()) : queue.queueId());
     }
 
     private boolean reserve(int requestId, Prefetch prefetch) {
@@ -284,7 +302,8 @@ final class Session {
     private void receive(Receive receive) {
         QueueRef queue = consumable(receive.requestId(), receive.queue());
         if (queue != null && scope.supports(receive.requestId(), receive)) {
-            pulls.receive(receive, queue);
+            long presence = LocalQueueIds.isLocal(queue.queueId()) ? presences.senderIn(queue.group()) : 0;
+            pulls.receive(receive, queue, presence);
         }
     }
 
@@ -308,6 +327,7 @@ final class Session {
     /** Closes what the twin no longer knows. Idle clients would else learn of it only by a failure. */
     void memoryLost(int twin) {
         String reason = "the queue group is in memory, and lost its messages with its leader; open it again";
+        presences.memoryLost(twin, reason);
         for (ProducerSession producer : producers.open()) {
             if (producer.route().shard() == twin) {
                 producer.close(ErrorCode.UNAVAILABLE, reason);
@@ -386,6 +406,8 @@ final class Session {
         consumers.open().forEach(consumer -> consumer.end(graceMs, crashed));
         consumers.opening().forEach(consumer -> consumer.end(0, false));
         pulls.end();
+        declarations.end();
+        presences.end();
         replies.end();
         routing.end();
     }

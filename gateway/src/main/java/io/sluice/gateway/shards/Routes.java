@@ -1,5 +1,6 @@
 package io.sluice.gateway.shards;
 
+import io.sluice.protocol.LocalQueueIds;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.TenantChange;
@@ -46,11 +47,13 @@ public final class Routes {
         return null;
     }
 
-    /** Null where the group or the queue is known to be gone. */
+    /** Null where the group or the queue is known to be gone; empty for a local queue. */
     public @Nullable String queueName(Route route, long queueId) {
         TenantView view = directory.tenant(route.tenantId);
         GroupView group = view == null ? null : view.groups().get(route.group);
-        return group == null || group.groupId() != route.groupId ? null : route.queueName(queueId, group);
+        return group == null || group.groupId() != route.groupId
+                ? null
+                : LocalQueueIds.isLocal(queueId) ? "" : route.queueName(queueId, group);
     }
 
     /** Follows groups that moved: what was asked of the old shard and has no answer is asked of the new one. */

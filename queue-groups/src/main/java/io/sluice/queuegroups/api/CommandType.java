@@ -22,6 +22,7 @@ public enum CommandType {
     CHANGE_SUBSCRIPTION(7),
     PICK_MESSAGES(8),
     SEEK(12, 3),
+    END_PRESENCE(13, 3),
     /** From an archive of tenants. */
     RESTORE_MESSAGES(9, 2),
     RESTORE_PRODUCER(10, 2),
@@ -40,6 +41,9 @@ public enum CommandType {
     SKIP_SEQUENCES(26),
     RECEIVE(27, 1, 2, 3),
     SETTLE_RECEIPTS(28),
+    CLAIM(29, 3),
+    CHANGE_PRESENCE(30, 3),
+    DECLARE(31, 3),
     CHANGE_ROUTING(60, 3),
     /** From the shard's leader. */
     TICK(32),
@@ -108,7 +112,7 @@ public enum CommandType {
         int known = switch (this) {
             case PUBLISH -> layout >= 3 ? ShardCommand.MANDATORY | 0b1111 : 0b11;
             case SUBSCRIBE, UNSUBSCRIBE, SET_PREFETCH, REDRIVE, RELOCATE -> layout >= 3 ? 0b1 : 0;
-            case CHANGE_ROUTING, FORWARD -> ShardCommand.OVER_LIMIT;
+            case CHANGE_ROUTING, CLAIM, CHANGE_PRESENCE, DECLARE, FORWARD -> ShardCommand.OVER_LIMIT;
             case RECEIVE -> layout >= 3 ? 0b11 : layout >= 2 ? 0b1 : 0;
             case CLOSE_PRODUCER, PICK_MESSAGES, SETTLE -> 0b1;
             default -> 0;

@@ -2,10 +2,12 @@ package io.sluice.queuegroups.api;
 
 import io.sluice.protocol.DeadLetter;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.QueueBounds;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -212,4 +214,13 @@ public sealed interface ShardEvent extends Effect {
 
     /** Mandatory messages of the transaction with this sequence reached no queue. Its confirm follows. */
     record Returned(long sender, long sequence, int firstIndex, int count) implements ShardEvent {}
+
+    /**
+     * The connection has a presence. {@link Settled} answers a change of it, and {@link ConsumerClosed} tells of its loss.
+     */
+    record Claimed(long sender, long presenceId, boolean resumed, Map<String, String> state) implements ShardEvent {}
+
+    /** A DECLARE is applied; see {@link io.sluice.protocol.frame.Declared}. */
+    record Declared(long sender, boolean created, boolean local, long messages, int consumers, LocalQueueSpec spec)
+            implements ShardEvent {}
 }

@@ -2,6 +2,7 @@ package io.sluice.queuegroups.bus;
 
 import io.sluice.protocol.DeadLetter;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.QueueBounds;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -26,6 +27,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,6 +120,27 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
             byte[] gone = e.gone().toByteArray();
             start(out, 14, e).appendInt(e.acked()).appendInt(gone.length).appendBytes(gone);
         } else {
+            writePresence(out, event);
+        }
+    }
+
+    private static void writePresence(Buffer out, ShardEvent event) {
+        if (event instanceof ShardEvent.Claimed e) {
+            start(out, 15, e)
+                    .appendLong(e.presenceId())
+                    .appendByte((byte) (e.resumed() ? 1 : 0))
+                    .appendInt(e.state().size());
+            e.state().forEach((name, value) -> {
+                text(out, name);
+                text(out, value);
+            });
+        } else if (event instanceof ShardEvent.Declared e) {
+            byte[] options = e.spec().options().toBytes();
+            start(out, 16, e).appendByte((byte) (e.created() ? 1 : 0)).appendByte((byte) (e.local() ? 1 : 0));
+            out.appendLong(e.messages()).appendInt(e.consumers());
+            out.appendByte((byte) e.spec().flags()).appendLong(e.spec().idleMs());
+            text(out.appendInt(options.length).appendBytes(options), e.spec().note());
+        } else {
             writeRouting(out, event);
         }
     }
@@ -163,11 +187,25 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
             case 12 -> new ProducerOwned(sender, in.text());
             case 13 -> received(sender, in);
             case 14 -> settled(sender, in);
+            case 15 -> new ShardEvent.Claimed(sender, in.u64(), in.u8() != 0, state(in));
+            case 16 -> new ShardEvent.Declared(sender, in.u8() != 0, in.u8() != 0, in.u64(), in.i32(), spec(in));
             case 30 -> new ShardEvent.RoutingApplied(sender);
             case 31 -> new ShardEvent.Returned(sender, in.u64(), in.i32(), in.i32());
             case 25 -> new ShardEvent.PrefetchApplied(sender, in.i32(), in.i32(), in.u64());
             default -> null;
         };
+    }
+
+    private static Map<String, String> state(Reader in) {
+        Map<String, String> state = new TreeMap<>();
+        for (int left = in.i32(); left > 0; left--) {
+            state.put(in.text(), in.text());
+        }
+        return state;
+    }
+
+    private static LocalQueueSpec spec(Reader in) {
+        return LocalQueueSpec.of(in.u8(), in.u64(), in.bytes(in.i32()), in.text());
     }
 
     private static ShardEvent received(long sender, Reader in) {

@@ -4,14 +4,18 @@ import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.AdoptGroupCommand;
 import io.sluice.queuegroups.api.command.AttachConsumerCommand;
+import io.sluice.queuegroups.api.command.ChangePresenceCommand;
 import io.sluice.queuegroups.api.command.ChangeRoutingCommand;
 import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand;
+import io.sluice.queuegroups.api.command.ClaimCommand;
 import io.sluice.queuegroups.api.command.CloseProducerCommand;
+import io.sluice.queuegroups.api.command.DeclareCommand;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.DeleteGroupCommand;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.DetachConsumerCommand;
+import io.sluice.queuegroups.api.command.EndPresenceCommand;
 import io.sluice.queuegroups.api.command.ForgetImportCommand;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.ForwardedCommand;
@@ -131,6 +135,10 @@ public final class CommandCheck {
             case RECEIVE -> ReceiveCommand.read(in);
             case SETTLE_RECEIPTS -> SettleReceiptsCommand.read(in);
             case CHANGE_ROUTING -> ChangeRoutingCommand.read(in);
+            case CLAIM -> checkClaim(ClaimCommand.read(in));
+            case CHANGE_PRESENCE -> ChangePresenceCommand.read(in);
+            case END_PRESENCE -> EndPresenceCommand.read(in);
+            case DECLARE -> DeclareCommand.read(in);
             case TICK -> checkEmpty(in);
             case SORT_LANES -> SortLanesCommand.read(in);
             case RELOCATE -> checkRelocate(RelocateCommand.read(in));
@@ -170,6 +178,10 @@ public final class CommandCheck {
 
     private static Payload checkForward(ForwardCommand forward) {
         return checkMessages(forward, forward.messages(), forward.count());
+    }
+
+    private static Payload checkClaim(ClaimCommand claim) {
+        return checkMessages(claim, claim.will(), claim.willCount());
     }
 
     private static Payload checkSkip(SkipSequencesCommand skip) {

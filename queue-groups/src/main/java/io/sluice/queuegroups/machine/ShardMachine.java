@@ -4,6 +4,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ConsumerAsk;
+import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveStatus;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.Peek;
@@ -16,6 +17,7 @@ import io.sluice.queuegroups.api.command.GatewayLostCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.machine.context.Changes;
+import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.Effects;
 import io.sluice.queuegroups.machine.context.MachineLimits;
 import io.sluice.queuegroups.machine.context.SelectorWork;
@@ -369,7 +371,7 @@ public final class ShardMachine {
         }
         if (group == null) {
             effects.emit(ask.groupId(), origin, Consumers.unknown(ask.sender(), ask.epoch()));
-        } else if (group.quarantinedIndex() == 0) {
+        } else if (group.quarantinedIndex() == 0 && group.presences().idOf(new ClientKey(origin, ask.sender())) == 0) {
             group.consumers().answer(origin, ask, (to, effect) -> effects.emit(ask.groupId(), to.origin(), effect));
         }
     }
@@ -406,13 +408,16 @@ public final class ShardMachine {
                 : group.queues().outboxes().head(id.toQueueId(), maxCount);
     }
 
-    /** About the memory that the outboxes and exchanges of a group take. */
+    /** About the memory that the outboxes, exchanges, presences and local queues of a group take. */
     public long outboxHeapBytes(long groupId) {
         GroupMachine group = groups.find(groupId);
-        return group == null
-                ? 0
-                : group.queues().outboxes().heapBytes()
-                        + group.queues().exchanges().heapBytes();
+        return group == null ? 0 : group.heapBytes();
+    }
+
+    /** Presences or local queues of a group, for people. */
+    public LocalsPage locals(LocalsPage.Query query) {
+        GroupMachine group = groups.find(query.groupId());
+        return group == null ? LocalsPage.EMPTY : group.locals(query);
     }
 
     /** How far a move is here. */

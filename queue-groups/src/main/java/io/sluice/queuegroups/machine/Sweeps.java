@@ -91,12 +91,15 @@ final class Sweeps {
 
         @Override
         public int group(GroupMachine group) {
-            if (group.isStill() || group.producerCount() == 0) {
+            int clients = group.producerCount() + group.presences().size();
+            if (group.isStill() || clients == 0) {
                 return 0;
             }
-            int producers = group.producerCount();
-            commands.change(group, () -> group.loseProducers(this::isLost));
-            return producers;
+            commands.change(group, () -> {
+                group.loseProducers(this::isLost);
+                group.presences().lose(this::isLost);
+            });
+            return clients;
         }
 
         @Override

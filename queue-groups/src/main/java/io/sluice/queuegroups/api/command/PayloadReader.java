@@ -48,6 +48,15 @@ public final class PayloadReader {
         return buffer.get(advance(1)) & 0xFF;
     }
 
+    /** By its ordinal, as a {@code u8}. */
+    <T> T constant(T[] all) {
+        int number = u8();
+        if (number >= all.length) {
+            throw malformed("an unknown choice " + number);
+        }
+        return all[number];
+    }
+
     public int u16() {
         return buffer.getShort(advance(2)) & 0xFFFF;
     }

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.entry;
 
 import io.sluice.protocol.MessageFormat;
+import io.sluice.queuegroups.api.command.ClaimCommand;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.ImportMessagesCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
@@ -22,6 +23,7 @@ public record MessageArea(int position, int count) {
         try {
             return switch (reader.type()) {
                 case PUBLISH -> of(reader, PublishCommand.read(reader.payload()));
+                case CLAIM -> of(reader, ClaimCommand.read(reader.payload()));
                 case FORWARD -> of(reader, ForwardCommand.read(reader.payload()));
                 case RELOCATE -> of(reader, RelocateCommand.read(reader.payload()));
                 case IMPORT_MESSAGES -> of(reader, ImportMessagesCommand.read(reader.payload()));
@@ -51,6 +53,10 @@ public record MessageArea(int position, int count) {
 
     private static MessageArea of(CommandReader reader, ForwardCommand forward) {
         return scan(reader, forward.messages(), forward.count());
+    }
+
+    private static MessageArea of(CommandReader reader, ClaimCommand claim) {
+        return scan(reader, claim.will(), claim.willCount());
     }
 
     private static MessageArea scan(CommandReader reader, ByteBuffer messages, long count) {

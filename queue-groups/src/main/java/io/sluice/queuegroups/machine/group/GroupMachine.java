@@ -2,6 +2,8 @@ package io.sluice.queuegroups.machine.group;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
+import io.sluice.queuegroups.api.LocalsPage;
+import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.command.CloseProducerCommand;
 import io.sluice.queuegroups.api.command.DeleteGroupCommand;
 import io.sluice.queuegroups.api.command.ForwardedCommand;
@@ -42,6 +44,9 @@ public final class GroupMachine {
     private final PublishCommands publisher;
     private final PendingReleases releases;
     private final QueueCommands queueCommands;
+    private final LocalQueues locals;
+    private final Presences presences;
+    private final DeclareCommands declarations;
     private final Changes.Place place;
     private GroupForm form;
     private long controlIndex;
@@ -62,11 +67,14 @@ public final class GroupMachine {
         this.queues = new Queues(context);
         this.producers = new Producers(context, this::isStill);
         this.consumers = new Consumers(context, queues);
-        this.subscribers = new SubscriberCommands(context, queues, consumers);
-        this.pulls = new PullCommands(context, queues);
         this.publisher = new PublishCommands(context, queues, producers);
         this.releases = new PendingReleases(context.ledger());
         this.queueCommands = new QueueCommands(context, queues, consumers, releases);
+        this.locals = new LocalQueues(context, queues, queueCommands::close);
+        this.presences = new Presences(context, queues, consumers, locals);
+        this.declarations = new DeclareCommands(context, queues, locals, presences, releases);
+        this.subscribers = new SubscriberCommands(context, queues, consumers, presences);
+        this.pulls = new PullCommands(context, queues, presences, locals);
         this.place = new Changes.Place(context, 0);
     }
 
@@ -98,7 +106,8 @@ public final class GroupMachine {
 
     /** Whether ticks have messages to release, or the queues of a deleted group to close. */
     private boolean isReleasing() {
-        return !releases.isEmpty() || deleted && !queues.exchanges().isEmpty() || deleted && !queues.isEmpty();
+        return !releases.isEmpty()
+                || deleted && !(queues.isEmpty() && queues.exchanges().isEmpty() && presences.size() == 0);
     }
 
     long dueMs() {
@@ -140,6 +149,22 @@ public final class GroupMachine {
 
     public Consumers consumers() {
         return consumers;
+    }
+
+    public Presences presences() {
+        return presences;
+    }
+
+    public LocalsPage locals(LocalsPage.Query query) {
+        return query.ofPresences() ? presences.page(query) : locals.page(query);
+    }
+
+    /** About the memory that it takes beside the messages of its queues. */
+    public long heapBytes() {
+        return queues.outboxes().heapBytes()
+                + queues.exchanges().heapBytes()
+                + presences.heapBytes()
+                + locals.heapBytes();
     }
 
     public int producerCount() {
@@ -188,7 +213,11 @@ public final class GroupMachine {
                 producers.close(
                         ClientKey.of(command),
                         CloseProducerCommand.read(command.payload()).forget());
-            case DEFINE_QUEUE -> queueCommands.define(command);
+            case CLAIM -> presenceCommands().claim(command, area, firstOrdinal);
+            case CHANGE_PRESENCE -> presenceCommands().change(command);
+            case END_PRESENCE -> presenceCommands().end(command);
+            case DECLARE -> declarations.declare(command);
+            case DEFINE_QUEUE -> locals.defined(queueCommands.define(command));
             case DELETE_QUEUE -> queueCommands.delete(command);
             case PURGE_QUEUE -> queueCommands.purge(command);
             case REDRIVE -> queueCommands.redrive(command);
@@ -205,10 +234,14 @@ public final class GroupMachine {
             case FORWARD -> queueCommands.forward(command, area, firstOrdinal);
             case FORWARDED -> queues.outboxes().forwarded(ForwardedCommand.read(command.payload()), releases);
             case SORT_LANES -> queueCommands.sortLanes(command);
-            case RELOCATE -> queueCommands.relocate(command, firstOrdinal);
+            case RELOCATE -> queueCommands.relocate(command, firstOrdinal, presences);
             default -> throw new MalformedCommandException(command.type() + " is not for a group");
         }
         settleDue();
+    }
+
+    private PresenceCommands presenceCommands() {
+        return new PresenceCommands(context, presences, locals);
     }
 
     private RestoreCommands restore() {
@@ -222,10 +255,22 @@ public final class GroupMachine {
 
     /** After every change. */
     public void settleDue() {
-        long nextMs = Math.min(queues.dispatch(), Math.min(producers.nextDueMs(), consumers.nextDueMs()));
+        long nextMs = Math.min(dispatch(), clientsDueMs());
         // Overdue work must not put it before the groups that have waited since its last tick.
         dueMs = Math.min(dueMs, Math.max(context.nowMs(), nextMs));
         dueMs = isReleasing() ? Math.min(dueMs, context.nowMs()) : dueMs;
+    }
+
+    private long dispatch() {
+        long nextMs = queues.dispatch();
+        locals.followConsumers();
+        return nextMs;
+    }
+
+    private long clientsDueMs() {
+        return Math.min(
+                Math.min(producers.nextDueMs(), consumers.nextDueMs()),
+                Math.min(presences.nextDueMs(), locals.nextDueMs()));
     }
 
     private void delete(CommandReader command) {
@@ -255,6 +300,7 @@ public final class GroupMachine {
         left = true;
         deleted = true;
         queues.removeAll().forEach(queue -> queue.leave(releases));
+        presences.leave();
         queues.outboxes().leave(releases);
         consumers.forgetAll();
         producers.forgetAll();
@@ -264,6 +310,7 @@ public final class GroupMachine {
     /** Every run that is alive. */
     public void rewriteAll(RunDeque.Rewriter rewriter) {
         queues.outboxes().rewriteAll(rewriter);
+        presences.rewriteWills(run -> true, rewriter);
         for (Queue queue : queues.all()) {
             queue.rewrite(chunk -> true, run -> true, rewriter);
             queues.noteDue(queue);
@@ -275,11 +322,14 @@ public final class GroupMachine {
         releases.step(budget);
         if (deleted) {
             queueCommands.closeSome(budget);
+            presences.closeSome(budget);
         } else {
             consumers.tick(budget);
             producers.tick(budget);
+            presences.tick(budget);
+            locals.tick(budget);
             queues.tick(budget);
-            queues.dispatch();
+            dispatch();
         }
         dueMs = nextDueMs();
         if (budget.exhausted() || isReleasing()) {
@@ -289,8 +339,7 @@ public final class GroupMachine {
 
     /** Never in the past, where a restored replica may have noted other times. */
     private long nextDueMs() {
-        long clientsMs = Math.min(producers.nextDueMs(), consumers.nextDueMs());
-        return Math.max(context.nowMs(), Math.min(queues.nextDueMs(), clientsMs));
+        return Math.max(context.nowMs(), Math.min(queues.nextDueMs(), clientsDueMs()));
     }
 
     public long quarantinedIndex() {
@@ -325,6 +374,7 @@ public final class GroupMachine {
 
     /** Visits every run that pins an entry, with its queue's id, except those of unwanted chunks. */
     public void forEachRun(Predicate<Chunk> wanted, RunVisitor visitor) {
+        presences.forEachWill(run -> visitor.visit(OutboxId.WILLS, run));
         queues.outboxes().forEachRun(wanted, (run, queueId) -> visitor.visit(queueId, run));
         for (Queue queue : queues.all()) {
             long queueId = queue.definition().queueId();
@@ -346,6 +396,7 @@ public final class GroupMachine {
         queues.verify();
         producers.verify();
         consumers.verify();
+        presences.verify();
         long due = nextDueMs();
         Check.that(dueMs <= due, "a group is due at " + due + " but says " + dueMs);
         Check.that(!isReleasing() || dueMs <= context.nowMs(), "messages wait for their release without end");
@@ -373,6 +424,11 @@ public final class GroupMachine {
         queues.write(out);
         producers.write(out);
         consumers.write(out);
+        if (out.version() >= 3) {
+            presences.write(out);
+            locals.write(out);
+            declarations.write(out);
+        }
     }
 
     public static GroupMachine read(StateReader in, GroupContext context) {
@@ -385,6 +441,11 @@ public final class GroupMachine {
         group.queues.read(in);
         group.producers.read(in);
         group.consumers.read(in);
+        if (in.version() >= 3) {
+            group.presences.read(in);
+            group.locals.read(in);
+            group.declarations.read(in);
+        }
         group.releases.read(in);
         return group;
     }

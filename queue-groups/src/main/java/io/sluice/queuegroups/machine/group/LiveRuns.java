@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.group;
 
+import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.store.Chunk;
 import io.sluice.queuegroups.machine.store.LiveRun;
@@ -39,6 +40,7 @@ public final class LiveRuns implements QueueSearch<List<LiveRun>>, QueueWalk.Vis
     @Override
     public int group(GroupMachine group) {
         seenRuns = 0;
+        group.presences().forEachWill(run -> see(group, OutboxId.WILLS, run));
         group.queues().outboxes().forEachRun(this::concerns, (run, queueId) -> see(group, queueId, run));
         return seenRuns / RUNS_A_UNIT;
     }

@@ -6,7 +6,7 @@ import io.sluice.queuegroups.machine.subscription.Subscription;
 import it.unimi.dsi.fastutil.longs.LongAVLTreeSet;
 import it.unimi.dsi.fastutil.longs.LongSortedSet;
 
-/** Finds the origins that own a producer or a consumer, or sent a pull receive: sorted, each once. */
+/** Finds the origins that own a producer, a consumer or a presence, or sent a pull receive: sorted, each once. */
 public final class OriginSearch implements QueueSearch<long[]>, QueueWalk.Visitor {
     private final Groups groups;
     private final QueueWalk walk = new QueueWalk();
@@ -24,7 +24,8 @@ public final class OriginSearch implements QueueSearch<long[]>, QueueWalk.Visito
     @Override
     public int group(GroupMachine group) {
         group.producers().forEachOwner(origins::add);
-        return group.producers().size();
+        group.presences().forEachOrigin(origins::add);
+        return group.producers().size() + group.presences().size();
     }
 
     @Override

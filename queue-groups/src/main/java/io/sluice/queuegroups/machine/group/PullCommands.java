@@ -26,10 +26,14 @@ import org.jspecify.annotations.Nullable;
 final class PullCommands {
     private final GroupContext context;
     private final Queues queues;
+    private final Presences presences;
+    private final LocalQueues locals;
 
-    PullCommands(GroupContext context, Queues queues) {
+    PullCommands(GroupContext context, Queues queues, Presences presences, LocalQueues locals) {
         this.context = context;
         this.queues = queues;
+        this.presences = presences;
+        this.locals = locals;
     }
 
     void receive(CommandReader command) {
@@ -41,8 +45,16 @@ final class PullCommands {
                 refuse(client, ErrorCode.NOT_FOUND, "the queue does not exist");
                 continue;
             }
+            String lock = presences.lock(
+                    queue, new ClientKey(command.origin(), request.spec().presence()));
+            if (lock != null) {
+                refuse(client, ErrorCode.CONFLICT, lock);
+                continue;
+            }
+            locals.used(request.queueId());
             Subscription subscription = queue.pullFrom(
-                    queue.definition().resolve(request.spec()), (code, why) -> refuse(client, code, why));
+                    queue.definition().resolve(request.spec().withPresence(0)),
+                    (code, why) -> refuse(client, code, why));
             if (subscription != null) {
                 receive(subscription.openPulls(), client, request);
                 queues.touch(queue, subscription);

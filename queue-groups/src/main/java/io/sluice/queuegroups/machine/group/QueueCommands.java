@@ -1,7 +1,6 @@
 package io.sluice.queuegroups.machine.group;
 
 import io.sluice.protocol.ErrorCode;
-import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.OutboxId;
@@ -56,10 +55,12 @@ final class QueueCommands {
         this.releases = releases;
     }
 
-    void define(CommandReader command) {
+    /** Returns the id of the queue. */
+    long define(CommandReader command) {
         QueueDefinition definition = QueueDefinition.of(DefineQueueCommand.read(command.payload()));
         consumers.closeSelective(definition);
         queues.define(definition, consumers::forget, releases);
+        return definition.queueId();
     }
 
     void seek(CommandReader command) {
@@ -95,7 +96,7 @@ final class QueueCommands {
     }
 
     /** Drops everything of a queue, and emits how much: its figures cannot be read any more. */
-    private void close(Queue queue, String why) {
+    void close(Queue queue, String why) {
         long messages = queue.heldMessages();
         if (messages > 0) {
             String name = queue.definition().name();
@@ -112,16 +113,11 @@ final class QueueCommands {
         if (queue == null) {
             refuse(command, "the queue does not exist");
         } else {
-            queue.purge(releases);
-            queue.holdings()
-                    .dropped(queues.outboxes().dropDeadLetters(queue.definition(), releases), DropReason.PURGED);
-            queue.holdings().dropped(queues.outboxes().drop(purge.queueId(), releases), DropReason.PURGED);
-            queues.balance(queue);
+            queues.purge(queue, releases);
             if (purge.anew()) {
                 purgePulled(queue);
                 queues.deduplication().forget(purge.queueId());
             }
-            queues.touch(queue);
         }
     }
 
@@ -173,13 +169,13 @@ final class QueueCommands {
             throw new MalformedCommandException("messages of a FORWARD do not add up");
         }
         // Clients can name a queue only after its shard has defined it, so a missing one was deleted.
-        Queue queue = queues.find(forward.queueId());
+        Queue queue = queues.find(forward.queueId() & ~OutboxId.WILLS);
         MessageScanner scanner = new MessageScanner(command.entry(), area, firstOrdinal, context);
         if (OutboxId.isForExchange(forward.queueId())) {
             answer(command, new DeadLetterForward(context, queues, scanner, command).apply(forward));
         } else if (queue == null) {
             answer(command, ForwardedCommand.TARGET_DELETED);
-        } else if (forward.fromGroupId() == context.groupId()) {
+        } else if (forward.fromGroupId() == context.groupId() && (forward.queueId() & OutboxId.WILLS) == 0) {
             answer(command, queues.inboxes().refill(queue, forward, scanner, command.entry()));
         } else {
             answer(command, queues.inboxes().take(queue, forward, scanner, command.entry()));
@@ -216,7 +212,7 @@ final class QueueCommands {
                 new ShardEvent.Failed(command.sender(), command.type(), ErrorCode.NOT_FOUND, why));
     }
 
-    void relocate(CommandReader command, int firstOrdinal) {
+    void relocate(CommandReader command, int firstOrdinal, Presences presences) {
         RelocateCommand relocate = RelocateCommand.read(command.payload());
 
         List<MessageRange> moves = relocate.moves();
@@ -225,6 +221,9 @@ final class QueueCommands {
             throw new MalformedCommandException("a message moves from a later entry");
         }
         Relocation relocation = new Relocation(context.shard().index(), firstOrdinal, moves, context.ledger());
+        if (relocate.queueId() == OutboxId.WILLS || relocate.otherQueueIds().contains(OutboxId.WILLS)) {
+            presences.rewriteWills(relocation::concerns, relocation);
+        }
         relocate(relocate.queueId(), relocation);
         relocate.otherQueueIds().forEach(queueId -> relocate(queueId, relocation));
     }

@@ -31,11 +31,13 @@ final class SubscriberCommands {
     private final GroupContext context;
     private final Queues queues;
     private final Consumers consumers;
+    private final Presences presences;
 
-    SubscriberCommands(GroupContext context, Queues queues, Consumers consumers) {
+    SubscriberCommands(GroupContext context, Queues queues, Consumers consumers, Presences presences) {
         this.context = context;
         this.queues = queues;
         this.consumers = consumers;
+        this.presences = presences;
     }
 
     /** @param epochs gives one to a new consumer; one that exists keeps its own and is told again */
@@ -74,10 +76,7 @@ final class SubscriberCommands {
         }
         return known != null
                 ? consumers.subscription(known)
-                : queue.join(
-                        queue.definition().resolve(subscribe.subscription()),
-                        subscribe.keyName(),
-                        (code, why) -> fail(command, code, why));
+                : presences.join(queue, command.origin(), subscribe, (code, why) -> fail(command, code, why));
     }
 
     void unsubscribe(CommandReader command) {

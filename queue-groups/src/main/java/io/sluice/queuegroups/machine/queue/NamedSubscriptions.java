@@ -14,6 +14,9 @@ public interface NamedSubscriptions {
     /** Those that count against the tenant's bound, with or without a name. */
     int subscriptionCount();
 
+    /** -1 where there is no such subscription. */
+    long idOf(String name);
+
     /** Figures of the named subscriptions after that one, by name. */
     List<SubscriptionStats> subscriptions(String after, int most);
 

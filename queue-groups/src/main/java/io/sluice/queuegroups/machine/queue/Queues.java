@@ -2,7 +2,10 @@ package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.DeadLetter;
 import io.sluice.protocol.DeadLetterReason;
+import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.MappedNames;
+import io.sluice.queuegroups.api.DropReason;
+import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.Holdings;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
@@ -22,10 +25,12 @@ import it.unimi.dsi.fastutil.longs.LongArrayList;
 import it.unimi.dsi.fastutil.longs.LongLinkedOpenHashSet;
 import it.unimi.dsi.fastutil.objects.ObjectLinkedOpenHashSet;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -48,16 +53,22 @@ public final class Queues implements DeadLetters {
     private final Exchanges exchanges;
 
     /** Control may define a name again before the shard has deleted its former queue. The later id counts. */
-    private final TreeMap<String, Long> byName = new TreeMap<>();
+    private final TreeSet<NamedId> byName =
+            new TreeSet<>(Comparator.comparing(NamedId::name).thenComparingLong(NamedId::queueId));
+
+    /** Empty between two commands. */
+    private final ArrayDeque<Queue> dispatchedLocals = new ArrayDeque<>(1);
 
     private LongConsumer removed = queueId -> {};
+
+    private record NamedId(String name, long queueId) {}
 
     public Queues(GroupContext context) {
         this.context = context;
         this.inboxes = new Inboxes(context, this);
         this.deduplication = new Deduplication(context);
         this.outboxes = new Outboxes(context);
-        this.exchanges = new Exchanges(context.ledger(), name -> byName.getOrDefault(MappedNames.queue(name), 0L));
+        this.exchanges = new Exchanges(context.ledger(), this::idOf);
         whenRemoved(exchanges::queueRemoved);
     }
 
@@ -68,8 +79,13 @@ public final class Queues implements DeadLetters {
 
     /** The queue with this name or alias. */
     public @Nullable Queue named(String name) {
-        Long queueId = byName.get(MappedNames.queue(name));
-        return queueId == null ? null : queues.find(queueId);
+        return queues.find(idOf(name));
+    }
+
+    private long idOf(String name) {
+        String mapped = MappedNames.queue(name);
+        NamedId found = byName.floor(new NamedId(mapped, Long.MAX_VALUE));
+        return found != null && found.name.equals(mapped) ? found.queueId : 0;
     }
 
     /** Adds a listener that gets the id of each queue that has left. The id of a local queue may come back. */
@@ -144,7 +160,7 @@ public final class Queues implements DeadLetters {
             Queue added = make(definition);
             added.redefine(definition);
             queues.put(definition.queueId(), added);
-            byName.merge(definition.name(), definition.queueId(), Math::max);
+            byName.add(new NamedId(definition.name(), definition.queueId()));
             deduplication.define(definition);
             touch(added);
         } else if (queue.definition().controlIndex() <= definition.controlIndex()) {
@@ -215,12 +231,34 @@ public final class Queues implements DeadLetters {
         due.set(queueId, Run.NEVER);
         deduplication.remove(queueId);
         inboxes.remove(queueId);
+        inboxes.remove(queueId | OutboxId.WILLS);
         queues.remove(queueId);
-        byName.remove(queue.definition().name(), queueId);
+        byName.remove(new NamedId(queue.definition().name(), queueId));
         removed.accept(queueId);
         waiting.remove(queue);
         queue.changed();
         return queue;
+    }
+
+    /** A local queue leaves. Its id comes back with its name. */
+    public Queue removeLocal(long queueId) {
+        Queue queue = queues.get(queueId);
+        touched.remove(queue);
+        return remove(queue);
+    }
+
+    /** The next local queue that was dispatched, and whose consumers may have changed. */
+    public @Nullable Queue pollDispatchedLocal() {
+        return dispatchedLocals.poll();
+    }
+
+    /** Drops the messages that no consumer has, also those in outboxes. */
+    public void purge(Queue queue, PendingReleases releases) {
+        queue.purge(releases);
+        queue.holdings().dropped(outboxes.dropDeadLetters(queue.definition(), releases), DropReason.PURGED);
+        queue.holdings().dropped(outboxes.drop(queue.definition().queueId(), releases), DropReason.PURGED);
+        balance(queue);
+        touch(queue);
     }
 
     /** For a group that is deleted, and still has queues. */
@@ -321,6 +359,9 @@ public final class Queues implements DeadLetters {
         while (!touched.isEmpty()) {
             Queue queue = touched.removeFirst();
             queue.dispatch();
+            if (LocalQueueIds.isLocal(queue.definition().queueId())) {
+                dispatchedLocals.add(queue);
+            }
             dueMs = Math.min(dueMs, noteDue(queue));
         }
         return Math.min(dueMs, deduplication.nextDueMs());
@@ -422,7 +463,7 @@ public final class Queues implements DeadLetters {
         for (int left = in.count(); left > 0; left--) {
             Queue queue = readQueue(in);
             queues.put(queue.definition().queueId(), queue);
-            byName.merge(queue.definition().name(), queue.definition().queueId(), Math::max);
+            byName.add(new NamedId(queue.definition().name(), queue.definition().queueId()));
             deduplication.define(queue.definition());
             noteDue(queue);
         }

@@ -156,6 +156,12 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
         return holdings;
     }
 
+    @Override
+    public long idOf(String name) {
+        TopicSubscription found = subscriptions.find(name);
+        return found == null ? -1 : found.id();
+    }
+
     boolean has(String subscription) {
         return subscriptions.find(subscription) != null;
     }

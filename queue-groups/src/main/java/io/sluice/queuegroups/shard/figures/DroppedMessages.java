@@ -79,7 +79,8 @@ public final class DroppedMessages {
     private void count(ShardMachine machine, long tenantId, long groupId, long queueId, QueueCounters since) {
         TenantShardFigures tenant = figures.tenant(tenantId);
         String queue = address(machine, groupId, queueId);
-        tenant.deadLettered(since.deadLettered(), since.deadLettersRefused());
+        // The counters of a local queue start again when it is made anew between two looks.
+        tenant.deadLettered(Math.max(0, since.deadLettered()), Math.max(0, since.deadLettersRefused()));
         for (DropReason reason : DropReason.values()) {
             long dropped = since.dropped(reason);
             if (dropped > 0) {

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.shard.figures;
 
+import io.sluice.protocol.LocalQueueIds;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionStats;
@@ -126,11 +127,12 @@ public final class ShardFigures implements ChangeVisitor {
         if (counts && stats != null) {
             dropped.count(machine(), groupId, queueId, tenantId, before, stats);
         }
-        if (leads) {
+        boolean hasSeries = !LocalQueueIds.isLocal(queueId);
+        if (leads && hasSeries) {
             node.traffic().changed(queueId, place(tenantId, groupId, queueId), before == null ? stats : before, stats);
         }
         List<SubscriptionStats> named = machine().subscriptions(groupId, queueId, "", SubscriptionLags.MOST_OF_A_TOPIC);
-        if (named.isEmpty()) {
+        if (named.isEmpty() || !hasSeries) {
             topics.remove(queueId);
         } else {
             topics.put(

@@ -74,7 +74,7 @@ public final class OutboxFigures {
         OutboxId id = head.id();
         DeadLetterRoute route = head.route();
         return route == null
-                ? tenants.address(id.tenantId(), id.toGroupId(), id.toQueueId())
+                ? tenants.address(id.tenantId(), id.toGroupId(), id.toQueueId() & ~OutboxId.WILLS)
                 : "a queue of exchange " + MappedNames.queue(route.exchange());
     }
 

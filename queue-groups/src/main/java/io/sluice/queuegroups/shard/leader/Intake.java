@@ -80,8 +80,7 @@ public final class Intake {
             failed.failed(command, ErrorCode.UNAVAILABLE, ShardCommand.TOO_NEW);
         } else if (command.type() == CommandType.PUBLISH) {
             takePublish(command, failed);
-        } else if (command.type() == CommandType.CHANGE_ROUTING
-                && figures.memory().isExceededBy(command.tenantId())) {
+        } else if (mayGrowState(command.type()) && figures.memory().isExceededBy(command.tenantId())) {
             // Consumers declare again what exists, and only they can free the memory.
             takeOther(command.overLimit(), failed);
         } else if (command.sizeBytes() > bounds.maxCommandBytes()) {
@@ -90,6 +89,13 @@ public final class Intake {
         } else {
             takeOther(command, failed);
         }
+    }
+
+    private static boolean mayGrowState(CommandType type) {
+        return switch (type) {
+            case CHANGE_ROUTING, CLAIM, CHANGE_PRESENCE, DECLARE -> true;
+            default -> false;
+        };
     }
 
     private void takePublish(ShardCommand publish, Failed failed) {

@@ -1,0 +1,143 @@
+package io.sluice.gateway.session;
+
+import io.sluice.gateway.shards.Route;
+import io.sluice.gateway.shards.ShardCall;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.frame.Declare;
+import io.sluice.protocol.frame.Declared;
+import io.sluice.protocol.frame.Failure;
+import io.sluice.protocol.routing.DeadLetterRoute;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.DeclareCommand;
+import io.sluice.tenantmanager.api.GroupView;
+import io.sluice.tenantmanager.api.Permissions;
+import io.sluice.tenantmanager.api.RoutingAccess;
+import io.sluice.tenantmanager.api.TenantView;
+
+/** Checks the declarations of one session, and brings them to their shards. <em>Confined to:</em> its event loop. */
+final class DeclareSession {
+    private final SessionScope scope;
+    private final PresenceSession presences;
+    private final OpenRequests requests;
+
+    DeclareSession(SessionScope scope, PresenceSession presences) {
+        this.scope = scope;
+        this.presences = presences;
+        this.requests = new OpenRequests(scope);
+    }
+
+    void declare(Declare declare) {
+        int id = declare.requestId();
+        if (!scope.supports(id, declare)) {
+            return;
+        }
+        QueueAddress queue = QueueAddress.parse(declare.queue());
+        if (queue == null) {
+            scope.refuse(id, ErrorCode.NOT_FOUND, String.valueOf(QueueAddress.problem(declare.queue())));
+            return;
+        }
+        TenantView tenant = scope.loop.directory().tenant(scope.principal.tenantId());
+        GroupView group = tenant == null ? null : tenant.groups().get(queue.group());
+        String problem = declare.spec().problem(queue.queue());
+        problem = problem == null ? DeadLetterRoute.problem(declare.spec().options()) : problem;
+        String denied = RoutingAccess.denied(
+                scope.principal, queue.group(), declare.spec().options().toMap());
+        if (!permits(declare.action(), queue)) {
+            scope.refuse(
+                    id,
+                    ErrorCode.FORBIDDEN,
+                    "key " + scope.principal.keyName() + " needs the permission manage:" + queue + " for this");
+        } else if (denied != null) {
+            scope.refuse(id, ErrorCode.FORBIDDEN, denied);
+        } else if (tenant == null || group == null) {
+            scope.refuse(id, ErrorCode.NOT_FOUND, "there is no queue group " + queue.group());
+        } else if (problem != null) {
+            scope.refuse(id, ErrorCode.BAD_FRAME, problem);
+        } else if (requests.open(id, sizeBytes(declare))) {
+            int room = declare.action() == Declare.Action.MAKE ? room(tenant) : 0;
+            withPresence(declare, group, () -> requests.paced(() -> send(declare, group, queue.queue(), room)));
+        }
+    }
+
+    /** The shard checks the rest, since that depends on the queue. */
+    private boolean permits(Declare.Action action, QueueAddress queue) {
+        Permissions permissions = scope.principal.permissions();
+        boolean looks = action == Declare.Action.INSPECT || action == Declare.Action.MAKE;
+        return permissions.mayManage(queue.group(), queue.queue())
+                || permissions.mayConsume(queue.group(), queue.queue())
+                || looks && permissions.mayPublish(queue.group(), queue.queue());
+    }
+
+    private static int room(TenantView tenant) {
+        long quota = tenant.limits().queues();
+        long defined = tenant.groups().values().stream()
+                .mapToInt(group -> group.queues().size())
+                .sum();
+        return quota < 0 ? Integer.MAX_VALUE : (int) Math.min(Integer.MAX_VALUE, Math.max(0, quota - defined));
+    }
+
+    private static long sizeBytes(Declare declare) {
+        return 2L * (declare.spec().note().length() + declare.spec().options().toBytes().length);
+    }
+
+    private static boolean makesExclusive(Declare declare) {
+        return declare.action() == Declare.Action.MAKE && declare.spec().exclusive();
+    }
+
+    private void withPresence(Declare declare, GroupView group, Runnable then) {
+        if (!makesExclusive(declare)) {
+            then.run();
+            return;
+        }
+        presences.require(group, failure -> {
+            if (failure == null) {
+                then.run();
+            } else {
+                fail(declare, failure.code(), failure.message());
+            }
+        });
+    }
+
+    private void send(Declare declare, GroupView group, String name, int room) {
+        Permissions permissions = scope.principal.permissions();
+        boolean manages = permissions.mayManage(group.name(), name)
+                || makesExclusive(declare) && permissions.mayConsume(group.name(), name);
+        DeclareCommand command = new DeclareCommand(
+                declare.action(),
+                name,
+                declare.conditions(),
+                manages,
+                presences.senderIn(group.name()),
+                room,
+                declare.spec());
+        Route route = scope.shards.routes().find(scope.principal.tenantId(), group.groupId());
+        if (route == null) {
+            fail(declare, ErrorCode.NOT_FOUND, "queue group " + group.name() + " was deleted");
+            return;
+        }
+        ShardCall.start(scope.shards, route, command, ShardCall.FOR_A_WHILE, event -> {
+            if (event instanceof ShardEvent.Declared done) {
+                requests.answer(
+                        sizeBytes(declare),
+                        new Declared(
+                                declare.requestId(),
+                                done.created(),
+                                done.local(),
+                                done.messages(),
+                                done.consumers(),
+                                done.spec()));
+            } else if (event instanceof ShardEvent.Failed failed) {
+                fail(declare, failed.code(), failed.message());
+            }
+        });
+    }
+
+    private void fail(Declare declare, ErrorCode code, String message) {
+        requests.answer(sizeBytes(declare), new Failure(declare.requestId(), code, message));
+    }
+
+    void end() {
+        requests.end();
+    }
+}

@@ -1,0 +1,69 @@
+package io.sluice.gateway.session;
+
+import io.sluice.gateway.shards.QueueRef;
+import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.frame.Features;
+import io.sluice.protocol.frame.Publish;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.PublishCommand;
+import io.sluice.tenantmanager.api.Directory;
+import io.sluice.tenantmanager.api.Permissions;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The names that one producer published to, and that the directory does not have. They count as local queues, and the
+ * shard rejects a missing one without knowing its name.
+ *
+ * <p><em>Confined to:</em> one event loop.
+ */
+final class LocalTargets {
+    private static final int MAX_NAMES = 64;
+
+    /** By the sequence from which on each was used. */
+    private final TreeMap<Long, String> names = new TreeMap<>();
+
+    /** Whether all nodes know local queues. */
+    static boolean areKnown(Directory directory) {
+        return (Features.inVersion(directory.version()) & Features.PRESENCES) != 0;
+    }
+
+    /** A receipt does not name its local queue, but only a consumer of it can have got one. @param queue empty if local */
+    static boolean maySettle(Permissions permissions, String group, String queue) {
+        return queue.isEmpty() ? permissions.mayConsumeIn(group) : permissions.mayConsume(group, queue);
+    }
+
+    void sent(Publish publish, List<PublishCommand.Section> sections) {
+        long sequence = publish.firstSequence();
+        for (int i = 0; i < sections.size(); i++) {
+            if (LocalQueueIds.isLocal(sections.get(i).queueId()) && !publish.isTransaction()) {
+                note(sequence, publish.sections().get(i).queue());
+            }
+            sequence += sections.get(i).count();
+        }
+    }
+
+    private void note(long sequence, String name) {
+        Map.Entry<Long, String> before = names.floorEntry(sequence);
+        if (before == null || !before.getValue().equals(name)) {
+            names.put(sequence, name);
+        }
+        if (names.size() > MAX_NAMES) {
+            names.pollFirstEntry();
+        }
+    }
+
+    /** The rejection, with the name of the missing queue where that is known. */
+    ShardEvent.Rejected explain(ShardEvent.Rejected rejected, String group) {
+        Map.Entry<Long, String> named = names.floorEntry(rejected.lastSequence());
+        return named == null || !rejected.message().equals(QueueRef.MISSING)
+                ? rejected
+                : new ShardEvent.Rejected(
+                        rejected.sender(),
+                        rejected.firstSequence(),
+                        rejected.lastSequence(),
+                        rejected.code(),
+                        "queue group " + group + " has no queue " + named.getValue());
+    }
+}

@@ -1,0 +1,192 @@
+package io.sluice.gateway.shards;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.frame.ChangePresence;
+import io.sluice.queuegroups.api.ConsumerAsk;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.ChangePresenceCommand;
+import io.sluice.queuegroups.api.command.ClaimCommand;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The gateway's side of one presence: claims it, brings its changes to the log in order, and leaves it.
+ *
+ * <p><em>Invariants:</em> one change is under way at a time; those that wait for it are merged. Whatever happens after
+ * the claim was sent, the shard hears at last that the connection has left. <em>Confined to:</em> one event loop.
+ */
+public final class PresenceLink implements ConsumerProbe.Target {
+    private final ShardLink shards;
+    private final Route route;
+    private final ArrayDeque<ChangePresence> waiting = new ArrayDeque<>(1);
+    private @Nullable Owner owner;
+    private @Nullable ShardCall claiming;
+    private long sender;
+    private long serial;
+    private boolean claimed;
+    private boolean changing;
+    private boolean leaving;
+
+    /** The connection. It hears nothing after {@link #ended}. */
+    public interface Owner {
+        void claimed(ShardEvent.Claimed claimed);
+
+        /** The claim was refused, or the presence is lost. */
+        void ended(ErrorCode code, String message);
+
+        void changed(ChangePresence change, ShardEvent.@Nullable Failed refusal);
+    }
+
+    public PresenceLink(ShardLink shards, Route route, Owner owner) {
+        this.shards = shards;
+        this.route = route;
+        this.owner = owner;
+    }
+
+    /** The number by which commands name the presence; 0 before it is claimed, and once it is being left. */
+    public long sender() {
+        return claimed && !leaving ? sender : 0;
+    }
+
+    public boolean isLeaving() {
+        return leaving;
+    }
+
+    public void claim(ClaimCommand claim) {
+        if (owner != null) {
+            claiming = ShardCall.start(shards, route, claim, ShardCall.FOR_A_WHILE, this::answered);
+            sender = claiming.sender();
+        }
+    }
+
+    private void answered(ShardEvent event) {
+        claiming = null;
+        if (event instanceof ShardEvent.Claimed answer && owner != null) {
+            claimed = true;
+            shards.senders().replace(sender, this::on);
+            shards.consumerProbe().add(this);
+            owner.claimed(answer);
+            sendNext();
+        } else if (event instanceof ShardEvent.Failed failed) {
+            lose(failed.code(), failed.message());
+        } else {
+            on(event);
+        }
+    }
+
+    private void on(ShardEvent event) {
+        if (event instanceof ShardEvent.ConsumerClosed closed && !(claimed && leaving)) {
+            lose(closed.code(), closed.message());
+        }
+    }
+
+    /** Ends it from this side, and tells the owner. */
+    public void lose(ErrorCode code, String message) {
+        Owner told = owner;
+        if (told != null) {
+            waiting.clear();
+            // A repeat of the claim may still be applied. Its will would be a second one.
+            end(true);
+            told.ended(code, message);
+        }
+    }
+
+    /** The connection has ended. Its changes are still applied. */
+    public void close() {
+        end(false);
+    }
+
+    private void end(boolean dropWill) {
+        owner = null;
+        if (claiming != null) {
+            claiming.cancel();
+            claiming = null;
+        }
+        forget();
+        if (sender != 0) {
+            change(ChangePresence.leave(0, route.group, dropWill, ChangePresence.SAME_EXPIRY));
+        }
+    }
+
+    private void forget() {
+        shards.consumerProbe().remove(this);
+        shards.senders().remove(sender);
+    }
+
+    /** Its entries must be within {@link ChangePresence#MAX_STATE_BYTES}, by {@link #sizeBytes}. */
+    public void change(ChangePresence change) {
+        leaving |= (change.flags() & ChangePresence.LEAVE) != 0;
+        waiting.add(change);
+        sendNext();
+    }
+
+    /** Of its entries; a removal counts as an entry of one byte. */
+    public static long sizeBytes(ChangePresence change) {
+        return change.state().entrySet().stream()
+                .mapToLong(entry -> ChangePresence.entryBytes(
+                        entry.getKey(), entry.getValue().isEmpty() ? " " : entry.getValue()))
+                .sum();
+    }
+
+    private void sendNext() {
+        if (changing || waiting.isEmpty() || !claimed && owner != null) {
+            return;
+        }
+        List<ChangePresence> batch = new ArrayList<>();
+        Map<String, String> state = new TreeMap<>();
+        int flags = 0;
+        long expiryMs = ChangePresence.SAME_EXPIRY;
+        long bytes = 0;
+        while (!waiting.isEmpty() && bytes + sizeBytes(waiting.element()) <= ChangePresence.MAX_STATE_BYTES) {
+            ChangePresence next = waiting.remove();
+            batch.add(next);
+            state.putAll(next.state());
+            flags |= next.flags();
+            expiryMs = next.expiryMs() < 0 ? expiryMs : next.expiryMs();
+            bytes += sizeBytes(next);
+        }
+        ChangePresenceCommand command = new ChangePresenceCommand(
+                sender,
+                ++serial,
+                (flags & ChangePresence.DROP_WILL) != 0,
+                (flags & ChangePresence.LEAVE) != 0,
+                expiryMs,
+                state);
+        changing = true;
+        if (command.leave()) {
+            forget();
+        }
+        ShardCall.start(shards, route, command, ShardCall.UNTIL_ANSWERED, event -> changed(batch, event));
+    }
+
+    private void changed(List<ChangePresence> batch, ShardEvent event) {
+        ShardEvent.Failed refusal = event instanceof ShardEvent.Failed failed ? failed : null;
+        if (refusal != null && refusal.code() == ErrorCode.NOT_FOUND && !leaving) {
+            lose(ErrorCode.UNAVAILABLE, refusal.message());
+        }
+        for (ChangePresence change : batch) {
+            if (owner != null) {
+                owner.changed(change, refusal);
+            }
+        }
+        changing = false;
+        sendNext();
+    }
+
+    @Override
+    public Route route() {
+        return route;
+    }
+
+    @Override
+    public @Nullable ConsumerAsk presence() {
+        return leaving ? null : new ConsumerAsk(route.groupId, sender, 0, ConsumerAsk.NO_TAG, ConsumerAsk.NO_TAG);
+    }
+
+    @Override
+    public void doubt() {}
+}

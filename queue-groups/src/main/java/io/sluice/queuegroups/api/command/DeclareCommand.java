@@ -1,0 +1,80 @@
+package io.sluice.queuegroups.api.command;
+
+import io.sluice.protocol.LocalQueueSpec;
+import io.sluice.protocol.Names;
+import io.sluice.protocol.frame.Declare;
+import io.sluice.queuegroups.api.CommandType;
+
+/**
+ * Looks at a queue, makes a local one, purges or deletes. See {@link Declare}. The node's own ignores exclusiveness.
+ *
+ * <p>Layout 3: {@code u8 action, string name, u8 conditions, u8 manages, u64 presence, u32 room, u8 flags, u64 idleMs,
+ * u16 length, options, string note}.
+ *
+ * @param manages whether the client may make or delete this queue
+ * @param presence sender of the connection's CLAIM, 0 for none
+ * @param room local queues that the tenant's quota leaves to the group
+ */
+public record DeclareCommand(
+        Declare.Action action,
+        String name,
+        int conditions,
+        boolean manages,
+        long presence,
+        int room,
+        LocalQueueSpec spec)
+        implements Payload {
+    public static DeclareCommand deletion(String name) {
+        return new DeclareCommand(Declare.Action.DELETE, name, 0, true, 0, 0, LocalQueueSpec.NONE);
+    }
+
+    @Override
+    public CommandType type() {
+        return CommandType.DECLARE;
+    }
+
+    @Override
+    public int layout() {
+        return 3;
+    }
+
+    @Override
+    public void write(PayloadWriter out) {
+        byte[] options = spec.options().toBytes();
+        out.u8(action.ordinal())
+                .string(name)
+                .u8(conditions)
+                .u8(manages ? 1 : 0)
+                .i64(presence)
+                .i32(room);
+        out.u8(spec.flags())
+                .i64(spec.idleMs())
+                .u16(options.length)
+                .bytes(options)
+                .string(spec.note());
+    }
+
+    public static DeclareCommand read(PayloadReader in) {
+        DeclareCommand declare = new DeclareCommand(
+                in.constant(Declare.Action.values()),
+                in.string(),
+                in.u8(),
+                in.u8() != 0,
+                in.i64(),
+                in.count(),
+                readSpec(in));
+        in.end();
+        if (!Names.isValidQueue(declare.name) || declare.spec.idleMs() < 0) {
+            throw in.malformed("an invalid name, or a negative time");
+        }
+        return declare;
+    }
+
+    private static LocalQueueSpec readSpec(PayloadReader in) {
+        try {
+            return LocalQueueSpec.of(in.u8(), in.i64(), in.bytes(in.u16()), in.string());
+        } catch (IllegalArgumentException e) {
+            throw in.malformed(String.valueOf(e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,194 @@
+package io.sluice.queuegroups.machine.group;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.LocalQueueSpec;
+import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.frame.Declare;
+import io.sluice.queuegroups.api.Origin;
+import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.DeclareCommand;
+import io.sluice.queuegroups.machine.context.ClientKey;
+import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.entry.CommandReader;
+import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.queue.Queues;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.store.PendingReleases;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+
+/** Applies the DECLARE commands of one group, and answers each. */
+final class DeclareCommands {
+    private static final int MAX_LOCAL_QUEUES = 10_000;
+    private static final int MAX_RECORDED = 256;
+
+    private final GroupContext context;
+    private final Queues queues;
+    private final LocalQueues locals;
+    private final Presences presences;
+    private final PendingReleases releases;
+
+    /** The last purges and deletions, with their messages. A retransmitted one must not drop later messages. */
+    private final Map<ClientKey, Long> dropped = new LinkedHashMap<>();
+
+    DeclareCommands(
+            GroupContext context, Queues queues, LocalQueues locals, Presences presences, PendingReleases releases) {
+        this.context = context;
+        this.queues = queues;
+        this.locals = locals;
+        this.presences = presences;
+        this.releases = releases;
+    }
+
+    void declare(CommandReader command) {
+        DeclareCommand declare = DeclareCommand.read(command.payload());
+        ClientKey presence = new ClientKey(command.origin(), declare.presence());
+        locals.deleteIfDue(declare.name());
+        Queue queue = queues.named(declare.name());
+        Long before = dropped.get(ClientKey.of(command));
+        String lock = queue == null || isOfNode(command) ? null : presences.lock(queue, presence);
+        if (before != null) {
+            boolean local = declare.action() == Declare.Action.DELETE || queue == null || isLocal(queue);
+            context.emit(
+                    ClientKey.of(command),
+                    new ShardEvent.Declared(command.sender(), false, local, before, 0, LocalQueueSpec.NONE));
+        } else if (queue == null && declare.action() == Declare.Action.MAKE) {
+            make(command, declare, declare.spec().exclusive() ? presences.idOf(presence) : 0);
+        } else if (queue == null || isOfNode(command) && !isLocal(queue)) {
+            fail(command, ErrorCode.NOT_FOUND, "there is no queue " + declare.name());
+        } else if (lock != null) {
+            fail(command, ErrorCode.CONFLICT, lock);
+        } else {
+            locals.used(queue.definition().queueId());
+            switch (declare.action()) {
+                case INSPECT, MAKE -> answer(command, queue, false);
+                case PURGE -> purge(command, queue);
+                case DELETE -> delete(command, declare, queue);
+            }
+        }
+    }
+
+    private static boolean isOfNode(CommandReader command) {
+        return command.origin() == Origin.INTERNAL.pack();
+    }
+
+    private static boolean isLocal(Queue queue) {
+        return LocalQueueIds.isLocal(queue.definition().queueId());
+    }
+
+    private void make(CommandReader command, DeclareCommand declare, long ownerId) {
+        long queueId = LocalQueueIds.of(context.groupId(), declare.name());
+        String problem = declare.spec().problem(declare.name());
+        if (!declare.manages()) {
+            fail(command, ErrorCode.FORBIDDEN, "the key needs the permission manage to make queue " + declare.name());
+        } else if (problem != null) {
+            fail(command, ErrorCode.BAD_FRAME, problem);
+        } else if (declare.spec().exclusive() && ownerId == 0) {
+            fail(command, ErrorCode.FORBIDDEN, PresenceCommands.GONE);
+        } else if (locals.size() >= Math.min(declare.room(), MAX_LOCAL_QUEUES)) {
+            fail(
+                    command,
+                    ErrorCode.QUOTA_EXCEEDED,
+                    declare.room() < MAX_LOCAL_QUEUES
+                            ? "quota 'queues' leaves room for " + declare.room()
+                                    + " local queues: delete queues, or raise the limit"
+                            : "a queue group has at most " + MAX_LOCAL_QUEUES + " local queues: delete some");
+        } else if (PresenceCommands.lacksMemory(command)) {
+            fail(command, ErrorCode.QUOTA_EXCEEDED, PresenceCommands.NO_MEMORY);
+        } else if (queues.find(queueId) != null) {
+            fail(
+                    command,
+                    ErrorCode.ALREADY_EXISTS,
+                    "another queue has the hash of " + declare.name() + ": take another name");
+        } else {
+            QueueDefinition definition = new QueueDefinition(
+                    0, queueId, 0, declare.name(), declare.spec().options());
+            queues.define(definition, none -> {}, releases);
+            locals.add(definition, declare.spec(), ownerId);
+            answer(command, Objects.requireNonNull(queues.find(queueId)), true);
+        }
+    }
+
+    private void purge(CommandReader command, Queue queue) {
+        if (queue.backlog() == null) {
+            fail(
+                    command,
+                    ErrorCode.FORBIDDEN,
+                    "queue " + queue.definition().name() + " is no work queue: purge it through the admin API");
+            return;
+        }
+        record(command, answer(command, queue, false));
+        queues.purge(queue, releases);
+    }
+
+    private void delete(CommandReader command, DeclareCommand declare, Queue queue) {
+        long queueId = queue.definition().queueId();
+        QueueStats stats = queue.stats();
+        if (!declare.manages() && locals.ownerOf(queueId) == 0) {
+            fail(command, ErrorCode.FORBIDDEN, "the key needs the permission manage to delete queue " + declare.name());
+        } else if ((declare.conditions() & Declare.IF_UNUSED) != 0 && stats.consumers() > 0) {
+            fail(command, ErrorCode.ALREADY_EXISTS, "queue " + declare.name() + " is in use");
+        } else if ((declare.conditions() & Declare.IF_EMPTY) != 0 && stats.ready() + stats.delayed() > 0) {
+            fail(command, ErrorCode.ALREADY_EXISTS, "queue " + declare.name() + " is not empty");
+        } else if (isLocal(queue)) {
+            record(command, answer(command, queue, false));
+            locals.delete(queueId);
+        } else {
+            answer(command, queue, false);
+        }
+    }
+
+    /** The node sends its own once, and each leader numbers them anew. */
+    private void record(CommandReader command, long messages) {
+        if (!isOfNode(command)) {
+            dropped.put(ClientKey.of(command), messages);
+        }
+        if (dropped.size() > MAX_RECORDED) {
+            dropped.remove(dropped.keySet().iterator().next());
+        }
+    }
+
+    /** Returns the number of waiting messages. */
+    private long answer(CommandReader command, Queue queue, boolean created) {
+        QueueStats stats = queue.stats();
+        long messages = stats.ready() + stats.delayed();
+        LocalQueueSpec spec = locals.specOf(queue.definition().queueId());
+        if (spec == null) {
+            spec = new LocalQueueSpec(
+                    false,
+                    false,
+                    0,
+                    QueueOptions.DEFAULT.with(
+                            QueueOption.FORM, queue.definition().form()),
+                    "");
+        }
+        context.emit(
+                ClientKey.of(command),
+                new ShardEvent.Declared(command.sender(), created, isLocal(queue), messages, stats.consumers(), spec));
+        return messages;
+    }
+
+    private void fail(CommandReader command, ErrorCode code, String message) {
+        context.emit(ClientKey.of(command), new ShardEvent.Failed(command.sender(), command.type(), code, message));
+    }
+
+    void write(StateWriter out) {
+        out.varint(dropped.size());
+        dropped.forEach((client, messages) -> {
+            client.write(out);
+            out.varint(messages);
+        });
+    }
+
+    void read(StateReader in) {
+        for (int left = in.count(); left > 0; left--) {
+            dropped.put(ClientKey.read(in), in.varint());
+        }
+    }
+}

@@ -1,0 +1,256 @@
+package io.sluice.queuegroups.machine.group;
+
+import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.LocalQueueSpec;
+import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.queuegroups.api.LocalsPage;
+import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.queue.Queues;
+import io.sluice.queuegroups.machine.state.Check;
+import io.sluice.queuegroups.machine.state.DueTimes;
+import io.sluice.queuegroups.machine.state.StateMap;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.state.WorkBudget;
+import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.subscription.Subscription;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules by which the local queues of one group end. The queues themselves are in {@link Queues}.
+ *
+ * <p><em>Invariants:</em> an exclusive queue has a presence, or is due. No defined queue has the name of a local one.
+ */
+final class LocalQueues {
+    private static final int HEAP_BYTES = 4096;
+
+    /** The end of a queue whose presence has ended. */
+    private static final long ORPHANED = 0;
+
+    private final GroupContext context;
+    private final Queues queues;
+    private final BiConsumer<Queue, String> closer;
+    private final StateMap<Rule> rules = new StateMap<>();
+    private final TreeMap<String, Long> byName = new TreeMap<>();
+    private final TreeMap<Long, TreeSet<Long>> byOwner = new TreeMap<>();
+    private final DueTimes due = new DueTimes();
+
+    /** @param inUse whether it had consumers after the last command */
+    private record Rule(long queueId, String name, LocalQueueSpec spec, long ownerId, boolean inUse, long endMs) {}
+
+    /** @param closer drops what a removed queue has, and tells its consumers why */
+    LocalQueues(GroupContext context, Queues queues, BiConsumer<Queue, String> closer) {
+        this.context = context;
+        this.queues = queues;
+        this.closer = closer;
+        queues.whenRemoved(this::forget);
+    }
+
+    int size() {
+        return rules.size();
+    }
+
+    long heapBytes() {
+        return (long) HEAP_BYTES * size();
+    }
+
+    private @Nullable Rule find(long queueId) {
+        return LocalQueueIds.isLocal(queueId) ? rules.find(queueId) : null;
+    }
+
+    /** Null for a defined queue. */
+    @Nullable
+    LocalQueueSpec specOf(long queueId) {
+        Rule rule = find(queueId);
+        return rule == null ? null : rule.spec;
+    }
+
+    /** The id of its presence; 0 unless it is exclusive. */
+    long ownerOf(long queueId) {
+        Rule rule = find(queueId);
+        return rule == null ? 0 : rule.ownerId;
+    }
+
+    int countOf(long ownerId) {
+        return byOwner.getOrDefault(ownerId, new TreeSet<>()).size();
+    }
+
+    /** For a queue that was just made. */
+    void add(QueueDefinition queue, LocalQueueSpec spec, long ownerId) {
+        add(new Rule(queue.queueId(), queue.name(), spec, ownerId, false, idleEndMs(spec)));
+    }
+
+    private void add(Rule rule) {
+        rules.put(rule.queueId, rule);
+        due.set(rule.queueId, rule.endMs);
+        byName.put(rule.name, rule.queueId);
+        if (rule.ownerId != 0) {
+            byOwner.computeIfAbsent(rule.ownerId, any -> new TreeSet<>()).add(rule.queueId);
+        }
+    }
+
+    private long idleEndMs(LocalQueueSpec spec) {
+        return spec.idleMs() == 0 ? Run.NEVER : context.nowMs() + Math.min(spec.idleMs(), Run.NEVER / 4);
+    }
+
+    private void update(Rule rule, boolean inUse, long endMs) {
+        if (rule.endMs != ORPHANED) {
+            rules.put(rule.queueId, new Rule(rule.queueId, rule.name, rule.spec, rule.ownerId, inUse, endMs));
+            due.set(rule.queueId, endMs);
+        }
+    }
+
+    private void forget(long queueId) {
+        Rule rule = rules.remove(queueId);
+        if (rule != null) {
+            due.set(queueId, Run.NEVER);
+            byName.remove(rule.name);
+            byOwner.computeIfPresent(rule.ownerId, (same, ids) -> ids.remove(queueId) && ids.isEmpty() ? null : ids);
+        }
+    }
+
+    /** Starts its idle time again. */
+    void used(long queueId) {
+        Rule rule = find(queueId);
+        if (rule != null && !rule.inUse) {
+            update(rule, false, idleEndMs(rule.spec));
+        }
+    }
+
+    void ownerEnded(long ownerId) {
+        byOwner.getOrDefault(ownerId, new TreeSet<>()).forEach(id -> update(rules.get(id), false, ORPHANED));
+    }
+
+    void delete(long queueId) {
+        String name = rules.get(queueId).name;
+        closer.accept(queues.removeLocal(queueId), "queue " + name + " was deleted");
+    }
+
+    /** A shard cannot refuse a definition, so the local queue of that name goes. */
+    void defined(long queueId) {
+        Queue queue = queues.find(queueId);
+        Long localId = queue == null ? null : byName.get(queue.definition().name());
+        if (localId != null) {
+            delete(localId);
+        }
+    }
+
+    /** For a command that comes before the tick. */
+    void deleteIfDue(String name) {
+        Long queueId = byName.get(name);
+        if (queueId != null && due.of(queueId) <= context.nowMs()) {
+            delete(queueId);
+        }
+    }
+
+    /** After each dispatch: looks for queues that got their first consumer, or lost their last one. */
+    void followConsumers() {
+        for (Queue queue = queues.pollDispatchedLocal(); queue != null; queue = queues.pollDispatchedLocal()) {
+            Rule rule = find(queue.definition().queueId());
+            if (rule == null || rule.inUse == hasConsumers(queue)) {
+                continue;
+            }
+            if (rule.inUse && rule.spec.autoDelete()) {
+                delete(rule.queueId);
+            } else {
+                update(rule, !rule.inUse, rule.inUse ? idleEndMs(rule.spec) : Run.NEVER);
+            }
+        }
+    }
+
+    private static boolean hasConsumers(Queue queue) {
+        for (Subscription subscription : queue.subscriptions()) {
+            if (subscription.consumerCount() > 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    long nextDueMs() {
+        return due.nextMs();
+    }
+
+    void tick(WorkBudget budget) {
+        for (long queueId : due.dueBy(context.nowMs(), WorkBudget.MOST_VISITS)) {
+            if (budget.visit()) {
+                delete(queueId);
+            }
+        }
+    }
+
+    LocalsPage page(LocalsPage.Query query) {
+        return new LocalsPage(
+                size(),
+                List.of(),
+                byName.tailMap(query.name(), false).values().stream()
+                        .limit(query.most())
+                        .map(id -> row(rules.get(id)))
+                        .toList());
+    }
+
+    private LocalsPage.LocalQueueRow row(Rule rule) {
+        QueueStats stats = Objects.requireNonNull(queues.find(rule.queueId)).stats();
+        QueueOptions options = rule.spec.options();
+        return new LocalsPage.LocalQueueRow(
+                rule.name,
+                options.get(QueueOption.ALIAS),
+                options.get(QueueOption.FORM).label(),
+                rule.ownerId,
+                rule.spec.autoDelete(),
+                rule.spec.idleMs(),
+                stats.ready() + stats.delayed(),
+                stats.unacked(),
+                stats.consumers(),
+                stats.bytes());
+    }
+
+    void verify(LongPredicate isPresence) {
+        Check.same(rules.size(), byName.size(), "names of local queues");
+        for (Rule rule : rules.all()) {
+            Queue queue = Objects.requireNonNull(queues.find(rule.queueId));
+            Check.same(rule.endMs, due.of(rule.queueId), "end of a local queue");
+            if (rule.endMs != ORPHANED) {
+                Check.that(
+                        rule.ownerId == 0 || isPresence.test(rule.ownerId), "an exclusive queue outlives its presence");
+                Check.that(rule.inUse == hasConsumers(queue), "a local queue missed a change of its consumers");
+            }
+        }
+    }
+
+    void write(StateWriter out) {
+        rules.write(out, (rule, to) -> {
+            to.i64(rule.queueId);
+            to.string(rule.name);
+            to.u8(rule.spec.flags());
+            to.varint(rule.spec.idleMs());
+            to.bytes(rule.spec.options().toBytes());
+            to.string(rule.spec.note());
+            to.varint(rule.ownerId);
+            to.bool(rule.inUse);
+            to.i64(rule.endMs);
+        });
+    }
+
+    void read(StateReader in) {
+        for (int left = in.count(); left > 0; left--) {
+            add(new Rule(
+                    in.i64(),
+                    in.string(),
+                    LocalQueueSpec.of(in.u8(), in.varint(), in.bytes(in.count()), in.string()),
+                    in.varint(),
+                    in.bool(),
+                    in.i64()));
+        }
+    }
+}

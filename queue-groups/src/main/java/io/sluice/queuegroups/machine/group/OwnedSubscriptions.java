@@ -1,0 +1,89 @@
+package io.sluice.queuegroups.machine.group;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.QueueOption;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
+import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.queue.Queues;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.subscription.Subscriber;
+import io.sluice.queuegroups.machine.subscription.Subscription;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The subscriptions of a group that end with the last presence that owns them. Follows from the presences' state. */
+final class OwnedSubscriptions {
+    private final Queues queues;
+    private final Consumers consumers;
+    private final Map<Owned, Integer> ownerCounts = new LinkedHashMap<>();
+
+    /** @param id tells it from a later subscription of the same name */
+    record Owned(long queueId, long id, String name) {
+        void write(StateWriter out) {
+            out.varint(queueId);
+            out.varint(id);
+            out.string(name);
+        }
+
+        static Owned read(StateReader in) {
+            return new Owned(in.varint(), in.varint(), in.string());
+        }
+    }
+
+    OwnedSubscriptions(Queues queues, Consumers consumers) {
+        this.queues = queues;
+        this.consumers = consumers;
+    }
+
+    boolean hasOwner(Owned owned) {
+        return ownerCounts.containsKey(owned);
+    }
+
+    void addOwner(Owned owned) {
+        ownerCounts.merge(owned, 1, Integer::sum);
+    }
+
+    void removeOwner(Owned owned) {
+        boolean last = ownerCounts.computeIfPresent(owned, (same, count) -> count == 1 ? null : count - 1) == null;
+        NamedSubscriptions topic = last ? topic(owned) : null;
+        if (topic != null && !isDeclared(owned)) {
+            topic.delete(owned.name, consumers::forget);
+            queues.touch(owned.queueId);
+        }
+    }
+
+    /** The admin API may have taken it into the definition of its queue since. */
+    private boolean isDeclared(Owned owned) {
+        QueueDefinition definition =
+                Objects.requireNonNull(queues.find(owned.queueId)).definition();
+        return definition.defaultSubscription().equals(owned.name)
+                || definition.options().get(QueueOption.SUBSCRIPTIONS).entries().containsKey(owned.name);
+    }
+
+    boolean exists(Owned owned) {
+        return topic(owned) != null;
+    }
+
+    private @Nullable NamedSubscriptions topic(Owned owned) {
+        Queue queue = queues.find(owned.queueId);
+        NamedSubscriptions topic = queue == null ? null : queue.named();
+        return topic != null && topic.idOf(owned.name) == owned.id ? topic : null;
+    }
+
+    /** Unless presences share it. The unacked messages return without a failure. */
+    void closeConsumers(Owned owned, String why) {
+        Queue queue = exists(owned) && ownerCounts.getOrDefault(owned, 0) == 1 ? queues.find(owned.queueId) : null;
+        Subscription subscription = queue == null ? null : queue.subscription(owned.id);
+        if (subscription != null) {
+            for (Subscriber subscriber : List.copyOf(subscription.subscribers())) {
+                consumers.remove(subscriber);
+                subscription.announceClosed(subscriber, ErrorCode.FORBIDDEN, why);
+            }
+        }
+    }
+}

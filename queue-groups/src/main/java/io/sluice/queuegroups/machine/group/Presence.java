@@ -1,0 +1,147 @@
+package io.sluice.queuegroups.machine.group;
+
+import io.sluice.protocol.frame.ChangePresence;
+import io.sluice.queuegroups.machine.context.ClientKey;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.store.RunCodec;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a group keeps for one connection, and for some time after it.
+ *
+ * <p><em>Invariants:</em> only {@link Presences} changes it, after it has looked it up by id.
+ */
+final class Presence {
+    private static final int HEAP_BYTES = 512;
+    private static final int ITEM_HEAP_BYTES = 128;
+
+    final long id;
+    final String clientId;
+    final String keyName;
+    final List<OwnedSubscriptions.Owned> subscriptions = new ArrayList<>();
+
+    /** Null while it has no connection. */
+    @Nullable
+    ClientKey client;
+
+    /** When its connection came or went. */
+    long sinceMs;
+
+    long expiryMs;
+
+    /** Of the last change by its connection. */
+    long serial;
+
+    boolean resumed;
+
+    @Nullable
+    Will will;
+
+    private final TreeMap<String, String> state = new TreeMap<>();
+    private long stateBytes;
+
+    /** @param run pinned */
+    record Will(long queueId, long delayMs, Run run) {}
+
+    Presence(long id, String clientId, String keyName) {
+        this.id = id;
+        this.clientId = clientId;
+        this.keyName = keyName;
+    }
+
+    long endMs() {
+        return afterLeaving(expiryMs);
+    }
+
+    /** When it ends, or its will is published. */
+    long dueMs() {
+        return afterLeaving(will == null ? expiryMs : Math.min(expiryMs, will.delayMs));
+    }
+
+    private long afterLeaving(long ms) {
+        return client != null || ms > Run.NEVER / 4 ? Run.NEVER : sinceMs + ms;
+    }
+
+    Map<String, String> state() {
+        return new TreeMap<>(state);
+    }
+
+    /** Whether these entries leave the state within the bound, or no larger than it is. */
+    boolean fits(Map<String, String> entries, int maxBytes) {
+        long more = growth(entries);
+        return more <= 0 || stateBytes + more <= maxBytes;
+    }
+
+    private long growth(Map<String, String> entries) {
+        long bytes = 0;
+        for (Map.Entry<String, String> entry : entries.entrySet()) {
+            String name = entry.getKey();
+            bytes += ChangePresence.entryBytes(name, entry.getValue())
+                    - ChangePresence.entryBytes(name, state.getOrDefault(name, ""));
+        }
+        return bytes;
+    }
+
+    void set(Map<String, String> entries) {
+        stateBytes += growth(entries);
+        entries.forEach((name, value) -> state.compute(name, (same, old) -> value.isEmpty() ? null : value));
+    }
+
+    long heapBytes() {
+        return stateBytes
+                + HEAP_BYTES
+                + clientId.length()
+                + (long) ITEM_HEAP_BYTES * (state.size() + subscriptions.size());
+    }
+
+    void write(StateWriter out) {
+        out.varint(id);
+        out.string(clientId);
+        out.string(keyName);
+        out.bool(client != null);
+        if (client != null) {
+            client.write(out);
+        }
+        out.varint(sinceMs);
+        out.varint(expiryMs);
+        out.varint(serial);
+        out.bool(resumed);
+        out.bool(will != null);
+        if (will != null) {
+            out.varint(will.queueId);
+            out.varint(will.delayMs);
+            new RunCodec().write(will.run, out);
+        }
+        out.varint(state.size());
+        state.forEach((name, value) -> {
+            out.string(name);
+            out.string(value);
+        });
+        out.varint(subscriptions.size());
+        subscriptions.forEach(owned -> owned.write(out));
+    }
+
+    static Presence read(StateReader in) {
+        Presence presence = new Presence(in.varint(), in.string(), in.string());
+        presence.client = in.bool() ? ClientKey.read(in) : null;
+        presence.sinceMs = in.varint();
+        presence.expiryMs = in.varint();
+        presence.serial = in.varint();
+        presence.resumed = in.bool();
+        presence.will = in.bool() ? new Will(in.varint(), in.varint(), new RunCodec().read(in)) : null;
+        for (int left = in.count(); left > 0; left--) {
+            presence.set(Collections.singletonMap(in.string(), in.string()));
+        }
+        for (int left = in.count(); left > 0; left--) {
+            presence.subscriptions.add(OwnedSubscriptions.Owned.read(in));
+        }
+        return presence;
+    }
+}

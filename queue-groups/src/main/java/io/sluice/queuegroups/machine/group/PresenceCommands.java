@@ -1,0 +1,164 @@
+package io.sluice.queuegroups.machine.group;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.frame.ChangePresence;
+import io.sluice.protocol.frame.Claim;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.ChangePresenceCommand;
+import io.sluice.queuegroups.api.command.ClaimCommand;
+import io.sluice.queuegroups.api.command.EndPresenceCommand;
+import io.sluice.queuegroups.api.command.MalformedCommandException;
+import io.sluice.queuegroups.machine.context.ClientKey;
+import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.entry.CommandReader;
+import io.sluice.queuegroups.machine.entry.MessageArea;
+import io.sluice.queuegroups.machine.queue.MessageScanner;
+import io.sluice.queuegroups.machine.state.WorkBudget;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the commands about a group's presences, and answers each. A repeated command changes nothing. */
+record PresenceCommands(GroupContext context, Presences presences, LocalQueues locals) {
+    static final String GONE = "the connection has lost its presence: connect again";
+    static final String NO_MEMORY =
+            "backlog memory: this tenant holds too much; consume messages, or delete local queues and sessions";
+
+    private static final int MAX_COUNT = 100_000;
+
+    /** A state may grow so far without memory, since clients need some of it to consume. */
+    private static final int SMALL_STATE_BYTES = 1024;
+
+    /** Its queue reads the fields of a will when that arrives. */
+    private static final QueueDefinition HELD = new QueueDefinition(0, 0, 0, "", QueueOptions.DEFAULT);
+
+    void claim(CommandReader command, MessageArea area, int firstOrdinal) {
+        ClaimCommand claim = ClaimCommand.read(command.payload());
+        if (area.count() != claim.willCount()) {
+            throw new MalformedCommandException("the will of a CLAIM does not add up");
+        }
+        ClientKey client = ClientKey.of(command);
+        Presence presence = presences.find(client);
+        if (presence == null) {
+            if (!admits(command, claim)) {
+                return;
+            }
+            presence = takeOver(claim);
+            presence.expiryMs = claim.clientId().isEmpty() ? 0 : claim.expiryMs();
+            presences.attach(
+                    presence, client, will(claim, new MessageScanner(command.entry(), area, firstOrdinal, context)));
+            deleteOrphans();
+        }
+        context.emit(client, new ShardEvent.Claimed(client.sender(), presence.id, presence.resumed, presence.state()));
+    }
+
+    private static Presence.@Nullable Will will(ClaimCommand claim, MessageScanner scanner) {
+        return claim.willCount() == 0
+                ? null
+                : new Presence.Will(
+                        claim.willQueueId(),
+                        claim.willDelayMs(),
+                        scanner.read(1, 0, HELD).get(0).run());
+    }
+
+    private boolean admits(CommandReader command, ClaimCommand claim) {
+        Presence known = presences.find(claim.clientId());
+        if (known != null && known.client != null && claim.mode() == Claim.Mode.REFUSE) {
+            fail(
+                    command,
+                    ErrorCode.ALREADY_EXISTS,
+                    "another connection has the client id " + claim.clientId() + ": close it, or take another id");
+        } else if (known == null && presences.size() >= MAX_COUNT) {
+            fail(
+                    command,
+                    ErrorCode.QUOTA_EXCEEDED,
+                    "a queue group has at most " + MAX_COUNT + " presences: delete sessions, or let them expire");
+        } else if (known == null && claim.expiryMs() > 0 && lacksMemory(command)) {
+            fail(command, ErrorCode.QUOTA_EXCEEDED, NO_MEMORY);
+        } else {
+            return true;
+        }
+        return false;
+    }
+
+    static boolean lacksMemory(CommandReader command) {
+        return (command.flags() & ShardCommand.OVER_LIMIT) != 0;
+    }
+
+    /** The presence with the client id, without its connection; or a new one. */
+    private Presence takeOver(ClaimCommand claim) {
+        Presence known = presences.find(claim.clientId());
+        if (known != null) {
+            presences.dismiss(known, ErrorCode.ALREADY_EXISTS, "another connection took the client id over");
+            if (claim.mode() != Claim.Mode.REPLACE
+                    && known.keyName.equals(claim.keyName())
+                    && known.endMs() > context.nowMs()) {
+                presences.doWhatIsDue(known);
+                known.resumed = true;
+                return known;
+            }
+            presences.end(known);
+        }
+        return presences.make(claim.clientId(), claim.keyName());
+    }
+
+    void change(CommandReader command) {
+        ChangePresenceCommand change = ChangePresenceCommand.read(command.payload());
+        Presence presence = presences.find(new ClientKey(command.origin(), change.presence()));
+        if (presence == null && !change.leave()) {
+            fail(command, ErrorCode.NOT_FOUND, GONE);
+        } else if (presence == null || change.serial() <= presence.serial || change(command, presence, change)) {
+            context.emit(ClientKey.of(command), new ShardEvent.Settled(command.sender(), 0, change.serial()));
+        }
+    }
+
+    /** Returns false if the entries were refused. All else is done in any case. */
+    private boolean change(CommandReader command, Presence presence, ChangePresenceCommand change) {
+        boolean fits = presence.fits(
+                change.state(), lacksMemory(command) ? SMALL_STATE_BYTES : ChangePresence.MAX_STATE_BYTES);
+        if (fits) {
+            presences.set(presence, change.state());
+            presence.serial = change.serial();
+        } else {
+            fail(
+                    command,
+                    ErrorCode.TOO_LARGE,
+                    lacksMemory(command)
+                            ? NO_MEMORY
+                            : "a presence keeps at most " + ChangePresence.MAX_STATE_BYTES + " bytes: remove entries");
+        }
+        if (change.expiryMs() >= 0 && !presence.clientId.isEmpty()) {
+            presence.expiryMs = change.expiryMs();
+        }
+        if (change.dropWill()) {
+            presences.dropWill(presence);
+        }
+        if (change.leave()) {
+            presences.detach(presence);
+            presences.doWhatIsDue(presence);
+            deleteOrphans();
+        }
+        return fits;
+    }
+
+    void end(CommandReader command) {
+        long id = EndPresenceCommand.read(command.payload()).presenceId();
+        Presence presence = presences.find(id);
+        if (presence == null) {
+            fail(command, ErrorCode.NOT_FOUND, "there is no presence " + id);
+        } else {
+            presences.dismiss(presence, ErrorCode.NOT_FOUND, "the session was deleted through the admin API");
+            presences.end(presence);
+            deleteOrphans();
+        }
+    }
+
+    private void deleteOrphans() {
+        locals.tick(new WorkBudget(context.limits().tickWorkCount()));
+    }
+
+    private void fail(CommandReader command, ErrorCode code, String message) {
+        context.emit(ClientKey.of(command), new ShardEvent.Failed(command.sender(), command.type(), code, message));
+    }
+}

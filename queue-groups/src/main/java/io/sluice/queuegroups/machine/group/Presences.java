@@ -1,0 +1,357 @@
+package io.sluice.queuegroups.machine.group;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.queuegroups.api.LocalsPage;
+import io.sluice.queuegroups.api.OutboxId;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.SubscribeCommand;
+import io.sluice.queuegroups.machine.context.ClientKey;
+import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
+import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.queue.Queues;
+import io.sluice.queuegroups.machine.state.Check;
+import io.sluice.queuegroups.machine.state.DueTimes;
+import io.sluice.queuegroups.machine.state.StateMap;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.state.WorkBudget;
+import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.store.RunDeque;
+import io.sluice.queuegroups.machine.subscription.Subscription;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The presences of one group, and what happens when they lose their connections and end.
+ *
+ * <p><em>Invariants:</em> a client id and a connection have one presence at most. A will is pinned once: by its
+ * presence, or by an outbox.
+ */
+public final class Presences {
+    static final int MAX_SUBSCRIPTIONS = 1024;
+
+    private static final int PRUNE_EVERY = 16;
+
+    private final GroupContext context;
+    private final Queues queues;
+    private final LocalQueues locals;
+    private final OwnedSubscriptions owned;
+    private final StateMap<Presence> presences = new StateMap<>();
+    private final TreeMap<String, Long> byClientId = new TreeMap<>();
+    private final Map<ClientKey, Long> byClient = new LinkedHashMap<>();
+    private final DueTimes due = new DueTimes();
+    private long lastId;
+    private long heapBytes;
+
+    Presences(GroupContext context, Queues queues, Consumers consumers, LocalQueues locals) {
+        this.context = context;
+        this.queues = queues;
+        this.locals = locals;
+        this.owned = new OwnedSubscriptions(queues, consumers);
+    }
+
+    public int size() {
+        return presences.size();
+    }
+
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    /** The id of the presence that was claimed under this number; 0 if the connection has none. */
+    public long idOf(ClientKey client) {
+        return byClient.getOrDefault(client, 0L);
+    }
+
+    @Nullable
+    Presence find(long id) {
+        return presences.find(id);
+    }
+
+    @Nullable
+    Presence find(ClientKey client) {
+        return find(idOf(client));
+    }
+
+    @Nullable
+    Presence find(String clientId) {
+        return find(byClientId.getOrDefault(clientId, 0L));
+    }
+
+    /** A connection must be attached next. */
+    Presence make(String clientId, String keyName) {
+        Presence presence = new Presence(++lastId, clientId, keyName);
+        add(presence);
+        return presence;
+    }
+
+    private void add(Presence presence) {
+        presences.put(presence.id, presence);
+        if (!presence.clientId.isEmpty()) {
+            byClientId.put(presence.clientId, presence.id);
+        }
+        heapBytes += presence.heapBytes();
+    }
+
+    void attach(Presence presence, ClientKey client, Presence.@Nullable Will will) {
+        presence.subscriptions.forEach(each -> owned.closeConsumers(each, "another connection resumed the presence"));
+        dropWill(presence);
+        presence.client = client;
+        presence.sinceMs = context.nowMs();
+        presence.serial = 0;
+        presence.will = will;
+        index(presence);
+    }
+
+    private void index(Presence presence) {
+        if (presence.client != null) {
+            byClient.put(presence.client, presence.id);
+        }
+        if (presence.will != null) {
+            context.ledger().hold(presence.will.run());
+        }
+        due.set(presence.id, presence.dueMs());
+    }
+
+    /** Tells its connection, if it has one, and detaches that. */
+    void dismiss(Presence presence, ErrorCode code, String why) {
+        ClientKey client = presence.client;
+        if (client != null) {
+            context.emit(client, new ShardEvent.ConsumerClosed(client.sender(), 0, code, why));
+            detach(presence);
+        }
+    }
+
+    void detach(Presence presence) {
+        byClient.remove(presence.client);
+        presence.client = null;
+        presence.sinceMs = context.nowMs();
+        due.set(presence.id, presence.dueMs());
+    }
+
+    /** The gateway of these connections is gone. Ticks do what follows from that. */
+    public void lose(Predicate<ClientKey> lost) {
+        byClient.keySet().stream().filter(lost).toList().forEach(client -> detach(presences.get(idOf(client))));
+    }
+
+    void forEachOrigin(LongConsumer visitor) {
+        byClient.keySet().forEach(client -> visitor.accept(client.origin()));
+    }
+
+    void set(Presence presence, Map<String, String> entries) {
+        heapBytes -= presence.heapBytes();
+        presence.set(entries);
+        heapBytes += presence.heapBytes();
+    }
+
+    /** Why a connection may not consume the queue, or null. @param client under which it claimed its presence */
+    @Nullable
+    String lock(Queue queue, ClientKey client) {
+        long ownerId = locals.ownerOf(queue.definition().queueId());
+        return ownerId == 0 || ownerId == idOf(client)
+                ? null
+                : "queue " + queue.definition().name() + " is exclusive to another connection";
+    }
+
+    /** As {@link Queue#join}, for a connection of that origin, which may have a presence. */
+    @Nullable
+    Subscription join(Queue queue, long origin, SubscribeCommand subscribe, BiConsumer<ErrorCode, String> refuse) {
+        ClientKey client = new ClientKey(origin, subscribe.subscription().presence());
+        SubscriptionSpec spec =
+                queue.definition().resolve(subscribe.subscription().withPresence(0));
+        long queueId = subscribe.queueId();
+        NamedSubscriptions topic = queue.named();
+        String lock = lock(queue, client);
+        if (lock != null) {
+            refuse.accept(ErrorCode.CONFLICT, lock);
+            return null;
+        }
+        if (client.sender() == 0 || topic == null || !spec.durable() || LocalQueueIds.isLocal(queueId)) {
+            return queue.join(spec, subscribe.keyName(), refuse);
+        }
+        Presence presence = find(client);
+        if (presence == null) {
+            refuse.accept(ErrorCode.FORBIDDEN, PresenceCommands.GONE);
+            return null;
+        }
+        OwnedSubscriptions.Owned known = new OwnedSubscriptions.Owned(queueId, topic.idOf(spec.name()), spec.name());
+        boolean acquires = known.id() < 0 || owned.hasOwner(known) && !presence.subscriptions.contains(known);
+        if (acquires && !makeRoom(presence)) {
+            refuse.accept(
+                    ErrorCode.QUOTA_EXCEEDED,
+                    "a presence owns at most " + MAX_SUBSCRIPTIONS + " subscriptions: delete one");
+            return null;
+        }
+        Subscription joined = queue.join(spec, subscribe.keyName(), refuse);
+        if (joined != null && acquires) {
+            OwnedSubscriptions.Owned added = new OwnedSubscriptions.Owned(queueId, joined.id(), spec.name());
+            heapBytes -= presence.heapBytes();
+            presence.subscriptions.add(added);
+            heapBytes += presence.heapBytes();
+            owned.addOwner(added);
+        }
+        return joined;
+    }
+
+    /** Now and then it forgets subscriptions that were deleted. Returns whether another one fits. */
+    private boolean makeRoom(Presence presence) {
+        if (presence.subscriptions.size() % PRUNE_EVERY == 0) {
+            heapBytes -= presence.heapBytes();
+            presence.subscriptions.stream().filter(each -> !owned.exists(each)).forEach(owned::removeOwner);
+            presence.subscriptions.removeIf(each -> !owned.exists(each));
+            heapBytes += presence.heapBytes();
+        }
+        return presence.subscriptions.size() < MAX_SUBSCRIPTIONS;
+    }
+
+    void dropWill(Presence presence) {
+        if (presence.will != null) {
+            context.ledger().release(presence.will.run());
+            presence.will = null;
+        }
+    }
+
+    private void publishWill(Presence presence) {
+        Presence.Will will = presence.will;
+        if (will != null && queues.find(will.queueId()) != null) {
+            queues.outboxes()
+                    .add(
+                            context.groupId(),
+                            will.queueId() | OutboxId.WILLS,
+                            will.run().publishedAt(context.nowMs()));
+        }
+        dropWill(presence);
+    }
+
+    /** Ends it, or publishes its will, if the time has come. */
+    void doWhatIsDue(Presence presence) {
+        if (presence.endMs() <= context.nowMs()) {
+            end(presence);
+        } else if (presence.dueMs() <= context.nowMs()) {
+            publishWill(presence);
+            due.set(presence.id, presence.dueMs());
+        }
+    }
+
+    /** Its queues become due, and its subscriptions go at once. */
+    void end(Presence presence) {
+        publishWill(presence);
+        presence.subscriptions.forEach(owned::removeOwner);
+        locals.ownerEnded(presence.id);
+        presences.remove(presence.id);
+        byClientId.remove(presence.clientId);
+        byClient.remove(presence.client);
+        due.set(presence.id, Run.NEVER);
+        heapBytes -= presence.heapBytes();
+    }
+
+    long nextDueMs() {
+        return due.nextMs();
+    }
+
+    void tick(WorkBudget budget) {
+        for (long id : due.dueBy(context.nowMs(), WorkBudget.MOST_VISITS)) {
+            Presence presence = presences.get(id);
+            if (!budget.take(1 + presence.subscriptions.size()) || !budget.visit()) {
+                return;
+            }
+            doWhatIsDue(presence);
+        }
+    }
+
+    /** Ends the next ones of a deleted group, once its queues are gone. */
+    void closeSome(WorkBudget budget) {
+        while (queues.isEmpty() && !presences.isEmpty() && budget.visit()) {
+            Presence presence = Objects.requireNonNull(presences.after(null));
+            dismiss(presence, ErrorCode.NOT_FOUND, "the queue group was deleted");
+            end(presence);
+        }
+    }
+
+    /** Ends all without events. The group's queues must be gone. */
+    void leave() {
+        List.copyOf(presences.all()).forEach(this::end);
+    }
+
+    void forEachWill(Consumer<Run> visitor) {
+        for (Presence presence : presences.all()) {
+            if (presence.will != null) {
+                visitor.accept(presence.will.run());
+            }
+        }
+    }
+
+    void rewriteWills(Predicate<Run> wanted, RunDeque.Rewriter rewriter) {
+        for (Presence presence : presences.all()) {
+            Presence.Will will = presence.will;
+            if (will != null && wanted.test(will.run())) {
+                rewriter.rewrite(
+                        will.run(), run -> presence.will = new Presence.Will(will.queueId(), will.delayMs(), run));
+            }
+        }
+    }
+
+    LocalsPage page(LocalsPage.Query query) {
+        List<LocalsPage.PresenceRow> rows = new ArrayList<>();
+        boolean all = query.name().isEmpty();
+        Presence next = all ? presences.after(query.afterId()) : find(query.name());
+        while (next != null && rows.size() < query.most()) {
+            rows.add(new LocalsPage.PresenceRow(
+                    next.id,
+                    next.clientId,
+                    next.keyName,
+                    next.client != null,
+                    next.sinceMs,
+                    next.endMs(),
+                    (int) next.subscriptions.stream().filter(owned::exists).count(),
+                    locals.countOf(next.id),
+                    next.will != null));
+            next = all ? presences.after(next.id) : null;
+        }
+        return new LocalsPage(size(), rows, List.of());
+    }
+
+    void verify() {
+        for (Presence presence : presences.all()) {
+            Check.same(presence.dueMs(), due.of(presence.id), "due time of a presence");
+            Check.that(
+                    presence.client == null || idOf(presence.client) == presence.id, "a connection has two presences");
+            Check.that(
+                    presence.clientId.isEmpty() || find(presence.clientId) == presence,
+                    "a client id has two presences");
+        }
+        Check.same(
+                presences.all().stream().filter(each -> each.client != null).count(),
+                byClient.size(),
+                "connected presences");
+        Check.same(presences.all().stream().mapToLong(Presence::heapBytes).sum(), heapBytes, "memory of presences");
+        locals.verify(id -> find(id) != null);
+    }
+
+    void write(StateWriter out) {
+        out.varint(lastId);
+        presences.write(out, Presence::write);
+    }
+
+    void read(StateReader in) {
+        lastId = in.varint();
+        for (int left = in.count(); left > 0; left--) {
+            Presence presence = Presence.read(in);
+            add(presence);
+            index(presence);
+            presence.subscriptions.forEach(owned::addOwner);
+        }
+    }
+}
