@@ -6,6 +6,7 @@ import io.sluice.config.SluiceConfig;
 import io.sluice.format0.wire.Format0Dialect;
 import io.sluice.gateway.Gateway;
 import io.sluice.gateway.spi.GatewayProtocol;
+import io.sluice.gatewayamqp091.RabbitProtocol;
 import io.sluice.gatewaysqs.SqsProtocol;
 import io.sluice.metrics.Meters;
 import io.sluice.queuegroups.api.ClusterClock;
@@ -25,6 +26,7 @@ record Adapters(
                 tenants.queueAdmin(),
                 clock::nowMs,
                 config.sqs().publicUrl()));
+        all.add(new RabbitProtocol(ports.amqp091(), tenants.directory(), tenants.queueAdmin(), clock::nowMs));
         config.format0()
                 .portNumber()
                 .ifPresent(port -> all.add(Gateway.binary(Format0Dialect.at(port, cluster::format0Addresses))));

@@ -67,6 +67,13 @@ final class ClientShare implements BatchSender, HeldPublishers.Answers {
     }
 
     @Override
+    public void unrouted(HeldPublish publish, int firstIndex, int count) {
+        if (client != null) {
+            client.unrouted(publish, firstIndex, count);
+        }
+    }
+
+    @Override
     public void close() {
         if (client != null) {
             client = null;

@@ -16,6 +16,7 @@ import io.sluice.protocol.frame.ProducerClosed;
 import io.sluice.protocol.frame.ProducerOpened;
 import io.sluice.protocol.frame.PublishCredit;
 import io.sluice.protocol.frame.Reject;
+import io.sluice.protocol.frame.Unrouted;
 import it.unimi.dsi.fastutil.ints.Int2ObjectOpenHashMap;
 import java.util.HashMap;
 import java.util.List;
@@ -221,6 +222,7 @@ public final class HeldProducers implements HeldPublishers {
             case PUBLISH_CREDIT -> credit((PublishCredit) frame);
             case CONFIRM -> confirmed((Confirm) frame);
             case REJECT -> rejected((Reject) frame);
+            case UNROUTED -> unrouted((Unrouted) frame);
             case ERROR -> {
                 return refused((Failure) frame);
             }
@@ -289,6 +291,13 @@ public final class HeldProducers implements HeldPublishers {
         Opened producer = byHandle.get(reject.handle());
         if (producer != null) {
             producer.publisher.rejected(reject);
+        }
+    }
+
+    private void unrouted(Unrouted unrouted) {
+        Opened producer = byHandle.get(unrouted.handle());
+        if (producer != null) {
+            producer.publisher.unrouted(unrouted);
         }
     }
 }

@@ -10,6 +10,7 @@ import io.sluice.protocol.frame.ProducerOpened;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.Ranges;
 import io.sluice.protocol.frame.Reject;
+import io.sluice.protocol.frame.Unrouted;
 import it.unimi.dsi.fastutil.longs.Long2ObjectLinkedOpenHashMap;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -229,6 +230,13 @@ final class HeldPublisher {
         }
         pumpLater();
         leaveWhenAnswered();
+    }
+
+    void unrouted(Unrouted unrouted) {
+        Held one = unconfirmed.get(unrouted.sequence());
+        if (one != null) {
+            answersOf(one).unrouted(one.publish, unrouted.firstIndex(), unrouted.count());
+        }
     }
 
     void rejected(Reject reject) {

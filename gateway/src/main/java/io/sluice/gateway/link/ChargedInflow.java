@@ -165,6 +165,11 @@ public final class ChargedInflow implements Inflow {
     }
 
     @Override
+    public boolean hasRoomFor(long bytes) {
+        return !memory.received().isShortOf(bytes);
+    }
+
+    @Override
     public void close() {
         memory.waiters().remove(waiter);
     }

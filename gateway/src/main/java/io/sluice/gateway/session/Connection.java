@@ -13,6 +13,7 @@ import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.FrameType;
 import io.sluice.protocol.frame.GoAway;
 import io.sluice.tenantmanager.api.AuthResult;
+import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.spi.NodeClients;
 import java.util.List;
@@ -300,6 +301,16 @@ final class Connection implements ClientConnection {
     void lost() {
         loseSession();
         link.abort();
+    }
+
+    @Override
+    public void permitSilence(int silenceMs) {
+        liveness.permitSilence(silenceMs);
+    }
+
+    @Override
+    public @Nullable Principal principal() {
+        return opened == null ? null : opened.principal();
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.sluice.gateway.spi;
 
 import io.sluice.protocol.frame.Frame;
+import io.sluice.tenantmanager.api.Principal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One client as the gateway's core sees it; a protocol feeds it with what the client sent, translated to frames.
@@ -42,5 +44,13 @@ public interface ClientConnection {
     /** The largest message in wire form that the node and the client's tenant allow now. */
     default int maxMessageBytes() {
         return Integer.MAX_VALUE;
+    }
+
+    /** Replaces {@link Login#silenceMs}, for protocols that agree on heartbeats after the login. */
+    default void permitSilence(int silenceMs) {}
+
+    /** The identity of the client; null before its login. */
+    default @Nullable Principal principal() {
+        return null;
     }
 }

@@ -36,6 +36,9 @@ public interface HeldPublishers {
         /** @param id of the request to open it, or null @param lastSequence highest one that has an outcome */
         default void opened(Producer producer, @Nullable Object id, long lastSequence) {}
 
+        /** Mandatory messages of a transaction have reached no queue; its confirm follows. */
+        default void unrouted(HeldPublish publish, int firstIndex, int count) {}
+
         /** A {@link BatchSender} became full, or has room again. It must not publish during this call. */
         default void full(boolean full) {}
 

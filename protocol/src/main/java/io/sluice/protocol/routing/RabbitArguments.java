@@ -29,7 +29,9 @@ public record RabbitArguments(
         QueueOptions options, long expiresMs, SortedMap<String, String> known, List<String> ignored) {
     public static final String QUEUE_TYPE = "x-queue-type";
 
-    private static final long NO_DELIVERY_LIMIT = 1_000_000;
+    /** The {@code maxDeliveries} of a classic queue. */
+    public static final long NO_DELIVERY_LIMIT = 1_000_000;
+
     private static final long QUORUM_DELIVERY_LIMIT = 20;
     private static final long MAX_LENGTH = 1_000_000_000_000_000L;
     private static final Pattern AGE = Pattern.compile("(\\d{1,9})([YMDhms])");

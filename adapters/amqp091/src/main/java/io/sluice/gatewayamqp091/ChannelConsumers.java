@@ -1,0 +1,239 @@
+package io.sluice.gatewayamqp091;
+
+import io.sluice.gatewayamqp091.codec.FieldReader;
+import io.sluice.gatewayamqp091.codec.MethodId;
+import io.sluice.gatewayamqp091.codec.ReplyCode;
+import io.sluice.gatewayamqp091.message.ReplyNames;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.frame.Subscribe;
+import io.sluice.protocol.frame.Subscribed;
+import io.vertx.core.Future;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** The consumers of one channel, and the prefetch that they share. */
+final class ChannelConsumers {
+    /** A larger prefetch grows from here as it is used, since all of it is reserved of the tenant's quota. */
+    private static final int FIRST_PREFETCH_COUNT = 100;
+
+    private static final int SECOND_PREFETCH_BYTES = 1 << 20;
+    private static final int LEAST_PREFETCH_BYTES = 64 * 1024;
+
+    private final RabbitChannel channel;
+    private final RabbitSession session;
+    private final Map<String, RabbitConsumer> byTag = new HashMap<>();
+    /** Also the cancelled ones that still have unacked messages. */
+    private final Set<RabbitConsumer> open = new LinkedHashSet<>();
+    /** Those with deliveries that are not written yet; they take turns. */
+    private final Set<RabbitConsumer> due = new LinkedHashSet<>();
+
+    private int prefetchCount;
+    private int globalCount;
+    private long unackedCount;
+    private long lostCount;
+    private @Nullable String replyTag;
+    private String replyName = "";
+
+    ChannelConsumers(RabbitChannel channel) {
+        this.channel = channel;
+        this.session = channel.session;
+    }
+
+    Future<MethodAnswer> qos(long bytes, int count, boolean global) {
+        if (bytes != 0) {
+            throw ReplyCode.NOT_IMPLEMENTED.because("prefetch_size!=0 (" + bytes + ")");
+        }
+        if (global || session.connection.handshake.qosIsGlobal()) {
+            globalCount = count;
+            byTag.values().forEach(consumer -> consumer.limit(limit(consumer.request())));
+            deliver();
+        } else {
+            prefetchCount = count;
+        }
+        return MethodAnswer.of(MethodId.BASIC_QOS_OK).now();
+    }
+
+    private int limit(ConsumeRequest request) {
+        return request.noAck() ? Integer.MAX_VALUE : Math.min(orAny(request.prefetchCount()), orAny(globalCount));
+    }
+
+    private static int orAny(int count) {
+        return count == 0 ? Integer.MAX_VALUE : count;
+    }
+
+    Future<MethodAnswer> consume(
+            String queue, String wantedTag, FieldReader.Bits flags, Map<String, @Nullable Object> arguments) {
+        String tag = wantedTag.isEmpty() ? "amq.ctag-" + UUID.randomUUID() : wantedTag;
+        boolean noAck = flags.at(1);
+        if (byTag.containsKey(tag) || tag.equals(replyTag)) {
+            throw ReplyCode.NOT_ALLOWED.because("attempt to reuse consumer tag '" + tag + "'");
+        }
+        if (!(arguments.getOrDefault("x-priority", 0L) instanceof Long)) {
+            throw ReplyCode.PRECONDITION_FAILED.because("invalid arg 'x-priority': use a whole number");
+        }
+        MethodAnswer answer =
+                new MethodAnswer(MethodId.BASIC_CONSUME_OK, out -> out.shortText(tag)).unless(flags.at(3));
+        if (queue.equals(ReplyNames.PSEUDO_QUEUE)) {
+            return consumeReplies(tag, noAck).map(answer);
+        }
+        ConsumeRequest request =
+                new ConsumeRequest(tag, queue, noAck, prefetchCount, SubscriptionSpec.NONE.withExclusive(flags.at(2)));
+        if (session.host.isStream(queue)) {
+            request = request.from(ConsumeRequest.start(
+                    arguments.get(ConsumeRequest.STREAM_OFFSET),
+                    session.connection.node.nowMs().getAsLong()));
+        }
+        return subscribe(request).map(consumer -> {
+            byTag.put(tag, consumer);
+            return answer;
+        });
+    }
+
+    private Future<RabbitConsumer> subscribe(ConsumeRequest request) {
+        String queue = request.queue();
+        int count = Math.min(FIRST_PREFETCH_COUNT, limit(request));
+        // The bytes of a connection are bounded, and the number of later consumers is not known.
+        int others = session.consumersByHandle.size();
+        int bytes = others == 0 ? 0 : Math.max(LEAST_PREFETCH_BYTES, SECOND_PREFETCH_BYTES / others);
+        Future<Subscribed> answer = session.requests
+                .ask(
+                        Subscribed.class,
+                        id -> new Subscribe(id, count, bytes, session.host.address(queue), request.subscription()))
+                .recover(GatewayRefusal.on(
+                        ErrorCode.ALREADY_EXISTS,
+                        () -> Future.failedFuture(
+                                ReplyCode.ACCESS_REFUSED.because(session.host.describe(queue) + " in exclusive use"))));
+        return session.host.about(queue, answer).map(subscribed -> {
+            RabbitConsumer consumer = new RabbitConsumer(channel, request, subscribed);
+            session.consumersByHandle.put(subscribed.handle(), consumer);
+            open.add(consumer);
+            if (channel.isAbandoned()) {
+                consumer.close();
+            }
+            consumer.limit(limit(request));
+            return consumer;
+        });
+    }
+
+    private Future<String> consumeReplies(String tag, boolean noAck) {
+        if (!noAck || replyTag != null) {
+            throw ReplyCode.PRECONDITION_FAILED.because(
+                    noAck ? "reply consumer already set" : "reply consumer cannot acknowledge");
+        }
+        return session.replies
+                .open(reply -> {
+                    if (channel.takesDeliveries()) {
+                        session.writer.deliver(channel.number, tag, channel.tags.next(), false, reply);
+                    }
+                })
+                .onSuccess(name -> {
+                    replyTag = tag;
+                    replyName = name;
+                });
+    }
+
+    /** The name to which replies for this channel are published. */
+    String replyName() {
+        if (replyTag == null) {
+            throw ReplyCode.PRECONDITION_FAILED.because("fast reply consumer does not exist: consume "
+                    + ReplyNames.PSEUDO_QUEUE + " on this channel first");
+        }
+        return replyName;
+    }
+
+    Future<MethodAnswer> cancel(String tag, boolean noWait) {
+        MethodAnswer answer = new MethodAnswer(MethodId.BASIC_CANCEL_OK, out -> out.shortText(tag)).unless(noWait);
+        if (tag.equals(replyTag)) {
+            replyTag = null;
+            session.replies.close(replyName);
+        }
+        RabbitConsumer consumer = byTag.remove(tag);
+        return consumer == null ? answer.now() : consumer.cancel(!noWait).map(answer);
+    }
+
+    /** The gateway has closed a consumer. One that the shard gave up is replaced without the client's help. */
+    void closed(RabbitConsumer consumer, ErrorCode code) {
+        open.remove(consumer);
+        lostCount += code == ErrorCode.NOT_FOUND ? 0 : 1;
+        String tag = consumer.request().tag();
+        if (!consumer.equals(byTag.get(tag)) || !channel.takesDeliveries()) {
+            return;
+        }
+        if (code != ErrorCode.UNAVAILABLE) {
+            cancelled(tag);
+            return;
+        }
+        channel.pending(1);
+        session.atEndOfTurn(() -> subscribe(consumer.request()).onComplete(again -> {
+            if (again.succeeded()) {
+                byTag.put(tag, again.result());
+            } else if (GatewayRefusal.is(again.cause(), ErrorCode.UNAVAILABLE)) {
+                channel.fail(again.cause(), MethodId.NONE);
+            } else {
+                cancelled(tag);
+            }
+            channel.pending(-1);
+        }));
+    }
+
+    private void cancelled(String tag) {
+        byTag.remove(tag);
+        if (channel.takesDeliveries() && session.connection.handshake.supports("consumer_cancel_notify")) {
+            session.writer.method(
+                    channel.number,
+                    MethodId.BASIC_CANCEL,
+                    out -> out.shortText(tag).flag(true));
+        }
+    }
+
+    /** How many consumers have lost their unacked messages so far. */
+    long lostCount() {
+        return lostCount;
+    }
+
+    void settle(List<UnackedTags.Unacked> deliveries, TagOutcome outcome) {
+        UnackedTags.forRuns(deliveries, (consumer, first, last) -> consumer.settle(outcome, first, last));
+        channel.gets.settle(deliveries, outcome);
+        deliver();
+    }
+
+    void countUnacked(long change) {
+        unackedCount += change;
+    }
+
+    /** Whether the prefetch and the socket allow one more delivery. */
+    boolean mayDeliver(boolean noAck) {
+        return channel.takesDeliveries()
+                && (noAck || unackedCount < orAny(globalCount) && !channel.tags.isFull())
+                && session.isWritableFor(this);
+    }
+
+    void due(RabbitConsumer consumer, boolean isDue) {
+        due.remove(consumer);
+        if (isDue) {
+            due.add(consumer);
+        }
+    }
+
+    /** Writes the deliveries that were held back, as far as they may go now. */
+    void deliver() {
+        if (!due.isEmpty()) {
+            for (RabbitConsumer consumer : List.copyOf(due)) {
+                if (mayDeliver(consumer.request().noAck())) {
+                    consumer.deliver();
+                }
+            }
+        }
+    }
+
+    Future<?> close() {
+        session.replies.close(replyName);
+        return Future.join(List.copyOf(open).stream().map(RabbitConsumer::close).toList());
+    }
+}

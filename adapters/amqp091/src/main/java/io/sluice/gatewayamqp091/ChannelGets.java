@@ -1,0 +1,152 @@
+package io.sluice.gatewayamqp091;
+
+import io.sluice.gatewayamqp091.UnackedTags.Unacked;
+import io.sluice.gatewayamqp091.codec.MethodId;
+import io.sluice.gatewayamqp091.codec.ReplyCode;
+import io.sluice.gatewayamqp091.message.RabbitMessage;
+import io.sluice.protocol.frame.Declared;
+import io.sluice.protocol.frame.ReceiptsSettled;
+import io.sluice.protocol.frame.Receive;
+import io.sluice.protocol.frame.Received;
+import io.sluice.protocol.frame.SettleReceipts;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Serves {@code basic.get} by pull receives, and extends their leases until the messages are settled. */
+final class ChannelGets {
+    private static final int LEASE_MS = 30_000;
+    private static final int EXTEND_EVERY_MS = 10_000;
+
+    private final RabbitChannel channel;
+    private final RabbitSession session;
+    private final Map<Long, byte[]> receiptsByTag = new LinkedHashMap<>();
+    private @Nullable Future<?> closed;
+    private boolean extending;
+
+    ChannelGets(RabbitChannel channel) {
+        this.channel = channel;
+        this.session = channel.session;
+    }
+
+    Future<MethodAnswer> get(String queue, boolean noAck) {
+        VirtualHost host = session.host;
+        if (host.isStream(queue)) {
+            throw ReplyCode.NOT_IMPLEMENTED.because(host.describe(queue) + " is a stream: use basic.consume");
+        }
+        if (channel.tags.isFull()) {
+            throw ReplyCode.PRECONDITION_FAILED.because("the channel has too many unacked messages: ack some first");
+        }
+        return host.about(
+                        queue,
+                        session.requests.ask(
+                                Received.class, id -> new Receive(id, 1, 0, 0, LEASE_MS, host.address(queue))))
+                .compose(received -> received.items().isEmpty()
+                        ? new MethodAnswer(MethodId.BASIC_GET_EMPTY, out -> out.shortText("")).now()
+                        : countAndWrite(queue, received.items().get(0), noAck));
+    }
+
+    private Future<MethodAnswer> countAndWrite(String queue, Received.Item item, boolean noAck) {
+        int bytes = item.message().remaining();
+        session.connection.wire.holdUnsent(bytes);
+        return session.queues.find(queue).map(Declared::messages).otherwise(0L).map(leftCount -> {
+            session.connection.wire.holdUnsent(-bytes);
+            if (channel.isAbandoned() || session.connection.isLeaving()) {
+                settle(SettleReceipts.Action.RELEASE, List.of(item.receipt()));
+            } else {
+                write(queue, item, noAck, leftCount);
+            }
+            return MethodAnswer.NONE;
+        });
+    }
+
+    private void write(String queue, Received.Item item, boolean noAck, long leftCount) {
+        RabbitMessage message = session.host.counted(
+                session.decoder.decode(item.message(), item.message().position(), queue, item.publishedMs()),
+                queue,
+                item.deliveryCount());
+        long tag = noAck ? channel.tags.next() : channel.tags.add(null, 0);
+        session.writer.message(
+                channel.number,
+                MethodId.BASIC_GET_OK,
+                out -> out.i64(tag)
+                        .flag(item.deliveryCount() > 1)
+                        .shortText(message.exchange())
+                        .shortText(message.routingKey())
+                        .u32(leftCount),
+                message);
+        if (noAck) {
+            settle(SettleReceipts.Action.ACK, List.of(item.receipt()));
+        } else {
+            receiptsByTag.put(tag, item.receipt());
+            extendLater();
+        }
+    }
+
+    private void extendLater() {
+        if (!extending && !receiptsByTag.isEmpty()) {
+            extending = true;
+            session.connection
+                    .services
+                    .timers()
+                    .after(
+                            EXTEND_EVERY_MS,
+                            () -> send(SettleReceipts.Action.EXTEND, LEASE_MS, List.copyOf(receiptsByTag.values()))
+                                    .onComplete(done -> {
+                                        extending = false;
+                                        extendLater();
+                                    }));
+        }
+    }
+
+    /** Those of the gets among the deliveries. */
+    List<byte[]> receipts(List<Unacked> deliveries) {
+        return deliveries.stream()
+                .map(each -> receiptsByTag.get(each.tag()))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    void forget(List<Unacked> deliveries) {
+        deliveries.forEach(each -> receiptsByTag.remove(each.tag()));
+    }
+
+    void settle(List<Unacked> deliveries, TagOutcome outcome) {
+        if (!receiptsByTag.isEmpty()) {
+            List<byte[]> receipts = receipts(deliveries);
+            forget(deliveries);
+            settle(outcome.pulled, receipts);
+        }
+    }
+
+    private void settle(SettleReceipts.Action action, List<byte[]> receipts) {
+        channel.pending(1);
+        send(action, 0, receipts)
+                .onFailure(cause -> channel.fail(cause, MethodId.BASIC_ACK))
+                .onComplete(done -> channel.pending(-1));
+    }
+
+    private Future<?> send(SettleReceipts.Action action, long delayMs, List<byte[]> receipts) {
+        List<Future<?>> answers = new ArrayList<>();
+        for (int from = 0; from < receipts.size(); from += SettleReceipts.MAX_RECEIPTS) {
+            List<byte[]> part = receipts.subList(from, Math.min(receipts.size(), from + SettleReceipts.MAX_RECEIPTS));
+            answers.add(
+                    session.requests.ask(ReceiptsSettled.class, id -> new SettleReceipts(id, action, delayMs, part)));
+        }
+        return Future.join(answers);
+    }
+
+    /** Releases the unacked messages. */
+    Future<?> close() {
+        if (closed == null) {
+            List<byte[]> receipts = List.copyOf(receiptsByTag.values());
+            receiptsByTag.clear();
+            closed = send(SettleReceipts.Action.RELEASE, 0, receipts);
+        }
+        return closed;
+    }
+}

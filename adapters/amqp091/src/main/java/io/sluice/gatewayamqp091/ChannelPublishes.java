@@ -1,0 +1,190 @@
+package io.sluice.gatewayamqp091;
+
+import io.sluice.gateway.spi.HeldPublish;
+import io.sluice.gatewayamqp091.codec.ContentProperties.Field;
+import io.sluice.gatewayamqp091.codec.MethodId;
+import io.sluice.gatewayamqp091.codec.ReplyCode;
+import io.sluice.gatewayamqp091.message.RabbitEncoder;
+import io.sluice.gatewayamqp091.message.RabbitMessage;
+import io.sluice.gatewayamqp091.message.ReplyNames;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.MappedNames;
+import io.sluice.protocol.frame.Publish;
+import io.sluice.tenantmanager.api.Principal;
+import io.vertx.core.Future;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+
+/** The publishes of one channel: checks them, and tells their outcomes in order, once a turn. */
+final class ChannelPublishes {
+    private final RabbitChannel channel;
+    private final RabbitSession session;
+    private final ArrayDeque<Pending> pending = new ArrayDeque<>(1);
+    private @Nullable ChannelTransaction transaction;
+    private @Nullable String permittedQueue;
+    private boolean confirming;
+    private boolean scheduled;
+    private long resolvedNumber;
+    private long toldNumber;
+
+    private final class Pending implements RabbitProducer.Outcome {
+        private final ByteBuffer stored;
+        private boolean resolved;
+        private @Nullable GatewayRefusal refusal;
+
+        Pending(ByteBuffer stored) {
+            this.stored = stored;
+        }
+
+        @Override
+        public void resolved(@Nullable GatewayRefusal why) {
+            resolved = true;
+            refusal = why;
+            if (!scheduled) {
+                scheduled = true;
+                session.atEndOfTurn(ChannelPublishes.this::tellOutcomes);
+            }
+        }
+    }
+
+    ChannelPublishes(RabbitChannel channel) {
+        this.channel = channel;
+        this.session = channel.session;
+    }
+
+    Future<MethodAnswer> selectConfirms(boolean noWait) {
+        if (transaction != null) {
+            throw ReplyCode.PRECONDITION_FAILED.because("cannot switch from tx to confirm mode");
+        }
+        confirming = true;
+        return MethodAnswer.of(MethodId.CONFIRM_SELECT_OK).unless(noWait).now();
+    }
+
+    Future<MethodAnswer> selectTransactions() {
+        if (confirming) {
+            throw ReplyCode.PRECONDITION_FAILED.because("cannot switch from confirm to tx mode");
+        }
+        if (transaction == null) {
+            transaction = new ChannelTransaction(channel);
+        }
+        return MethodAnswer.of(MethodId.TX_SELECT_OK).now();
+    }
+
+    @Nullable
+    ChannelTransaction transaction() {
+        return transaction;
+    }
+
+    void publish(RabbitMessage sent, boolean mandatory) {
+        boolean direct = sent.exchange().isEmpty();
+        boolean reply = direct && ReplyNames.isReply(sent.routingKey());
+        if (direct && !reply) {
+            checkPermission(sent.routingKey());
+        }
+        Publish.Section target = Publish.Section.routed(RabbitEncoder.routing(sent, mandatory));
+        ByteBuffer stored = RabbitEncoder.encode(checked(sent));
+        if (transaction != null) {
+            transaction.publish(HeldPublish.of(null, target, 0, stored), reply);
+            return;
+        }
+        // A reply is charged to nobody once it is sent, and is never returned.
+        Pending outcome = new Pending(reply ? ByteBuffer.allocate(0) : stored);
+        pending.addLast(outcome);
+        channel.pending(1);
+        if (reply) {
+            outcome.resolved(session.replies.send(stored));
+        } else {
+            session.producer.publish(HeldPublish.of(outcome, target, 0, stored));
+        }
+    }
+
+    /** The gateway checks this too, but would refuse the whole batch, with the messages of other channels. */
+    private void checkPermission(String queue) {
+        if (!queue.equals(permittedQueue)) {
+            Principal key = session.host.caller().key();
+            if (!key.permissions().mayPublish(session.host.group(), MappedNames.queue(queue))) {
+                throw ReplyCode.ACCESS_REFUSED.because(
+                        "key " + key.keyName() + " may not publish to " + session.host.address(queue));
+            }
+            permittedQueue = queue;
+        }
+    }
+
+    private RabbitMessage checked(RabbitMessage sent) {
+        String claimed = sent.properties().text(Field.USER_ID);
+        String user = session.connection.handshake.user();
+        if (claimed != null && !claimed.equals(user)) {
+            throw ReplyCode.PRECONDITION_FAILED.because(
+                    "user_id property set to '" + claimed + "' but authenticated user was '" + user + "'");
+        }
+        return ReplyNames.PSEUDO_QUEUE.equals(sent.properties().text(Field.REPLY_TO))
+                ? sent.with(sent.properties().withText(Field.REPLY_TO, channel.consumers.replyName()))
+                : sent;
+    }
+
+    private void tellOutcomes() {
+        scheduled = false;
+        while (!pending.isEmpty() && pending.element().resolved) {
+            Pending first = pending.remove();
+            channel.pending(-1);
+            if (first.refusal == null) {
+                count();
+            } else if (!channel.isAbandoned()) {
+                refused(first.stored, first.refusal);
+            }
+        }
+        confirm(MethodId.BASIC_ACK);
+    }
+
+    private void count() {
+        resolvedNumber += confirming ? 1 : 0;
+    }
+
+    private void refused(ByteBuffer stored, GatewayRefusal refusal) {
+        if (refusal.code == ErrorCode.NO_ROUTE) {
+            giveBack(stored);
+            count();
+            return;
+        }
+        confirm(MethodId.BASIC_ACK);
+        boolean closes = switch (refusal.code) {
+            case QUEUE_FULL -> false;
+            case THROTTLED, QUOTA_EXCEEDED, UNAVAILABLE, INTERNAL -> !confirming;
+            default -> true;
+        };
+        if (closes) {
+            channel.fail(refusal, MethodId.BASIC_PUBLISH);
+        } else {
+            count();
+            confirm(MethodId.BASIC_NACK);
+        }
+    }
+
+    private void confirm(MethodId method) {
+        if (toldNumber < resolvedNumber && !channel.isAbandoned()) {
+            session.writer.method(
+                    channel.number, method, out -> out.i64(resolvedNumber).flag(resolvedNumber - toldNumber > 1));
+            toldNumber = resolvedNumber;
+        }
+    }
+
+    /** Returns a mandatory message that has reached no queue. */
+    void giveBack(ByteBuffer stored) {
+        RabbitMessage message = session.decoder.decode(stored);
+        session.writer.message(
+                channel.number,
+                MethodId.BASIC_RETURN,
+                out -> out.u16(ReplyCode.NO_ROUTE.number())
+                        .shortText(ReplyCode.NO_ROUTE.name())
+                        .shortText(message.exchange())
+                        .shortText(message.routingKey()),
+                message);
+    }
+
+    void close() {
+        if (transaction != null) {
+            transaction.clear();
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.sluice.gatewayamqp091;
+
+import io.sluice.gatewayamqp091.codec.ReplyCode;
+import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.StartPosition;
+import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.routing.RabbitArguments;
+import java.time.Instant;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A consumer as a client wants it. @param prefetchCount 0 for no limit */
+record ConsumeRequest(String tag, String queue, boolean noAck, int prefetchCount, SubscriptionSpec subscription) {
+    static final String STREAM_OFFSET = "x-stream-offset";
+
+    /** Where a consumer of a stream begins. RabbitMQ counts offsets from 0, and Sluice from 1. */
+    static StartPosition start(@Nullable Object offset, long nowMs) {
+        if (offset == null || offset.equals("next")) {
+            return StartPosition.LATEST;
+        } else if (offset.equals("first")) {
+            return StartPosition.EARLIEST;
+        } else if (offset instanceof Long number && number >= 0 && number < Long.MAX_VALUE) {
+            return StartPosition.offset(number + 1);
+        } else if (offset instanceof Instant time) {
+            return StartPosition.time(time.toEpochMilli());
+        }
+        try {
+            RabbitArguments age = RabbitArguments.of(Map.of(RabbitArguments.QUEUE_TYPE, "stream", "x-max-age", offset));
+            return StartPosition.time(Math.max(0, nowMs - age.options().get(QueueOption.MAX_AGE_MS)));
+        } catch (IllegalArgumentException noAge) {
+            throw ReplyCode.PRECONDITION_FAILED.because("invalid arg '" + STREAM_OFFSET + "' of '" + offset
+                    + "': use first, next, an offset, a timestamp, or an age such as 10m");
+        }
+    }
+
+    ConsumeRequest from(StartPosition start) {
+        return new ConsumeRequest(tag, queue, noAck, prefetchCount, subscription.withStart(start));
+    }
+}

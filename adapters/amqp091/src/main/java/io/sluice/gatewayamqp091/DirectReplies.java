@@ -1,0 +1,70 @@
+package io.sluice.gatewayamqp091;
+
+import io.sluice.gatewayamqp091.message.RabbitDecoder;
+import io.sluice.gatewayamqp091.message.RabbitMessage;
+import io.sluice.gatewayamqp091.message.ReplyNames;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.MessageFormat;
+import io.sluice.protocol.frame.OpenReplies;
+import io.sluice.protocol.frame.Replied;
+import io.sluice.protocol.frame.RepliesOpened;
+import io.sluice.protocol.frame.SendReply;
+import io.vertx.core.Future;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Direct reply-to for one connection. Its consumers share the connection's reply address, each with a number. */
+final class DirectReplies {
+    private final GatewayRequests requests;
+    private final RabbitDecoder decoder;
+    private final Map<String, Consumer<RabbitMessage>> consumers = new HashMap<>();
+    private String prefix = "";
+    private long lastNumber;
+
+    DirectReplies(GatewayRequests requests, RabbitDecoder decoder) {
+        this.requests = requests;
+        this.decoder = decoder;
+    }
+
+    /** Returns the name to which replies for this consumer are published. */
+    Future<String> open(Consumer<RabbitMessage> consumer) {
+        if (prefix.isEmpty()) {
+            return requests.ask(RepliesOpened.class, OpenReplies::new).compose(opened -> {
+                prefix = prefix.isEmpty() ? ReplyNames.toName(opened.address()) + "." : prefix;
+                return open(consumer);
+            });
+        }
+        lastNumber++;
+        consumers.put(prefix + lastNumber, consumer);
+        return Future.succeededFuture(prefix + lastNumber);
+    }
+
+    void close(String name) {
+        consumers.remove(name);
+    }
+
+    /** Only the consumers of this connection are known for certain. */
+    boolean mayExist(String name) {
+        return !prefix.isEmpty() && name.startsWith(prefix)
+                ? consumers.containsKey(name)
+                : name.equals(ReplyNames.PSEUDO_QUEUE) || ReplyNames.isWellFormed(name);
+    }
+
+    /** Returns why the reply was refused, or null. A reply to an unknown name is dropped. */
+    @Nullable
+    GatewayRefusal send(ByteBuffer stored) {
+        String address = ReplyNames.toAddress(MessageFormat.key(stored, stored.position()));
+        GatewayRefusal refusal = requests.tell(id -> new SendReply(id, address, stored));
+        return refusal == null || refusal.code == ErrorCode.NOT_FOUND ? null : refusal;
+    }
+
+    void received(Replied reply) {
+        Consumer<RabbitMessage> consumer = consumers.get(prefix + reply.number());
+        if (consumer != null) {
+            consumer.accept(decoder.decode(reply.messages()));
+        }
+    }
+}

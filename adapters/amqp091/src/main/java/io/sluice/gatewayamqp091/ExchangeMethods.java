@@ -1,0 +1,111 @@
+package io.sluice.gatewayamqp091;
+
+import io.sluice.gatewayamqp091.codec.FieldReader;
+import io.sluice.gatewayamqp091.codec.MethodId;
+import io.sluice.gatewayamqp091.codec.ReplyCode;
+import io.sluice.gatewayamqp091.message.RabbitEncoder;
+import io.sluice.protocol.Interchange;
+import io.sluice.protocol.frame.ChangeRouting;
+import io.sluice.protocol.frame.RoutingChanged;
+import io.sluice.protocol.routing.BindingSpec;
+import io.sluice.protocol.routing.ExchangeSpec;
+import io.sluice.protocol.routing.ExchangeType;
+import io.sluice.protocol.routing.RoutingChange;
+import io.vertx.core.Future;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Declares and deletes exchanges and bindings. */
+final class ExchangeMethods {
+    private static final String ALTERNATE = "alternate-exchange";
+
+    private final VirtualHost host;
+    private final GatewayRequests requests;
+    private final QueueMethods queues;
+
+    ExchangeMethods(VirtualHost host, GatewayRequests requests, QueueMethods queues) {
+        this.host = host;
+        this.requests = requests;
+        this.queues = queues;
+    }
+
+    Future<MethodAnswer> declare(FieldReader in) {
+        String name = in.name();
+        String type = in.shortText();
+        FieldReader.Bits flags = in.bits();
+        boolean passive = flags.at(0);
+        RoutingChange change = passive
+                ? new RoutingChange.FindExchange(name)
+                : new RoutingChange.DeclareExchange(new ExchangeSpec(
+                        name, type(type), flags.at(1), flags.at(2), flags.at(3), alternate(in.table())));
+        return apply(change, MethodId.EXCHANGE_DECLARE_OK, flags.at(4));
+    }
+
+    private static ExchangeType type(String label) {
+        ExchangeType type = ExchangeType.find(label);
+        if (type == null) {
+            throw ReplyCode.PRECONDITION_FAILED.because(
+                    "unknown exchange type '" + label + "': use direct, fanout, topic or headers");
+        }
+        return type;
+    }
+
+    private static String alternate(Map<String, @Nullable Object> arguments) {
+        if (arguments.get(ALTERNATE) instanceof String name) {
+            return name.isEmpty() ? ExchangeSpec.DEFAULT_NAME : name;
+        }
+        if (arguments.containsKey(ALTERNATE)) {
+            throw ReplyCode.PRECONDITION_FAILED.because("invalid arg '" + ALTERNATE + "': use a string");
+        }
+        return "";
+    }
+
+    Future<MethodAnswer> delete(FieldReader in) {
+        String name = in.name();
+        FieldReader.Bits flags = in.bits();
+        return apply(new RoutingChange.DeleteExchange(name, flags.at(0)), MethodId.EXCHANGE_DELETE_OK, flags.at(1));
+    }
+
+    Future<MethodAnswer> bindExchange(boolean bind, FieldReader in) {
+        String destination = in.name();
+        String source = in.name();
+        String key = in.shortText();
+        boolean noWait = in.bits().at(0);
+        BindingSpec binding = new BindingSpec(source, destination, true, key, arguments(in.table()));
+        return apply(change(bind, binding), bind ? MethodId.EXCHANGE_BIND_OK : MethodId.EXCHANGE_UNBIND_OK, noWait);
+    }
+
+    /** @param implied whether the client left the queue's name out; then an empty key means that name too */
+    Future<MethodAnswer> bindQueue(boolean bind, String queue, boolean implied, FieldReader in) {
+        String source = in.name();
+        String key = in.shortText();
+        boolean noWait = bind && in.bits().at(0);
+        BindingSpec binding =
+                new BindingSpec(source, queue, false, implied && key.isEmpty() ? queue : key, arguments(in.table()));
+        return queues.checkOwner(queue)
+                .compose(allowed ->
+                        apply(change(bind, binding), bind ? MethodId.QUEUE_BIND_OK : MethodId.QUEUE_UNBIND_OK, noWait));
+    }
+
+    private static RoutingChange change(boolean bind, BindingSpec binding) {
+        return bind ? new RoutingChange.Bind(binding) : new RoutingChange.Unbind(binding);
+    }
+
+    private static Map<String, String> arguments(Map<String, @Nullable Object> table) {
+        Map<String, String> texts = new HashMap<>();
+        table.forEach((name, value) -> {
+            RabbitEncoder.extract(texts, name, value == null ? BindingSpec.PRESENT : value);
+            if (!texts.containsKey(name)) {
+                throw ReplyCode.PRECONDITION_FAILED.because("invalid binding argument '" + name
+                        + "': use a number, a boolean, or a text of at most " + Interchange.MAX_VALUE_BYTES + " bytes");
+            }
+        });
+        return texts;
+    }
+
+    private Future<MethodAnswer> apply(RoutingChange change, MethodId answer, boolean noWait) {
+        return requests.ask(RoutingChanged.class, id -> new ChangeRouting(id, host.group(), change))
+                .map(MethodAnswer.of(answer).unless(noWait));
+    }
+}

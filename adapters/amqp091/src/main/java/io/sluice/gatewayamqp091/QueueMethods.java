@@ -1,0 +1,126 @@
+package io.sluice.gatewayamqp091;
+
+import io.sluice.gatewayamqp091.codec.FieldReader;
+import io.sluice.gatewayamqp091.codec.MethodId;
+import io.sluice.gatewayamqp091.codec.ReplyCode;
+import io.sluice.gatewayamqp091.message.ReplyNames;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.LocalQueueSpec;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.frame.ChangePresence;
+import io.sluice.protocol.frame.Declare;
+import io.sluice.protocol.frame.Declared;
+import io.sluice.protocol.frame.PresenceChanged;
+import io.sluice.tenantmanager.api.QueueAdmin;
+import io.sluice.tenantmanager.api.QueueView;
+import io.vertx.core.Future;
+
+/** Declares, purges and deletes queues for one connection. */
+final class QueueMethods {
+    private static final Declared REPLY_QUEUE = new Declared(0, false, true, 0, 1, LocalQueueSpec.NONE);
+
+    private final VirtualHost host;
+    private final GatewayRequests requests;
+    private final QueueAdmin admin;
+    private final DirectReplies replies;
+    private boolean hasPresence;
+    /** Clients bind a queue right after they declare it, so remembering one saves most checks of the owner. */
+    private String lastOwned = "";
+
+    QueueMethods(VirtualHost host, GatewayRequests requests, QueueAdmin admin, DirectReplies replies) {
+        this.host = host;
+        this.requests = requests;
+        this.admin = admin;
+        this.replies = replies;
+    }
+
+    private Future<Declared> inspect(String queue) {
+        return requests.ask(Declared.class, id -> Declare.inspect(id, host.address(queue)));
+    }
+
+    Future<Declared> find(String queue) {
+        if (queue.startsWith(ReplyNames.PSEUDO_QUEUE)) {
+            return replies.mayExist(queue)
+                    ? Future.succeededFuture(REPLY_QUEUE)
+                    : Future.failedFuture(host.missing(queue));
+        }
+        return host.about(queue, inspect(queue));
+    }
+
+    /** Fails if the queue is exclusive to another connection. */
+    Future<?> checkOwner(String queue) {
+        return queue.equals(lastOwned) || host.defined(queue) != null
+                ? Future.succeededFuture()
+                : host.about(
+                        queue, inspect(queue).recover(GatewayRefusal.on(ErrorCode.NOT_FOUND, Future::succeededFuture)));
+    }
+
+    Future<Declared> declare(QueueDeclaration wanted) {
+        String queue = wanted.name();
+        boolean reserved = queue.startsWith("amq.") && !wanted.serverNamed();
+        hasPresence |= wanted.spec().exclusive();
+        Future<Declared> declared = wanted.isLocal() && !reserved
+                ? requests.ask(Declared.class, id -> Declare.make(id, host.address(queue), wanted.spec()))
+                : inspect(queue).recover(GatewayRefusal.on(ErrorCode.NOT_FOUND, () -> define(wanted, reserved)));
+        return host.about(queue, declared).map(now -> compared(wanted, now));
+    }
+
+    private Future<Declared> define(QueueDeclaration wanted, boolean reserved) {
+        if (reserved) {
+            throw ReplyCode.ACCESS_REFUSED.because(
+                    "queue name '" + wanted.name() + "' contains reserved prefix 'amq.*'");
+        }
+        return requests.administer(() ->
+                        admin.create(host.caller(), QueueAddress.of(host.address(wanted.name())), wanted.settings()))
+                .recover(GatewayRefusal.on(ErrorCode.ALREADY_EXISTS, Future::succeededFuture))
+                .compose(made -> inspect(wanted.name()));
+    }
+
+    private Declared compared(QueueDeclaration wanted, Declared now) {
+        if (wanted.spec().exclusive() != now.spec().exclusive()) {
+            throw host.locked(wanted.name());
+        }
+        if (!now.created()) {
+            QueueView view = now.local() ? null : host.defined(wanted.name());
+            wanted.compare(
+                    view == null ? now.spec().note() : view.labels().getOrDefault(QueueDeclaration.LABEL, ""),
+                    host.describe(wanted.name()));
+        }
+        // A name of the client's choice could be another connection's by the time of the binding.
+        if (wanted.serverNamed()
+                || wanted.spec().exclusive()
+                        && !wanted.spec().autoDelete()
+                        && wanted.spec().idleMs() == 0) {
+            lastOwned = wanted.name();
+        }
+        return now;
+    }
+
+    Future<MethodAnswer> purge(String queue, boolean noWait) {
+        return host.about(queue, requests.ask(Declared.class, id -> Declare.purge(id, host.address(queue))))
+                .map(purged ->
+                        new MethodAnswer(MethodId.QUEUE_PURGE_OK, out -> out.u32(purged.messages())).unless(noWait));
+    }
+
+    Future<MethodAnswer> delete(String queue, FieldReader.Bits flags) {
+        boolean ifUnused = flags.at(0);
+        boolean ifEmpty = flags.at(1);
+        String address = host.address(queue);
+        lastOwned = queue.equals(lastOwned) ? "" : lastOwned;
+        Future<Long> count = requests.ask(Declared.class, id -> Declare.delete(id, address, ifUnused, ifEmpty))
+                .compose(found -> found.local()
+                        ? Future.succeededFuture(found.messages())
+                        : requests.administer(() -> admin.delete(host.caller(), QueueAddress.of(address)))
+                                .map(found.messages()))
+                .recover(GatewayRefusal.on(ErrorCode.NOT_FOUND, () -> Future.succeededFuture(0L)));
+        return host.about(queue, count)
+                .map(messages ->
+                        new MethodAnswer(MethodId.QUEUE_DELETE_OK, out -> out.u32(messages)).unless(flags.at(2)));
+    }
+
+    Future<PresenceChanged> dropExclusive() {
+        return hasPresence
+                ? requests.ask(PresenceChanged.class, id -> ChangePresence.leave(id, host.group(), true, 0))
+                : Future.succeededFuture();
+    }
+}

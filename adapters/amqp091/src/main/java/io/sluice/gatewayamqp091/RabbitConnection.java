@@ -1,0 +1,348 @@
+package io.sluice.gatewayamqp091;
+
+import io.netty.buffer.ByteBuf;
+import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.ClientLink;
+import io.sluice.gateway.spi.FrameInput;
+import io.sluice.gateway.spi.FrameOutput;
+import io.sluice.gateway.spi.LinkMeters;
+import io.sluice.gateway.spi.Login;
+import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.Wire;
+import io.sluice.gatewayamqp091.codec.FieldReader;
+import io.sluice.gatewayamqp091.codec.FrameLayout;
+import io.sluice.gatewayamqp091.codec.MethodId;
+import io.sluice.gatewayamqp091.codec.ReplyCode;
+import io.sluice.gatewayamqp091.codec.ReplyException;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.frame.Close;
+import io.sluice.protocol.frame.Connected;
+import io.sluice.protocol.frame.Failure;
+import io.sluice.protocol.frame.Frame;
+import io.sluice.protocol.frame.GoAway;
+import io.sluice.protocol.frame.PresenceLost;
+import io.sluice.tenantmanager.api.Principal;
+import io.sluice.tenantmanager.api.QueueAdmin;
+import io.vertx.core.Future;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One client from its protocol header to the end of its socket. It serves channel 0, and the session the others. */
+final class RabbitConnection implements ClientLink, FrameInput.Framing {
+    private static final Logger LOG = LoggerFactory.getLogger(RabbitConnection.class);
+    private static final int SINCE_VERSION = 3;
+    /** Time for the client to read why its connection ends. */
+    private static final int LINGER_MS = 300;
+    /** Time for publishes to get their outcomes when the connection ends without the client's close. */
+    private static final int FINISH_MS = 3_000;
+
+    final RabbitProtocol node;
+    final LoopServices services;
+    final Wire wire;
+    final ClientConnection core;
+    final FrameInput input;
+    final RabbitWriter writer;
+    final RabbitHandshake handshake;
+    final GatewayRequests requests;
+    private final FrameOutput output;
+    private boolean greeted;
+    /** The next step of the handshake, if it is the client's. */
+    private MethodId expected = MethodId.CONNECTION_START_OK;
+
+    private @Nullable Connected connected;
+    private @Nullable RabbitSession session;
+    private @Nullable ReplyException dismissal;
+    /** Nothing new is accepted from the client. */
+    private boolean leaving;
+    /** The client was told that the connection is closed. */
+    private boolean told;
+
+    RabbitConnection(RabbitProtocol node, LoopServices services, Wire wire, LinkMeters meters) {
+        this.node = node;
+        this.services = services;
+        this.wire = wire;
+        this.output = services.output(wire, meters);
+        this.writer = new RabbitWriter(output);
+        this.handshake = new RabbitHandshake(writer);
+        this.core = services.connect(this);
+        this.input = services.input(wire, core, meters, this);
+        this.requests = new GatewayRequests(core, services.timers());
+    }
+
+    void start() {
+        wire.open(core, input);
+        wire.outflow().whenWritable(() -> {
+            if (session != null) {
+                session.writable();
+            }
+            core.writable();
+        });
+    }
+
+    @Override
+    public int frameBytes(ByteBuf bytes) {
+        try {
+            return greeted ? FrameLayout.sizeBytes(bytes, writer.maxFrameBytes()) : Long.BYTES;
+        } catch (ReplyException tooLarge) {
+            input.stop();
+            fail(tooLarge, MethodId.NONE);
+            return 0;
+        }
+    }
+
+    @Override
+    public void frame(ByteBuf frame) {
+        if (!greeted) {
+            greet(frame.readLong());
+            return;
+        }
+        try {
+            serve(FrameLayout.type(frame), FrameLayout.channel(frame), FrameLayout.payload(frame));
+        } catch (RuntimeException e) {
+            fail(replyTo(e), MethodId.NONE);
+        }
+    }
+
+    private void greet(long header) {
+        greeted = true;
+        if (header == FrameLayout.PROTOCOL_HEADER) {
+            handshake.start(!wire.certificates().isEmpty());
+        } else {
+            input.stop();
+            writer.protocolHeader();
+            core.broken("the protocol header is not that of AMQP 0-9-1");
+        }
+    }
+
+    private void serve(int type, int channel, ByteBuf payload) {
+        if (channel == 0 && type == FrameLayout.METHOD) {
+            FieldReader in = new FieldReader(payload);
+            MethodId method = MethodId.read(in);
+            try {
+                serve(method, in);
+            } catch (ReplyException e) {
+                fail(e, method);
+            }
+        } else if ((channel == 0) != (type == FrameLayout.HEARTBEAT)) {
+            throw ReplyCode.UNEXPECTED_FRAME.because("a frame of type " + type + " came on channel " + channel);
+        } else if (channel != 0 && !leaving) {
+            if (session == null) {
+                throw ReplyCode.CHANNEL_ERROR.because("channel " + channel + " is used before connection.open-ok");
+            }
+            session.frame(type, channel, payload);
+        }
+    }
+
+    private void serve(MethodId method, FieldReader in) {
+        if (method == MethodId.CONNECTION_CLOSE) {
+            closedByClient();
+        } else if (leaving) {
+            if (told && method == MethodId.CONNECTION_CLOSE_OK) {
+                close();
+            }
+        } else if (method == MethodId.CONNECTION_UPDATE_SECRET) {
+            throw ReplyCode.NOT_IMPLEMENTED.because("a connection cannot change its secret: connect again");
+        } else if (method != expected) {
+            throw ReplyCode.CHANNEL_ERROR.because("unexpected method " + method + " on channel 0");
+        } else if (method == MethodId.CONNECTION_START_OK) {
+            logIn(handshake.startOk(in));
+        } else if (method == MethodId.CONNECTION_TUNE_OK) {
+            handshake.tuneOk(in);
+            expected = MethodId.CONNECTION_OPEN;
+        } else {
+            open(in.shortText());
+        }
+    }
+
+    private void logIn(Login login) {
+        if (node.directory().version() < SINCE_VERSION) {
+            throw ReplyCode.CONNECTION_FORCED.because("not all nodes know AMQP yet: finish their upgrade");
+        }
+        expected = MethodId.NONE;
+        core.open(login);
+    }
+
+    private void open(String vhost) {
+        expected = MethodId.NONE;
+        core.permitSilence(handshake.silenceMs());
+        Principal principal = Objects.requireNonNull(core.principal());
+        VirtualHost host = new VirtualHost(
+                vhost,
+                RabbitHandshake.groupOf(vhost, principal.tenant()),
+                new QueueAdmin.Caller(principal, wire.remoteHost()),
+                node.directory());
+        input.pause(true);
+        requests.administer(() -> node.admin().createGroup(host.caller(), host.group(), GroupForm.WORK))
+                .onComplete(made -> {
+                    input.pause(false);
+                    if (made.failed()) {
+                        ReplyCode code = GatewayRefusal.is(made.cause(), ErrorCode.UNAVAILABLE)
+                                ? ReplyCode.CONNECTION_FORCED
+                                : ReplyCode.NOT_ALLOWED;
+                        fail(
+                                code.because("the vhost needs the queue group " + host.group() + ": "
+                                        + made.cause().getMessage()),
+                                MethodId.CONNECTION_OPEN);
+                    } else if (!leaving) {
+                        session = new RabbitSession(
+                                this, host, Objects.requireNonNull(connected).maxMessageBytes());
+                        writer.method(0, MethodId.CONNECTION_OPEN_OK, out -> out.shortText(""));
+                    }
+                });
+    }
+
+    @Override
+    public long announcedBytes() {
+        return session == null ? 0 : session.contents.announcedBytes();
+    }
+
+    @Override
+    public long gatheredBytes() {
+        return session == null ? 0 : session.contents.gatheredBytes();
+    }
+
+    @Override
+    public Peer peer() {
+        return wire;
+    }
+
+    @Override
+    public String protocol() {
+        return node.name();
+    }
+
+    @Override
+    public void send(Frame frame) {
+        if (told) {
+            return;
+        }
+        if (frame instanceof Connected loggedIn) {
+            connected = loggedIn;
+            expected = MethodId.CONNECTION_TUNE_OK;
+            handshake.tune();
+        } else if (frame instanceof Failure failure && failure.requestId() == 0) {
+            refused(failure);
+        } else if (frame instanceof GoAway goAway) {
+            dismiss(ReplyCode.CONNECTION_FORCED.because(goAway.message()));
+        } else if (frame instanceof PresenceLost lost) {
+            dismiss(ReplyCode.CONNECTION_FORCED.because("the exclusive queues are gone: " + lost.message()));
+        } else if (session != null) {
+            session.accept(frame);
+        }
+    }
+
+    private void refused(Failure failure) {
+        ReplyCode code = switch (failure.code()) {
+            case QUOTA_EXCEEDED -> ReplyCode.NOT_ALLOWED;
+            case THROTTLED -> ReplyCode.RESOURCE_ERROR;
+            default -> ReplyCode.of(failure.code());
+        };
+        if (code != ReplyCode.ACCESS_REFUSED || handshake.supports("authentication_failure_close")) {
+            writer.close(0, code.because(failure.message()), MethodId.NONE);
+        }
+        abandon();
+    }
+
+    private void dismiss(ReplyException reason) {
+        if (!leaving) {
+            leaving = true;
+            dismissal = reason;
+            services.turn().atEnd(() -> finish(() -> fail(reason, MethodId.NONE)));
+        }
+    }
+
+    /** Serves what the client has sent so far, for a limited time. The last step may run twice. */
+    private void finish(Runnable last) {
+        Future<?> served = session == null || told ? Future.succeededFuture() : session.served();
+        if (!served.isComplete()) {
+            services.timers().after(FINISH_MS, last);
+        }
+        served.onComplete(done -> services.turn().atEnd(last));
+    }
+
+    private void closedByClient() {
+        leaving = true;
+        core.leaving();
+        Future<?> closed = session == null || told ? Future.succeededFuture() : session.close();
+        closed.onComplete(done -> {
+            writer.method(0, MethodId.CONNECTION_CLOSE_OK, RabbitWriter.NO_FIELDS);
+            if (!told) {
+                abandon();
+                closeSoon();
+            }
+        });
+    }
+
+    static ReplyException replyTo(Throwable cause) {
+        if (cause instanceof GatewayRefusal refusal) {
+            return refusal.toReply();
+        }
+        if (cause instanceof ReplyException reply) {
+            return reply;
+        }
+        LOG.error("a method of an AMQP 0-9-1 client could not be served", cause);
+        return ReplyCode.INTERNAL_ERROR.because("the node failed to serve the method; see its log");
+    }
+
+    /** Tells the client why, and ends the connection. */
+    void fail(ReplyException reason, MethodId cause) {
+        if (!told) {
+            writer.close(0, reason, cause);
+            abandon();
+            core.leaving();
+            if (reason.code() == ReplyCode.FRAME_ERROR || connected == null) {
+                core.broken(String.valueOf(reason.getMessage()));
+            } else {
+                closeSoon();
+            }
+        }
+    }
+
+    private void closeSoon() {
+        services.timers().after(LINGER_MS, () -> core.accept(new Close()));
+    }
+
+    private void abandon() {
+        leaving = true;
+        told = true;
+        if (session != null) {
+            session.abandon();
+            session = null;
+        }
+        requests.end();
+    }
+
+    boolean isLeaving() {
+        return leaving;
+    }
+
+    @Override
+    public void ended() {
+        leaving = true;
+        finish(() -> {
+            abandon();
+            core.closed();
+        });
+    }
+
+    @Override
+    public void close() {
+        if (dismissal != null) {
+            writer.close(0, dismissal, MethodId.NONE);
+        }
+        abandon();
+        input.stop();
+        output.close();
+    }
+
+    @Override
+    public void abort() {
+        abandon();
+        input.stop();
+        output.abort();
+    }
+}

@@ -1,0 +1,193 @@
+package io.sluice.gatewayamqp091;
+
+import io.netty.buffer.ByteBuf;
+import io.sluice.gatewayamqp091.codec.FieldReader;
+import io.sluice.gatewayamqp091.codec.FrameLayout;
+import io.sluice.gatewayamqp091.codec.MethodId;
+import io.sluice.gatewayamqp091.codec.ReplyCode;
+import io.sluice.gatewayamqp091.message.RabbitDecoder;
+import io.sluice.protocol.frame.ConsumerClosed;
+import io.sluice.protocol.frame.Declared;
+import io.sluice.protocol.frame.Deliver;
+import io.sluice.protocol.frame.Failure;
+import io.sluice.protocol.frame.Frame;
+import io.sluice.protocol.frame.PrefetchSet;
+import io.sluice.protocol.frame.PresenceChanged;
+import io.sluice.protocol.frame.ReceiptsSettled;
+import io.sluice.protocol.frame.Received;
+import io.sluice.protocol.frame.Replied;
+import io.sluice.protocol.frame.RepliesOpened;
+import io.sluice.protocol.frame.RoutingChanged;
+import io.sluice.protocol.frame.Settled;
+import io.sluice.protocol.frame.Subscribed;
+import io.vertx.core.Future;
+import it.unimi.dsi.fastutil.ints.Int2ObjectOpenHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** An open connection: its channels, and what they share. It passes the frames of both sides to their channel. */
+final class RabbitSession {
+    /** Of commands that wait for earlier ones of their channels; beyond it, the socket is not read. */
+    private static final int MAX_WAITING_BYTES = 256 * 1024;
+    /** Further channels are charged to the tenant's memory. */
+    private static final int FREE_CHANNELS = 16;
+
+    final RabbitConnection connection;
+    final VirtualHost host;
+    final RabbitWriter writer;
+    final GatewayRequests requests;
+    final RabbitDecoder decoder;
+    final PartialContents contents;
+    final RabbitProducer producer;
+    final DirectReplies replies;
+    final QueueMethods queues;
+    final Int2ObjectOpenHashMap<RabbitConsumer> consumersByHandle = new Int2ObjectOpenHashMap<>();
+    private final Int2ObjectOpenHashMap<RabbitChannel> channels = new Int2ObjectOpenHashMap<>();
+    private final Set<ChannelConsumers> unwritten = new LinkedHashSet<>();
+    private long waitingBytes;
+    private @Nullable Future<?> closed;
+
+    RabbitSession(RabbitConnection connection, VirtualHost host, int maxMessageBytes) {
+        this.connection = connection;
+        this.host = host;
+        this.writer = connection.writer;
+        this.requests = connection.requests;
+        this.decoder = new RabbitDecoder(host.caller().key().tenant(), connection.node.nowMs());
+        this.contents = new PartialContents(maxMessageBytes, connection.core::maxMessageBytes);
+        this.producer = new RabbitProducer(connection, host.group(), maxMessageBytes);
+        this.replies = new DirectReplies(requests, decoder);
+        this.queues = new QueueMethods(host, requests, connection.node.admin(), replies);
+    }
+
+    void frame(int type, int number, ByteBuf payload) {
+        RabbitChannel channel = channels.get(number);
+        if (channel != null) {
+            channel.frame(type, payload);
+            return;
+        }
+        MethodId method = type == FrameLayout.METHOD ? MethodId.read(new FieldReader(payload)) : MethodId.NONE;
+        int most = connection.handshake.maxChannel();
+        if (number > most) {
+            throw ReplyCode.NOT_ALLOWED.because("channel " + number + " exceeds the negotiated channel_max of " + most);
+        } else if (method == MethodId.CHANNEL_OPEN) {
+            chargeChannel();
+            channels.put(number, new RabbitChannel(this, number));
+            writer.method(number, MethodId.CHANNEL_OPEN_OK, out -> out.longText(""));
+        } else if (method != MethodId.CHANNEL_CLOSE_OK) {
+            throw ReplyCode.CHANNEL_ERROR.because("expected 'channel.open' on channel " + number);
+        }
+    }
+
+    private void chargeChannel() {
+        if (channels.size() >= FREE_CHANNELS) {
+            if (!connection.wire.inflow().hasRoomFor((long) channels.size() * RabbitChannel.OWN_BYTES)) {
+                throw ReplyCode.RESOURCE_ERROR.because(
+                        "the tenant's clients hold too much of the node's memory: close unused channels");
+            }
+            connection.wire.inflow().hold(RabbitChannel.OWN_BYTES);
+        }
+    }
+
+    void forget(RabbitChannel channel) {
+        if (channels.remove(channel.number, channel) && channels.size() >= FREE_CHANNELS) {
+            connection.wire.inflow().hold(-RabbitChannel.OWN_BYTES);
+        }
+        unwritten.remove(channel.consumers);
+    }
+
+    /** Takes a frame of the gateway. */
+    void accept(Frame frame) {
+        if (producer.accept(frame)) {
+            return;
+        }
+        switch (frame.type()) {
+            case DELIVER -> toConsumer(((Deliver) frame).handle(), frame);
+            case SETTLED -> toConsumer(((Settled) frame).handle(), frame);
+            case PREFETCH_SET -> toConsumer(((PrefetchSet) frame).handle(), frame);
+            case CONSUMER_CLOSED -> toConsumer(((ConsumerClosed) frame).handle(), frame);
+            case REPLIED -> replies.received((Replied) frame);
+            case HEARTBEAT -> writer.heartbeat();
+            default -> requests.answered(requestIdOf(frame), frame);
+        }
+    }
+
+    private static int requestIdOf(Frame frame) {
+        return switch (frame.type()) {
+            case ERROR -> ((Failure) frame).requestId();
+            case SUBSCRIBED -> ((Subscribed) frame).requestId();
+            case RECEIVED -> ((Received) frame).requestId();
+            case RECEIPTS_SETTLED -> ((ReceiptsSettled) frame).requestId();
+            case DECLARED -> ((Declared) frame).requestId();
+            case ROUTING_CHANGED -> ((RoutingChanged) frame).requestId();
+            case REPLIES_OPENED -> ((RepliesOpened) frame).requestId();
+            case PRESENCE_CHANGED -> ((PresenceChanged) frame).requestId();
+            default -> 0;
+        };
+    }
+
+    private void toConsumer(int handle, Frame frame) {
+        RabbitConsumer consumer = consumersByHandle.get(handle);
+        if (consumer != null) {
+            consumer.accept(frame);
+        }
+    }
+
+    void tell(Frame frame) {
+        connection.core.accept(frame);
+    }
+
+    void atEndOfTurn(Runnable task) {
+        connection.services.turn().atEnd(task);
+    }
+
+    /** Charges commands that wait; less than 0 gives back. */
+    void hold(long bytes) {
+        boolean wasFull = waitingBytes > MAX_WAITING_BYTES;
+        waitingBytes += bytes;
+        connection.wire.inflow().hold(bytes);
+        if (wasFull != (waitingBytes > MAX_WAITING_BYTES)) {
+            connection.input.pause(!wasFull);
+        }
+    }
+
+    /** Whether the client takes deliveries. If not, these consumers continue when it does. */
+    boolean isWritableFor(ChannelConsumers consumers) {
+        boolean writable = connection.wire.writable();
+        if (!writable) {
+            unwritten.add(consumers);
+        }
+        return writable;
+    }
+
+    void writable() {
+        List<ChannelConsumers> waiting = List.copyOf(unwritten);
+        unwritten.clear();
+        waiting.forEach(ChannelConsumers::deliver);
+    }
+
+    /** Completes when all that the client has sent so far has its outcome. */
+    Future<?> served() {
+        return forAll(RabbitChannel::served);
+    }
+
+    /** Completes when unacked messages are back in their queues, and exclusive queues are gone. */
+    Future<?> close() {
+        if (closed == null) {
+            closed = served().compose(served -> forAll(RabbitChannel::release))
+                    .compose(released -> queues.dropExclusive());
+        }
+        return closed;
+    }
+
+    private Future<?> forAll(Function<RabbitChannel, Future<?>> step) {
+        return Future.join(List.copyOf(channels.values()).stream().map(step).toList());
+    }
+
+    /** The connection ends now. The gateway ends its consumers. */
+    void abandon() {
+        List.copyOf(channels.values()).forEach(RabbitChannel::abandon);
+    }
+}

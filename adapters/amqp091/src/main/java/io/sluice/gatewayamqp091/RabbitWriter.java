@@ -1,0 +1,83 @@
+package io.sluice.gatewayamqp091;
+
+import io.netty.buffer.ByteBuf;
+import io.sluice.gateway.spi.FrameOutput;
+import io.sluice.gatewayamqp091.codec.FieldWriter;
+import io.sluice.gatewayamqp091.codec.FrameLayout;
+import io.sluice.gatewayamqp091.codec.MethodId;
+import io.sluice.gatewayamqp091.codec.ReplyException;
+import io.sluice.gatewayamqp091.message.RabbitMessage;
+import java.util.function.Consumer;
+
+/** Writes frames to one client. */
+final class RabbitWriter {
+    static final Consumer<FieldWriter> NO_FIELDS = fields -> {};
+
+    private final FrameOutput output;
+    private int maxFrameBytes = RabbitHandshake.MIN_FRAME_BYTES;
+    private boolean closing;
+
+    RabbitWriter(FrameOutput output) {
+        this.output = output;
+    }
+
+    int maxFrameBytes() {
+        return maxFrameBytes;
+    }
+
+    void maxFrameBytes(int bytes) {
+        maxFrameBytes = bytes;
+    }
+
+    void method(int channel, MethodId method, Consumer<FieldWriter> fields) {
+        if (!closing || method == MethodId.CONNECTION_CLOSE_OK) {
+            FrameLayout.method(output.begin(), channel, method, fields);
+            output.end(false);
+            closing = method == MethodId.CONNECTION_CLOSE || method == MethodId.CONNECTION_CLOSE_OK;
+        }
+    }
+
+    void message(int channel, MethodId method, Consumer<FieldWriter> fields, RabbitMessage message) {
+        if (!closing) {
+            ByteBuf out = output.begin();
+            FrameLayout.method(out, channel, method, fields);
+            FrameLayout.content(out, channel, message.properties(), message.body(), maxFrameBytes);
+            // No prefetch bounds what gets and returns write, so they count as answers.
+            output.end(method == MethodId.BASIC_DELIVER);
+        }
+    }
+
+    void deliver(int channel, String consumerTag, long tag, boolean redelivered, RabbitMessage message) {
+        message(
+                channel,
+                MethodId.BASIC_DELIVER,
+                out -> out.shortText(consumerTag)
+                        .i64(tag)
+                        .flag(redelivered)
+                        .shortText(message.exchange())
+                        .shortText(message.routingKey()),
+                message);
+    }
+
+    /** Channel 0 stands for the connection. */
+    void close(int channel, ReplyException reason, MethodId cause) {
+        method(
+                channel,
+                channel == 0 ? MethodId.CONNECTION_CLOSE : MethodId.CHANNEL_CLOSE,
+                out -> out.u16(reason.code().number())
+                        .shortText(String.valueOf(reason.getMessage()))
+                        .u32(cause.wire()));
+    }
+
+    void heartbeat() {
+        FrameLayout.heartbeat(output.begin());
+        output.end(false);
+    }
+
+    /** The answer to the header of another protocol. */
+    void protocolHeader() {
+        output.begin().writeLong(FrameLayout.PROTOCOL_HEADER);
+        output.end(false);
+        closing = true;
+    }
+}

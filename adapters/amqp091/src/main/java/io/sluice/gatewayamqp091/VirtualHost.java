@@ -1,0 +1,65 @@
+package io.sluice.gatewayamqp091;
+
+import io.sluice.gatewayamqp091.codec.ReplyCode;
+import io.sluice.gatewayamqp091.codec.ReplyException;
+import io.sluice.gatewayamqp091.message.RabbitMessage;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.MappedNames;
+import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.routing.RabbitArguments;
+import io.sluice.tenantmanager.api.Directory;
+import io.sluice.tenantmanager.api.GroupView;
+import io.sluice.tenantmanager.api.QueueAdmin;
+import io.sluice.tenantmanager.api.QueueView;
+import io.sluice.tenantmanager.api.TenantView;
+import io.vertx.core.Future;
+import org.jspecify.annotations.Nullable;
+
+/** The queue group in which a connection works, and its key. @param name as the client wrote it */
+record VirtualHost(String name, String group, QueueAdmin.Caller caller, Directory directory) {
+    /** As the gateway names the queue. */
+    String address(String queue) {
+        return group + "/" + MappedNames.queue(queue);
+    }
+
+    /** Null for a queue that is local or missing. */
+    @Nullable
+    QueueView defined(String queue) {
+        TenantView tenant = directory.tenant(caller.key().tenantId());
+        GroupView view = tenant == null ? null : tenant.groups().get(group);
+        return view == null ? null : view.queues().get(MappedNames.queue(queue));
+    }
+
+    boolean isStream(String queue) {
+        QueueView view = defined(queue);
+        return view != null && view.options().get(QueueOption.FORM) == GroupForm.STREAM;
+    }
+
+    /** Queues with a delivery limit tell how often a message was returned, as quorum queues do. */
+    RabbitMessage counted(RabbitMessage message, String queue, int deliveryCount) {
+        QueueView view = deliveryCount > 1 ? defined(queue) : null;
+        return view != null && view.options().get(QueueOption.MAX_DELIVERIES) < RabbitArguments.NO_DELIVERY_LIMIT
+                ? message.withHeader("x-delivery-count", deliveryCount - 1L)
+                : message;
+    }
+
+    String describe(String queue) {
+        return "queue '" + queue + "' in vhost '" + name + "'";
+    }
+
+    ReplyException missing(String queue) {
+        return ReplyCode.NOT_FOUND.because("no " + describe(queue));
+    }
+
+    ReplyException locked(String queue) {
+        return ReplyCode.RESOURCE_LOCKED.because("cannot obtain exclusive access to locked " + describe(queue)
+                + ": another connection owns it, or it was declared with another exclusive flag");
+    }
+
+    /** Gives the refusals of a request about a queue the codes and words that clients look for. */
+    <T> Future<T> about(String queue, Future<T> answer) {
+        return answer.recover(GatewayRefusal.on(ErrorCode.NOT_FOUND, () -> Future.failedFuture(missing(queue))))
+                .recover(GatewayRefusal.on(ErrorCode.CONFLICT, () -> Future.failedFuture(locked(queue))));
+    }
+}

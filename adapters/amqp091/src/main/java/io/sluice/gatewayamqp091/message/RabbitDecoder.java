@@ -1,0 +1,128 @@
+package io.sluice.gatewayamqp091.message;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.sluice.gatewayamqp091.codec.ContentProperties;
+import io.sluice.gatewayamqp091.codec.ContentProperties.Field;
+import io.sluice.gatewayamqp091.codec.FieldWriter;
+import io.sluice.gatewayamqp091.codec.ReplyException;
+import io.sluice.protocol.Interchange;
+import io.sluice.protocol.MessageFormat;
+import io.sluice.protocol.MessageReader;
+import io.sluice.protocol.OriginSection;
+import io.sluice.protocol.routing.MessageHistory;
+import io.sluice.protocol.routing.Routing;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the stored messages of one tenant, whichever protocol published them. */
+public final class RabbitDecoder {
+    private static final int PERSISTENT = 2;
+    /** More than a content header and its routing keys can have. */
+    private static final int MAX_ORIGIN_BYTES = 192 * 1024;
+
+    private final String tenant;
+    private final LongSupplier nowMs;
+
+    public RabbitDecoder(String tenant, LongSupplier nowMs) {
+        this.tenant = tenant;
+        this.nowMs = nowMs;
+    }
+
+    /** For a message that has not waited in a queue. */
+    public RabbitMessage decode(ByteBuffer stored) {
+        return decode(stored, stored.position(), "", nowMs.getAsLong());
+    }
+
+    /** @param queue is the routing key of a message of another protocol that has no key */
+    public RabbitMessage decode(ByteBuffer stored, int at, String queue, long publishedMs) {
+        String key = MessageFormat.key(stored, at);
+        ByteBuffer body = Interchange.body(stored, at);
+        RabbitMessage message = asSent(MessageReader.origin(stored, at), key, body);
+        if (message == null) {
+            message = new RabbitMessage("", key.isEmpty() ? queue : key, converted(stored, at, publishedMs), body);
+        }
+        MessageHistory history = MessageHistory.of(stored, at);
+        return history == null
+                ? message
+                : new RabbitMessage(history.routing().exchange(), key, withDeaths(message.properties(), history), body);
+    }
+
+    /** Any client of the tenant can write an origin section, so a malformed one counts as none. */
+    private @Nullable RabbitMessage asSent(@Nullable OriginSection origin, String key, ByteBuffer body) {
+        if (origin == null
+                || origin.protocol() != OriginSection.AMQP_091
+                || origin.metadata().length > MAX_ORIGIN_BYTES) {
+            return null;
+        }
+        try {
+            ByteBuf in = Unpooled.wrappedBuffer(origin.metadata());
+            String exchange = Routing.read(in).exchange();
+            ContentProperties properties = new ContentProperties(in);
+            String user = properties.text(Field.USER_ID);
+            boolean plausible = user == null || user.equals(tenant) || user.startsWith(tenant + "/");
+            return new RabbitMessage(exchange, key, plausible ? properties : properties.without(Field.USER_ID), body);
+        } catch (ReplyException | IndexOutOfBoundsException | IllegalArgumentException malformed) {
+            return null;
+        }
+    }
+
+    private ContentProperties converted(ByteBuffer stored, int at, long publishedMs) {
+        Map<String, String> headers = new LinkedHashMap<>(MessageReader.headers(stored, at));
+        headers.keySet().removeIf(name -> !isShort(name));
+        headers.computeIfPresent(Interchange.REPLY_TO, (name, address) -> ReplyNames.toName(address));
+        ContentProperties properties = ContentProperties.none().withOctet(Field.DELIVERY_MODE, PERSISTENT);
+        for (SharedProperty shared : SharedProperty.ALL) {
+            String text = headers.get(shared.header);
+            if (text != null && isShort(text)) {
+                properties = properties.withText(shared.field, text);
+                headers.remove(shared.header);
+            }
+        }
+        if ((MessageFormat.flags(stored, at) & MessageFormat.HAS_PRIORITY) != 0) {
+            properties = properties.withOctet(Field.PRIORITY, MessageFormat.priority(stored, at));
+        }
+        long ttlMs = Interchange.remainingTtlMs(stored, at, publishedMs, nowMs.getAsLong());
+        if (ttlMs > 0) {
+            properties = properties.withText(Field.EXPIRATION, Long.toString(ttlMs));
+        }
+        return properties.withHeaders(headers);
+    }
+
+    private static boolean isShort(String text) {
+        return ByteBufUtil.utf8Bytes(text) <= FieldWriter.MAX_SHORT_BYTES;
+    }
+
+    private static ContentProperties withDeaths(ContentProperties sent, MessageHistory history) {
+        Map<String, Object> headers = new LinkedHashMap<>();
+        headers.put(
+                "x-death", history.deaths().stream().map(RabbitDecoder::table).toList());
+        summarize("x-first-death-", history.first(), headers);
+        summarize("x-last-death-", history.last(), headers);
+        ContentProperties routed = history.routing().moreKeys().isEmpty() ? sent.withoutHeader("CC") : sent;
+        return routed.without(Field.EXPIRATION).withHeaders(headers);
+    }
+
+    private static void summarize(String prefix, MessageHistory.Death death, Map<String, Object> headers) {
+        headers.put(prefix + "exchange", death.exchange());
+        headers.put(prefix + "queue", death.queue());
+        headers.put(prefix + "reason", death.rabbitReason());
+    }
+
+    private static Map<String, Object> table(MessageHistory.Death death) {
+        Map<String, Object> table = new LinkedHashMap<>();
+        summarize("", death, table);
+        table.put("count", death.count());
+        table.put("time", Instant.ofEpochMilli(death.timeMs()));
+        table.put("routing-keys", death.keys());
+        if (death.ttlMs() > 0) {
+            table.put("original-expiration", Long.toString(death.ttlMs()));
+        }
+        return table;
+    }
+}
