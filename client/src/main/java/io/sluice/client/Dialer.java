@@ -69,9 +69,14 @@ final class Dialer {
         return net;
     }
 
+    /** PEM is ASCII. Without zeros and a byte order mark, UTF-16 is too. */
+    private static Buffer ascii(Path file) throws IOException {
+        return Buffer.buffer(Files.readString(file, StandardCharsets.ISO_8859_1).replaceAll("[^\\x01-\\x7F]", ""));
+    }
+
     private static Buffer pem(Path file) {
         try {
-            return Buffer.buffer(Files.readAllBytes(file));
+            return ascii(file);
         } catch (IOException e) {
             throw new IllegalArgumentException("certificate: " + file + " cannot be read: " + e, e);
         }
@@ -79,9 +84,7 @@ final class Dialer {
 
     private static PemTrustOptions trusted(Path file) {
         try {
-            // PEM is ASCII. Without zeros and a byte order mark, UTF-16 is too.
-            String pem = Files.readString(file, StandardCharsets.ISO_8859_1).replaceAll("[^\\x01-\\x7F]", "");
-            return new PemTrustOptions().addCertValue(Buffer.buffer(pem));
+            return new PemTrustOptions().addCertValue(ascii(file));
         } catch (IOException unreadable) {
             // Vert.x also looks on the class path, and else reports the file when it connects.
             return new PemTrustOptions().addCertPath(file.toString());

@@ -2,7 +2,6 @@
 
 import { html, nothing } from "../lit-html.js";
 import * as api from "../api.js";
-import { time } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
 import { codes, editor } from "./document.js";
@@ -25,7 +24,7 @@ const EXAMPLE = {
 const OPERATORS = [
   ["Operator", (operator) => operator.name],
   ["Role", (operator) => operator.role],
-  ["Expires", ({ expires }) => html`${time(expires)}
+  ["Expires", ({ expires }) => html`${new Date(expires).toLocaleString()}
     ${Date.parse(expires) < Date.now() ? html`<strong class="bad">expired</strong>` : nothing}`],
   ["", ({ name }) => html`<button class="quiet" @click=${rotate(name)}>New token…</button>
     <button class="quiet" @click=${revoke(name)}>Revoke…</button>`],

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,19 +27,21 @@ class GoldenControlTest {
     @TempDir
     Path folder;
 
-    static IntStream versions() {
+    static Stream<Path> logs() {
         // The newest version gets its log with its first new entry, or when it is released.
-        return IntStream.rangeClosed(1, FormatVersion.NEWEST)
-                .filter(version -> version < FormatVersion.NEWEST || Files.exists(release(version)));
+        Stream<Path> releases = IntStream.rangeClosed(1, FormatVersion.NEWEST)
+                .filter(version -> version < FormatVersion.NEWEST || Files.exists(release(version)))
+                .mapToObj(GoldenControlTest::release);
+        return Stream.concat(releases, Stream.of(Path.of("src/test/resources/golden/identity-3")));
     }
 
     private static Path release(int version) {
         return Path.of("src/test/resources/releases/format-" + version);
     }
 
-    private List<ControlEntry> entries(int version) throws IOException {
+    private List<ControlEntry> entries(Path log) throws IOException {
         List<ControlEntry> entries = new ArrayList<>();
-        for (String line : Files.readAllLines(release(version).resolve("control.jsonl"))) {
+        for (String line : Files.readAllLines(log.resolve("control.jsonl"))) {
             ControlEntry entry = codec.decode(UTF_8.encode(line));
             assertThat(UTF_8.decode(codec.encode(entry)).toString()).isEqualTo(line);
             entries.add(entry);
@@ -47,35 +50,33 @@ class GoldenControlTest {
     }
 
     @ParameterizedTest
-    @MethodSource("versions")
-    void theLogLeadsToTheSnapshotOfItsRelease(int version) throws IOException {
+    @MethodSource("logs")
+    void theLogLeadsToTheSnapshotOfItsRelease(Path log) throws IOException {
         ControlState state = new ControlState();
         ControlMachine machine = new ControlMachine(state);
         long index = 0;
-        for (ControlEntry entry : entries(version)) {
+        for (ControlEntry entry : entries(log)) {
             machine.apply(++index, entry);
         }
         new SnapshotFile().capture(state).write(folder);
-        assertThat(folder.resolve(SNAPSHOT))
-                .hasSameBinaryContentAs(release(version).resolve(SNAPSHOT));
+        assertThat(folder.resolve(SNAPSHOT)).hasSameBinaryContentAs(log.resolve(SNAPSHOT));
     }
 
     @ParameterizedTest
-    @MethodSource("versions")
-    void theSnapshotOfAReleaseIsWrittenAgainAsItWas(int version) throws IOException {
+    @MethodSource("logs")
+    void theSnapshotOfAReleaseIsWrittenAgainAsItWas(Path log) throws IOException {
         ControlState state = new ControlState();
-        new SnapshotFile().restore(state, release(version));
+        new SnapshotFile().restore(state, log);
         assertThat(state.tenants()).isNotEmpty();
         new SnapshotFile().capture(state).write(folder);
-        assertThat(folder.resolve(SNAPSHOT))
-                .hasSameBinaryContentAs(release(version).resolve(SNAPSHOT));
+        assertThat(folder.resolve(SNAPSHOT)).hasSameBinaryContentAs(log.resolve(SNAPSHOT));
     }
 
     @Test
     void everyTypeOfEntryIsInSomeLog() throws IOException {
         Set<EntryCodec.Type> seen = new HashSet<>();
-        for (int version : versions().toArray()) {
-            entries(version).forEach(entry -> seen.add(EntryCodec.Type.of(entry.command())));
+        for (Path log : logs().toList()) {
+            entries(log).forEach(entry -> seen.add(EntryCodec.Type.of(entry.command())));
         }
         assertThat(seen).contains(EntryCodec.Type.values());
     }

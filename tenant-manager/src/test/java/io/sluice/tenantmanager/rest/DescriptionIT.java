@@ -23,7 +23,7 @@ class DescriptionIT {
     private static final String QUEUES = "/tenants/acme/groups/orders/queues";
 
     /** One successful request for each route, in an order in which they succeed. */
-    private static final List<String> REQUESTS = List.of(
+    static final List<String> REQUESTS = List.of(
             "PUT /plans/gold {'limits':{'queues':'unlimited','publish.messagesPerSecond':5,'overRate':'pace'}}",
             "PUT /plans/gold?dryRun=true {'limits':{'queues':7}}",
             "GET /plans",

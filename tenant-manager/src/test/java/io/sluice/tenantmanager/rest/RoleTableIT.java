@@ -1,0 +1,65 @@
+package io.sluice.tenantmanager.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.tenantmanager.fakes.AdminServer;
+import io.sluice.tenantmanager.fakes.MemoryLog;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxTest;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Every role against every route. */
+@VertxTest
+class RoleTableIT {
+    private static final List<String> ROLES = List.of("metrics", "viewer", "operator", "admin");
+    private static final String ADMIN = "Bearer " + AdminServer.TOKEN;
+
+    /** The table of the manual, written without a look at the description. */
+    private static String leastRole(String method, String path) {
+        if (path.equals("/session")) {
+            return "metrics";
+        } else if (path.matches("/(operators|identity|cluster/|version/).*")) {
+            return "admin";
+        }
+        return method.equals("GET") ? "viewer" : "operator";
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"metrics", "viewer", "operator", "admin"})
+    void aRoleMayCallItsRoutesAndNoOthers(String role, Vertx vertx) throws Exception {
+        try (AdminServer server = new AdminServer(vertx, new MemoryLog())) {
+            assertThat(server.post("/version/raise", null).status()).isEqualTo(200);
+            List<String> nodes = List.of("n1", "n2", "n3", "n4");
+            for (String node : nodes) {
+                server.manager.enter(node, nodes, 4, 3, false).await(60, TimeUnit.SECONDS);
+            }
+            String own = "Bearer "
+                    + server.post("/operators", "{'name':'me','role':'" + role + "'}")
+                            .json()
+                            .getString("token");
+            assertThat(server.manager.admitsOperator(own)).as("/metrics").isTrue();
+            // The other nodes do not answer, so an admin gets a conflict.
+            assertThat(server.send("POST", "/version/raise", null, own).status() == 403)
+                    .isEqualTo(!role.equals("admin"));
+
+            for (String request : DescriptionIT.REQUESTS) {
+                String[] words = request.split(" ", 3);
+                String body = words.length == 3 ? words[2] : null;
+                if (words[1].startsWith("/connections")) {
+                    server.clients.connect(
+                            "acme", server.manager.directory().tenant("acme").tenantId());
+                }
+                int status = server.send(words[0], words[1], body, own).status();
+                if (ROLES.indexOf(role) < ROLES.indexOf(leastRole(words[0], words[1]))) {
+                    assertThat(status).as(request).isEqualTo(403);
+                    status = server.send(words[0], words[1], body, ADMIN).status();
+                }
+                assertThat(status).as(request).isBetween(200, 201);
+            }
+            assertThat(server.described.answered()).containsExactlyElementsOf(server.described.operations());
+        }
+    }
+}
