@@ -7,6 +7,7 @@ import io.sluice.format0.wire.Format0Dialect;
 import io.sluice.gateway.Gateway;
 import io.sluice.gateway.spi.GatewayProtocol;
 import io.sluice.gatewayamqp091.RabbitProtocol;
+import io.sluice.gatewaymqtt.MqttProtocol;
 import io.sluice.gatewaysqs.SqsProtocol;
 import io.sluice.metrics.Meters;
 import io.sluice.queuegroups.api.ClusterClock;
@@ -27,6 +28,7 @@ record Adapters(
                 clock::nowMs,
                 config.sqs().publicUrl()));
         all.add(new RabbitProtocol(ports.amqp091(), tenants.directory(), tenants.queueAdmin(), clock::nowMs));
+        all.add(new MqttProtocol(ports.mqtt(), tenants.directory(), tenants.queueAdmin(), clock::nowMs));
         config.format0()
                 .portNumber()
                 .ifPresent(port -> all.add(Gateway.binary(Format0Dialect.at(port, cluster::format0Addresses))));

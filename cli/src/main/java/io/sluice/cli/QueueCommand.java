@@ -163,7 +163,8 @@ final class QueueCommand extends CommandGroup {
         READY,
         DELAYED,
         UNACKED,
-        LANES
+        LANES,
+        RETAINED
     }
 
     @Command(

@@ -119,6 +119,7 @@ public final class SharedProducers {
     private final class SharedLink implements ClientLink, HeldPublishers.Answers {
         private final Credential credential;
         private final String protocol;
+        private final boolean checksTopics;
         private final Peer peer;
         private final ClientConnection connection;
         private final HeldProducers producers;
@@ -128,6 +129,7 @@ public final class SharedProducers {
         SharedLink(Credential credential, ClientLink first) {
             this.credential = credential;
             this.protocol = first.protocol();
+            this.checksTopics = first.checksTopics();
             this.peer = services.peer(first.peer().remoteHost());
             this.connection = services.connect(this);
             this.producers = new HeldProducers(
@@ -155,6 +157,11 @@ public final class SharedProducers {
         @Override
         public String protocol() {
             return protocol;
+        }
+
+        @Override
+        public boolean checksTopics() {
+            return checksTopics;
         }
 
         @Override

@@ -117,6 +117,9 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
 
     /** The key that a client shows, if its first bytes are a whole CONNECT. */
     static Credential.@Nullable Key keyIn(ByteBuf bytes) {
+        if (bytes.getByte(0) == MqttGreeting.FIRST_BYTE) {
+            return MqttGreeting.keyIn(bytes);
+        }
         if (bytes.getByte(0) != 0) {
             return null;
         }
@@ -194,6 +197,9 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
     /** Whether a request is complete, or can never become a valid one. @param known bytes that were checked before */
     static boolean isComplete(ByteBuf in, int known) {
         int first = in.getByte(0);
+        if (first == MqttGreeting.FIRST_BYTE) {
+            return MqttGreeting.isComplete(in);
+        }
         if (first == 0) {
             // The length of a frame that is allowed before login has two bytes.
             return in.readableBytes() >= LENGTH_BYTES

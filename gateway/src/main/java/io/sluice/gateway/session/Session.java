@@ -4,6 +4,7 @@ import io.sluice.gateway.flow.Pace;
 import io.sluice.gateway.flow.Prefetch;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.KeySyntax;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.Names;
 import io.sluice.protocol.QueueAddress;
@@ -72,7 +73,7 @@ final class Session {
         this.scope = scope;
         this.earlierOrigin = earlierOrigin;
         this.pulls = new PullSession(scope);
-        this.presences = new PresenceSession(scope);
+        this.presences = scope.presences;
         this.declarations = new DeclareSession(scope, presences);
         this.browsing = new BrowseSession(scope);
         this.replies = new ReplySession(scope);
@@ -162,7 +163,9 @@ final class Session {
             return;
         }
 
-        String problem = subscribe.subscription().problem();
+        String problem = scope.link.checksTopics()
+                ? subscribe.subscription().problem(KeySyntax.MQTT)
+                : subscribe.subscription().problem();
         if (problem != null) {
             scope.refuse(subscribe.requestId(), ErrorCode.FORBIDDEN, problem);
             return;

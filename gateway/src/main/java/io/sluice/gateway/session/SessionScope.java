@@ -26,6 +26,7 @@ final class SessionScope {
     final ConsumerIds consumerIds;
     final Rate published;
     final Rate delivered;
+    final PresenceSession presences = new PresenceSession(this);
     final boolean wantsDurability;
     private final Consumer<Refusal> fatal;
     private final boolean wantsSettled;
@@ -36,7 +37,7 @@ final class SessionScope {
     SessionScope(Loop loop, Handshake.Opened opened, ClientLink link, Consumer<Refusal> fatal) {
         this.loop = loop;
         this.shards = loop.shards();
-        this.principal = opened.principal();
+        this.principal = link.checksTopics() ? opened.principal().withAllTopics() : opened.principal();
         this.flow = opened.flow();
         this.link = link;
         this.peer = link.peer();

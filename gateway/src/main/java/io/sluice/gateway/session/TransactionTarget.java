@@ -58,6 +58,9 @@ final class TransactionTarget {
     private @Nullable Refusal refusal(List<TagSettlement> settlements) {
         long tagCount = 0;
         for (TagSettlement each : settlements) {
+            if (each.handle() == TagSettlement.PRESENCE) {
+                continue;
+            }
             ConsumerSession consumer = consumers.get(each.handle());
             if (consumer == null || !consumer.wasSent(each.lastTag())) {
                 return Refusal.of(
@@ -98,7 +101,15 @@ final class TransactionTarget {
         for (TagSettlement each : publish.settlements()) {
             Settlement settlement =
                     new Settlement(outcome(each.outcome()), each.delayMs(), each.firstTag(), each.lastTag());
-            pushed.add(Objects.requireNonNull(consumers.get(each.handle())).inTransaction(settlement));
+            pushed.add(
+                    each.handle() == TagSettlement.PRESENCE
+                            ? new TransactionParts.Pushed(
+                                    route.groupId,
+                                    scope.presences.senderIn(route.group),
+                                    TransactionParts.Pushed.MARK,
+                                    new Settlement(Outcome.ACK, 0, each.firstTag(), each.firstTag()))
+                            : Objects.requireNonNull(consumers.get(each.handle()))
+                                    .inTransaction(settlement));
         }
         pending.put(publish.firstSequence(), publish.settlements());
         return new TransactionParts(groupIds, pushed);

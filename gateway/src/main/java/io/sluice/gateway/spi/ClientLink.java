@@ -23,6 +23,14 @@ public interface ClientLink {
         return false;
     }
 
+    /**
+     * Whether the protocol checks each MQTT topic against the key's {@link io.sluice.tenantmanager.api.TopicRules}. The core
+     * then lets it use the whole topic queue. In any other protocol, those rules permit nothing.
+     */
+    default boolean checksTopics() {
+        return false;
+    }
+
     /** Whether the leases of its pull receives are visibility timeouts, with the rules of Amazon SQS. */
     default boolean hasVisibilityTimeouts() {
         return false;

@@ -24,6 +24,9 @@ public record ChangePresence(int requestId, String group, int flags, long expiry
 
     public static final long SAME_EXPIRY = -1;
 
+    /** Removing the entry of this prefix and a subscription's name gives that up. It ends with its last owner. */
+    public static final String DISOWN_PREFIX = "disown:";
+
     /** Of all entries of a presence, each counted by {@link #entryBytes}. */
     public static final int MAX_STATE_BYTES = 65_536;
 

@@ -31,7 +31,7 @@ public interface Permissions {
         return TopicRules.NONE;
     }
 
-    /** These permissions with all of {@link TopicRules#QUEUE} in place of single topics, for a caller that checks those. */
+    /** These permissions with all of {@link TopicRules#QUEUE} in place of a part of it, for a caller that checks. */
     default Permissions withAllTopics() {
         return this;
     }

@@ -19,4 +19,9 @@ public record Principal(long tenantId, String tenant, String keyName, Permission
     public String label() {
         return subject.isEmpty() ? keyName : keyName + " (" + subject + ")";
     }
+
+    /** See {@link Permissions#withAllTopics}. */
+    public Principal withAllTopics() {
+        return new Principal(tenantId, tenant, keyName, permissions.withAllTopics(), subject);
+    }
 }

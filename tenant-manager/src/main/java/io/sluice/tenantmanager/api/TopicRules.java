@@ -55,16 +55,21 @@ public record TopicRules(List<List<String>> filters) {
                 .toList());
     }
 
-    /** Fills in the variables. A client id that is no plain level gets nothing from the filters that name it. */
+    /** Fills in the variables. A value that is no plain level gets nothing from the filters that name it. */
     public TopicRules forClient(String clientId, String keyName) {
-        boolean plain = !clientId.startsWith("$") && clientId.chars().noneMatch(c -> c == '/' || c == '+' || c == '#');
+
         Map<String, String> values = Map.of(CLIENT_ID, clientId, KEY, keyName);
         return new TopicRules(filters.stream()
-                .filter(levels -> plain || !levels.contains(CLIENT_ID))
+                .filter(levels -> isPlain(clientId) || !levels.contains(CLIENT_ID))
+                .filter(levels -> isPlain(keyName) || !levels.contains(KEY))
                 .map(levels -> levels.stream()
                         .map(level -> values.getOrDefault(level, level))
                         .toList())
                 .toList());
+    }
+
+    private static boolean isPlain(String level) {
+        return !level.startsWith("$") && level.chars().noneMatch(c -> c == '/' || c == '+' || c == '#');
     }
 
     /** Whether a filter names the key, which then stands for one device. */

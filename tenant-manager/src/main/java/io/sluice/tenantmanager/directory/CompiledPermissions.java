@@ -39,8 +39,22 @@ public final class CompiledPermissions implements Permissions {
         this.managesKeys = permissions.contains(KEYS);
         this.publishTopics = TopicRules.of("publish:", permissions);
         this.consumeTopics = TopicRules.of("consume:", permissions);
-        List<String> whole = permissions.stream().map(TopicRules::withoutFilter).toList();
-        this.withAllTopics = whole.equals(permissions) ? null : new CompiledPermissions(whole);
+        this.withAllTopics = widen(permissions);
+    }
+
+    /** Both verbs, since a session that only reads has transactions too. Null if nothing is added. */
+    private @Nullable Permissions widen(List<String> permissions) {
+        String group = TopicRules.QUEUE.group();
+        String queue = TopicRules.QUEUE.queue();
+        boolean any = mayPublishIn(group)
+                || mayConsumeIn(group)
+                || permissions.stream().anyMatch(TopicRules::isRule);
+        if (!any || mayPublish(group, queue) && mayConsume(group, queue)) {
+            return null;
+        }
+        List<String> all = new ArrayList<>(permissions);
+        all.addAll(List.of("publish:" + TopicRules.QUEUE, "consume:" + TopicRules.QUEUE));
+        return new CompiledPermissions(all);
     }
 
     /** What is wrong with a permission and what would be right, or null. */

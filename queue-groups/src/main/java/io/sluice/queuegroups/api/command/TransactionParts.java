@@ -14,7 +14,10 @@ import java.util.List;
 public record TransactionParts(List<Long> groupIds, List<Pushed> settlements) {
 
     /** Settles pushed deliveries. @param consumer its sender number, under the origin of the command */
-    public record Pushed(long groupId, long consumer, int epoch, SettleCommand.Settlement settlement) {}
+    public record Pushed(long groupId, long consumer, int epoch, SettleCommand.Settlement settlement) {
+        /** As the epoch: {@code consumer} is the sender of a CLAIM, and its presence gets the first tag as a mark. */
+        public static final int MARK = -1;
+    }
 
     void write(PayloadWriter out) {
         groupIds.forEach(out::i64);

@@ -3,6 +3,7 @@ package io.sluice.queuegroups.machine.group;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.frame.ChangePresence;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -153,7 +154,17 @@ public final class Presences {
     void set(Presence presence, Map<String, String> entries) {
         heapBytes -= presence.heapBytes();
         presence.set(entries);
+        for (String name : entries.keySet()) {
+            if (name.startsWith(ChangePresence.DISOWN_PREFIX)) {
+                disown(presence, name.substring(ChangePresence.DISOWN_PREFIX.length()));
+            }
+        }
         heapBytes += presence.heapBytes();
+    }
+
+    private void disown(Presence presence, String name) {
+        presence.subscriptions.stream().filter(each -> each.name().equals(name)).forEach(owned::removeOwner);
+        presence.subscriptions.removeIf(each -> each.name().equals(name));
     }
 
     /** Why a connection may not consume the queue, or null. @param client under which it claimed its presence */

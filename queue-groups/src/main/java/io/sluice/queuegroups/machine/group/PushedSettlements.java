@@ -1,11 +1,14 @@
 package io.sluice.queuegroups.machine.group;
 
+import io.sluice.protocol.frame.ChangePresence;
+import io.sluice.protocol.frame.TagSettlement;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
 import io.sluice.queuegroups.api.command.TransactionParts.Pushed;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.subscription.Subscriber;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class PushedSettlements {
 
     private final List<Held> held = new ArrayList<>();
+    private final List<Runnable> marks = new ArrayList<>();
     private @Nullable Settlement firstGone;
 
     private record Held(Consumers consumers, Subscriber subscriber, Settlement settlement) {}
@@ -23,6 +27,9 @@ final class PushedSettlements {
     PushedSettlements(long origin, List<Pushed> settlements, Map<Long, GroupMachine> groups) {
         for (Pushed pushed : settlements) {
             GroupMachine group = groups.get(pushed.groupId());
+            if (group != null && pushed.epoch() == Pushed.MARK && canMark(group.presences(), origin, pushed)) {
+                continue;
+            }
             Subscriber subscriber =
                     group == null ? null : group.consumers().get(new ClientKey(origin, pushed.consumer()));
             Settlement tags = pushed.settlement();
@@ -37,6 +44,18 @@ final class PushedSettlements {
         }
     }
 
+    /** If so, {@link #apply} will set the mark. One transaction has one at most. */
+    private boolean canMark(Presences presences, long origin, Pushed pushed) {
+        Presence presence = presences.find(new ClientKey(origin, pushed.consumer()));
+        Map<String, String> entry = Collections.singletonMap(
+                TagSettlement.markName(pushed.settlement().firstTag()), "1");
+        if (presence == null || !marks.isEmpty() || !presence.fits(entry, ChangePresence.MAX_STATE_BYTES)) {
+            return false;
+        }
+        marks.add(() -> presences.set(presence, entry));
+        return true;
+    }
+
     /** The first settlement with a tag that its consumer no longer has, or null. */
     @Nullable
     Settlement firstGone() {
@@ -45,6 +64,8 @@ final class PushedSettlements {
 
     /** Returns the number of acked messages. */
     int apply() {
+        marks.forEach(Runnable::run);
+
         // A returned message takes later ones of its key along, which could then no longer be acked.
         held.sort(Comparator.comparing(each -> each.settlement.outcome().returns()));
         int acked = 0;

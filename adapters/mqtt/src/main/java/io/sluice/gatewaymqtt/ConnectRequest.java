@@ -1,0 +1,115 @@
+package io.sluice.gatewaymqtt;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.buffer.ByteBufUtil;
+import io.netty.handler.codec.mqtt.MqttConnectMessage;
+import io.netty.handler.codec.mqtt.MqttConnectPayload;
+import io.netty.handler.codec.mqtt.MqttConnectVariableHeader;
+import io.netty.handler.codec.mqtt.MqttProperties;
+import io.sluice.gateway.spi.Login;
+import io.sluice.gatewaymqtt.wire.MqttMessages;
+import io.sluice.gatewaymqtt.wire.PacketProperties;
+import io.sluice.gatewaymqtt.wire.PacketRefused;
+import io.sluice.gatewaymqtt.wire.ReasonCode;
+import io.sluice.protocol.frame.Claim;
+import io.sluice.tenantmanager.api.Credential;
+import io.sluice.tenantmanager.api.TopicRules;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A checked CONNECT.
+ *
+ * @param assigned whether the server chose the client id
+ * @param expiryMs how long the session outlives the connection
+ * @param receiveMaximum how many unacknowledged messages the client takes
+ */
+record ConnectRequest(
+        Credential.Key credential,
+        String clientId,
+        boolean assigned,
+        boolean cleanStart,
+        long expiryMs,
+        int keepAliveSeconds,
+        int receiveMaximum,
+        Claim.@Nullable Will will) {
+    private static final long NEVER_SECONDS = 0xFFFF_FFFFL;
+
+    static ConnectRequest of(MqttConnectMessage connect, MqttMessages messages) {
+        MqttConnectVariableHeader header = connect.variableHeader();
+        MqttConnectPayload payload = connect.payload();
+        MqttProperties properties = header.properties();
+        boolean keptForEver = header.version() < 5 && !header.isCleanSession();
+        String id = payload.clientIdentifier();
+        if (id.isEmpty() && keptForEver || ByteBufUtil.utf8Bytes(id) > Claim.MAX_CLIENT_ID_BYTES) {
+            throw new PacketRefused(
+                    ReasonCode.BAD_CLIENT_ID, "the client id must have 1 to " + Claim.MAX_CLIENT_ID_BYTES + " bytes");
+        }
+        if (properties.getProperty(MqttProperties.AUTHENTICATION_METHOD) != null) {
+            throw new PacketRefused(
+                    ReasonCode.BAD_AUTH_METHOD,
+                    "AUTH is not supported: send the tenant as user name and its key as password");
+        }
+        long receiveMaximum = PacketProperties.number(properties, MqttProperties.RECEIVE_MAXIMUM, 0xFFFF);
+        PacketRefused.unless(
+                receiveMaximum > 0 && PacketProperties.number(properties, MqttProperties.MAXIMUM_PACKET_SIZE, 1) > 0,
+                "Receive Maximum and Maximum Packet Size must not be 0");
+        return new ConnectRequest(
+                new Credential.Key(
+                        header.hasUserName() ? payload.userName() : "",
+                        header.hasPassword() ? new String(payload.passwordInBytes(), UTF_8) : ""),
+                id.isEmpty() ? "auto-" + UUID.randomUUID() : id,
+                id.isEmpty(),
+                header.isCleanSession(),
+                expiryMs(properties, keptForEver ? Claim.FOREVER : 0),
+                header.keepAliveTimeSeconds(),
+                (int) receiveMaximum,
+                will(header, payload, messages));
+    }
+
+    static long expiryMs(MqttProperties properties, long absentMs) {
+        long seconds = PacketProperties.number(properties, MqttProperties.SESSION_EXPIRY_INTERVAL, -1);
+        if (seconds < 0) {
+            return absentMs;
+        }
+        return seconds == NEVER_SECONDS ? Claim.FOREVER : 1000 * seconds;
+    }
+
+    private static Claim.@Nullable Will will(
+            MqttConnectVariableHeader header, MqttConnectPayload payload, MqttMessages messages) {
+        if (header.isWillFlag() ? header.willQos() > 2 : header.willQos() > 0 || header.isWillRetain()) {
+            throw new PacketRefused(ReasonCode.MALFORMED, "the QoS or the retain flag of the will is not valid");
+        }
+        if (!header.isWillFlag()) {
+            return null;
+        }
+        String topic = payload.willTopic();
+        if (!TopicAccess.isValid(topic) || TopicAccess.queueOf(topic) != null) {
+            throw new PacketRefused(ReasonCode.BAD_TOPIC, "a will cannot go to a work queue, and " + TopicAccess.RULE);
+        }
+        MqttProperties properties = payload.willProperties();
+        return new Claim.Will(
+                TopicRules.QUEUE.queue(),
+                1000 * PacketProperties.number(properties, MqttProperties.WILL_DELAY_INTERVAL, 0),
+                messages.store(
+                        topic,
+                        new MqttMessages.Envelope(header.willQos(), header.isWillRetain(), 0),
+                        properties,
+                        payload.willMessageInBytes()));
+    }
+
+    Login login() {
+        return new Login(credential, clientId, 1500 * keepAliveSeconds, 0, new byte[0]);
+    }
+
+    Claim claim(int requestId) {
+        return new Claim(
+                requestId,
+                TopicRules.QUEUE.group(),
+                clientId,
+                cleanStart ? Claim.Mode.REPLACE : Claim.Mode.RESUME,
+                expiryMs,
+                will);
+    }
+}

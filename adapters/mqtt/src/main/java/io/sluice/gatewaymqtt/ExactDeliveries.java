@@ -1,0 +1,217 @@
+package io.sluice.gatewaymqtt;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.sluice.gateway.spi.HeldPublish;
+import io.sluice.protocol.Retain;
+import io.sluice.protocol.frame.TagSettlement;
+import it.unimi.dsi.fastutil.ints.Int2ObjectOpenHashMap;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The deliveries of QoS 2 to one client. A session that is kept stores each step before the client hears of it:
+ *
+ * <ol>
+ *   <li>An entry ties the packet id to the message; then PUBLISH. Any node repeats the message under that id.
+ *   <li>After PUBREC, one transaction acks the message and marks the id; then PUBREL. Any node repeats only that.
+ *   <li>After PUBCOMP, entry and mark are removed.
+ * </ol>
+ */
+final class ExactDeliveries {
+    static final int MOST_IN_FLIGHT = 64;
+    /** Entries that a resumed session keeps. Some never get their message again, since it expired or was purged. */
+    private static final int MOST_RESTORED = 96;
+
+    private static final String STATE_PREFIX = "d:";
+    /** Lower marks stand for the client's packet ids. */
+    private static final long FIRST_MARK = OutboundMessages.LAST_PACKET_ID + 1L;
+
+    private static final int NAME_CHARS = 10;
+
+    private final SessionContext context;
+    private final SessionPublisher publisher;
+    private final Int2ObjectOpenHashMap<Flight> flights = new Int2ObjectOpenHashMap<>(2);
+    private int restoredCount;
+    private int savingCount;
+
+    private enum Step {
+        /** An earlier connection sent it, and its message has not come again. */
+        RESTORED,
+        SENT,
+        ACKING,
+        RELEASED
+    }
+
+    private static final class Flight {
+        final int packetId;
+        final String identity;
+        Step step = Step.SENT;
+
+        @Nullable
+        SessionFilter filter;
+
+        long tag;
+
+        Flight(int packetId, String identity) {
+            this.packetId = packetId;
+            this.identity = identity;
+        }
+    }
+
+    ExactDeliveries(SessionContext context, SessionPublisher publisher) {
+        this.context = context;
+        this.publisher = publisher;
+    }
+
+    /** The same for each delivery of a message to a subscription. Sorts by the time of publishing, then by offset. */
+    static String identity(SessionFilter filter, long timestampMs, long offset) {
+        return Long.toString(timestampMs, Character.MAX_RADIX)
+                + Long.toString(offset | 2 * Retain.OFFSET_BIT, Character.MAX_RADIX)
+                + filter.name.substring(filter.name.length() - NAME_CHARS);
+    }
+
+    void restore(Map<String, String> state) {
+        List<Flight> all = new ArrayList<>();
+        state.forEach((name, identity) -> {
+            long id = name.startsWith(STATE_PREFIX) ? SessionContext.number(name.substring(STATE_PREFIX.length())) : -1;
+            if (id > 0 && id < FIRST_MARK) {
+                all.add(new Flight((int) id, identity));
+            }
+        });
+        all.sort(Comparator.comparing(flight -> flight.identity));
+        for (int i = 0; i < all.size(); i++) {
+            Flight flight = all.get(i);
+            flights.put(flight.packetId, flight);
+            if (state.containsKey(markName(flight.packetId)) || i < all.size() - MOST_RESTORED) {
+                release(flight);
+            } else {
+                flight.step = Step.RESTORED;
+                restoredCount++;
+            }
+        }
+    }
+
+    private static String markName(int packetId) {
+        return TagSettlement.markName(FIRST_MARK + packetId);
+    }
+
+    int inFlightCount() {
+        return flights.size() - restoredCount;
+    }
+
+    /** Whether a PUBLISH waits for its entry. Later messages must not overtake it. */
+    boolean isSaving() {
+        return savingCount > 0;
+    }
+
+    boolean uses(int packetId) {
+        return flights.containsKey(packetId);
+    }
+
+    /** The id under which the message was sent before, or 0. */
+    int packetIdOf(String identity) {
+        for (Flight flight : flights.values()) {
+            if (flight.identity.equals(identity)) {
+                return flight.packetId;
+            }
+        }
+        return 0;
+    }
+
+    /** Whether this connection has sent the message already. It came again under that tag, after an ack timeout. */
+    boolean retag(int packetId, SessionFilter filter, long tag) {
+        Flight flight = flights.get(packetId);
+        if (flight == null || flight.step == Step.RESTORED) {
+            return false;
+        }
+        flight.tag = tag;
+        if (flight.step == Step.RELEASED) {
+            filter.ack(tag);
+        }
+        return true;
+    }
+
+    /** @param then runs when the packet is written */
+    void send(int packetId, String identity, SessionFilter filter, long tag, ByteBuf packet, Runnable then) {
+        Flight flight = new Flight(packetId, identity);
+        flight.filter = filter;
+        flight.tag = tag;
+        restoredCount -= flights.put(packetId, flight) == null ? 0 : 1;
+        int bytes = packet.readableBytes();
+        savingCount++;
+        context.link().peer().holdUnsent(bytes);
+        context.save(Map.of(STATE_PREFIX + packetId, identity), () -> {
+            savingCount--;
+            context.writer().deliver(packet);
+            context.link().peer().holdUnsent(-bytes);
+            then.run();
+        });
+    }
+
+    /** PUBREC. @param refused whether it has an error code, which ends the exchange @param then runs if it did */
+    void received(int packetId, boolean refused, Runnable then) {
+        Flight flight = flights.get(packetId);
+        if (flight == null && !refused) {
+            context.writer().reply(MqttMessageType.PUBREL, packetId);
+        }
+        if (flight == null || flight.step != Step.SENT) {
+            return;
+        }
+        if (context.isKept() && !refused) {
+            commit(flight);
+            return;
+        }
+        Objects.requireNonNull(flight.filter).ack(flight.tag);
+        if (refused) {
+            forget(packetId);
+            then.run();
+        } else {
+            release(flight);
+        }
+    }
+
+    private void commit(Flight flight) {
+        SessionFilter filter = Objects.requireNonNull(flight.filter);
+        flight.step = Step.ACKING;
+        TagSettlement mark = TagSettlement.mark(FIRST_MARK + flight.packetId);
+        SessionPublisher.Listener listener = (code, message) -> {
+            if (code == null) {
+                release(flight);
+            } else {
+                context.link().fail(code, message);
+            }
+        };
+        publisher.publish(
+                SessionContext.GROUP,
+                HeldPublish.atomic(
+                        listener,
+                        List.of(),
+                        List.of(),
+                        filter.handle == 0
+                                ? List.of(mark)
+                                : List.of(TagSettlement.ack(filter.handle, flight.tag, flight.tag), mark)));
+    }
+
+    private void release(Flight flight) {
+        flight.step = Step.RELEASED;
+        context.writer().reply(MqttMessageType.PUBREL, flight.packetId);
+    }
+
+    /** PUBCOMP. */
+    void completed(int packetId) {
+        Flight flight = flights.get(packetId);
+        if (flight != null && flight.step == Step.RELEASED) {
+            forget(packetId);
+        }
+    }
+
+    private void forget(int packetId) {
+        flights.remove(packetId);
+        context.save(Map.of(STATE_PREFIX + packetId, "", markName(packetId), ""), () -> {});
+    }
+}

@@ -1,0 +1,234 @@
+package io.sluice.gatewaymqtt;
+
+import io.netty.buffer.ByteBufUtil;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttPublishMessage;
+import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
+import io.sluice.gateway.spi.HeldPublish;
+import io.sluice.gatewaymqtt.wire.MqttMessages;
+import io.sluice.gatewaymqtt.wire.PacketProperties;
+import io.sluice.gatewaymqtt.wire.PacketRefused;
+import io.sluice.gatewaymqtt.wire.ReasonCode;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.frame.Publish;
+import io.sluice.protocol.frame.TagSettlement;
+import io.sluice.tenantmanager.api.TenantView;
+import io.sluice.tenantmanager.api.TopicRules;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores what a client publishes, and answers in the order of its packets.
+ *
+ * <p>In a session that is kept, a message of QoS 2 is stored in one transaction with a mark of its packet id. Any node
+ * then knows a repeat by that mark, until PUBREL removes it.
+ */
+final class InboundMessages {
+    static final int RECEIVE_MAXIMUM = 1024;
+    static final int MOST_ALIASES = 16;
+    /** Refusals and repeats use no credit, so only this bounds those that wait for an earlier answer. */
+    private static final int MOST_UNANSWERED = 8192;
+
+    private static final Publish.Section TOPICS = new Publish.Section(TopicRules.QUEUE.queue(), 0, 0);
+
+    private final SessionContext context;
+    private final SessionPublisher publisher;
+    private final ArrayDeque<Incoming> unanswered = new ArrayDeque<>(1);
+    private final Map<Long, String> aliases = new HashMap<>(2);
+    /** Packet ids of QoS 2 that wait for PUBREL. */
+    private final BitSet unreleased = new BitSet(0);
+
+    private int unreleasedCount;
+    private String allowedTopic = "";
+
+    InboundMessages(SessionContext context, SessionPublisher publisher) {
+        this.context = context;
+        this.publisher = publisher;
+    }
+
+    private final class Incoming implements SessionPublisher.Listener {
+        final int qos;
+        final int packetId;
+
+        @Nullable
+        ReasonCode code;
+
+        String text = "";
+
+        Incoming(int qos, int packetId) {
+            this.qos = qos;
+            this.packetId = packetId;
+        }
+
+        @Override
+        public void outcome(@Nullable ErrorCode error, String message) {
+            end(error == null ? ReasonCode.SUCCESS : ReasonCode.of(error, ReasonCode.BAD_TOPIC), message);
+        }
+
+        void end(ReasonCode reason, String message) {
+            code = reason;
+            text = message;
+            answerInOrder();
+        }
+    }
+
+    void restore(Map<String, String> state) {
+        for (String name : state.keySet()) {
+            long mark = name.startsWith(TagSettlement.MARK_PREFIX) ? SessionContext.number(name.substring(1)) : -1;
+            if (mark > 0 && mark <= OutboundMessages.LAST_PACKET_ID) {
+                note((int) mark, true);
+            }
+        }
+    }
+
+    private void note(int packetId, boolean waits) {
+        if (unreleased.get(packetId) != waits) {
+            unreleased.set(packetId, waits);
+            unreleasedCount += waits ? 1 : -1;
+        }
+    }
+
+    void publish(MqttPublishMessage packet) {
+        String topic = topic(packet.variableHeader());
+        Incoming incoming = new Incoming(
+                packet.fixedHeader().qosLevel().value(), packet.variableHeader().packetId());
+        unanswered.add(incoming);
+        if (unanswered.size() == MOST_UNANSWERED) {
+            context.link().input.pause(true);
+        }
+        if (incoming.qos == 2 && unreleased.get(incoming.packetId)) {
+            incoming.end(ReasonCode.SUCCESS, "");
+        } else if (incoming.qos == 2
+                && unreleasedCount >= RECEIVE_MAXIMUM
+                && (context.isKept() || context.writer().isV5())) {
+            context.link().input.stop();
+            incoming.end(
+                    ReasonCode.RECEIVE_MAXIMUM,
+                    RECEIVE_MAXIMUM + " messages of QoS 2 wait for PUBREL: send fewer at once");
+        } else if (topic.equals(allowedTopic) || allows(topic, incoming)) {
+            store(topic, packet, incoming);
+        }
+    }
+
+    private String topic(MqttPublishVariableHeader header) {
+        PacketRefused.unless(
+                header.properties().getProperty(MqttProperties.SUBSCRIPTION_IDENTIFIER) == null,
+                "a client's PUBLISH must have no Subscription Identifier");
+        String topic = header.topicName();
+        long alias = PacketProperties.number(header.properties(), MqttProperties.TOPIC_ALIAS, -1);
+        if (alias == 0 || alias > MOST_ALIASES) {
+            throw new PacketRefused(
+                    ReasonCode.BAD_ALIAS, "a topic alias must be 1 to " + MOST_ALIASES + ", is " + alias);
+        }
+        if (alias > 0 && topic.isEmpty()) {
+            topic = aliases.getOrDefault(alias, "");
+        } else if (alias > 0) {
+            aliases.put(alias, TopicAccess.isValid(topic) ? topic : "");
+        }
+        PacketRefused.unless(!topic.isEmpty(), "a PUBLISH needs a topic, or an alias that was set on this connection");
+        return topic;
+    }
+
+    private boolean allows(String topic, Incoming incoming) {
+        QueueAddress queue = TopicAccess.queueOf(topic);
+        if (!TopicAccess.isValid(topic)) {
+            incoming.end(ReasonCode.BAD_TOPIC, TopicAccess.RULE);
+        } else if (!context.access().mayPublish(topic)) {
+            incoming.end(
+                    ReasonCode.NOT_AUTHORIZED,
+                    context.access()
+                            .denial(
+                                    "publish to",
+                                    topic.substring(0, Math.min(topic.length(), QueueAddress.MAX_CHARS))));
+        } else if (queue != null && !hasGroup(queue.group())) {
+            incoming.end(ReasonCode.BAD_TOPIC, "there is no queue " + queue);
+        } else {
+            allowedTopic = topic;
+        }
+        return incoming.code == null;
+    }
+
+    private boolean hasGroup(String name) {
+        TenantView tenant =
+                context.link().loop.directory.tenant(context.access().principal.tenantId());
+        return tenant != null && tenant.groups().containsKey(name);
+    }
+
+    private void store(String topic, MqttPublishMessage packet, Incoming incoming) {
+        QueueAddress queue = TopicAccess.queueOf(topic);
+        ByteBuffer message = context.link()
+                .loop
+                .messages
+                .store(
+                        queue == null ? topic : "",
+                        new MqttMessages.Envelope(
+                                incoming.qos, packet.fixedHeader().isRetain(), context.id()),
+                        packet.variableHeader().properties(),
+                        ByteBufUtil.getBytes(packet.payload()));
+        int mostBytes = context.link().connection.maxMessageBytes();
+        if (message.remaining() > mostBytes) {
+            throw new PacketRefused(
+                    ReasonCode.TOO_LARGE,
+                    "the message takes " + message.remaining() + " bytes; the most are " + mostBytes);
+        }
+        if (incoming.qos == 2) {
+            note(incoming.packetId, true);
+        }
+        if (incoming.qos == 2 && context.isKept()) {
+            HeldPublish publish = HeldPublish.of(
+                    null, queue == null ? TOPICS : new Publish.Section(queue.toString(), 0, 0), 0, message);
+            publisher.publish(
+                    SessionContext.GROUP,
+                    HeldPublish.atomic(
+                            incoming, List.of(publish), List.of(), List.of(TagSettlement.mark(incoming.packetId))));
+        } else if (queue == null) {
+            publisher.publish(SessionContext.GROUP, HeldPublish.of(incoming, TOPICS, 0, message));
+        } else {
+            publisher.publish(
+                    queue.group(), HeldPublish.of(incoming, new Publish.Section(queue.queue(), 0, 0), 0, message));
+        }
+    }
+
+    private void answerInOrder() {
+        for (Incoming first = unanswered.peek();
+                first != null && first.code != null && !context.link().isEnding();
+                first = unanswered.peek()) {
+            if (unanswered.size() == MOST_UNANSWERED) {
+                context.link().input.pause(false);
+            }
+            answer(unanswered.remove(), first.code);
+        }
+    }
+
+    private void answer(Incoming incoming, ReasonCode code) {
+        MqttMessageType type = incoming.qos == 1 ? MqttMessageType.PUBACK : MqttMessageType.PUBREC;
+        if (incoming.qos == 0 && (code == ReasonCode.SUCCESS || code.isRefusal())) {
+            return;
+        }
+        if (code == ReasonCode.SUCCESS) {
+            context.writer().reply(type, incoming.packetId);
+        } else if (code.isRefusal() && context.writer().isV5()) {
+            if (incoming.qos == 2) {
+                note(incoming.packetId, false);
+            }
+            context.writer().reject(type, incoming.packetId, code, incoming.text);
+        } else {
+            context.link().fail(code, incoming.text);
+        }
+    }
+
+    /** PUBREL. After PUBCOMP the client uses the id again, so the mark must be gone by then. */
+    void release(int packetId) {
+        Map<String, String> removal =
+                unreleased.get(packetId) ? Map.of(TagSettlement.markName(packetId), "") : Map.of();
+        note(packetId, false);
+        context.save(removal, () -> context.writer().reply(MqttMessageType.PUBCOMP, packetId));
+    }
+}

@@ -1,0 +1,292 @@
+package io.sluice.gatewaymqtt;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.mqtt.MqttConnectMessage;
+import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttPublishMessage;
+import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.ClientLink;
+import io.sluice.gateway.spi.FrameInput;
+import io.sluice.gateway.spi.FrameOutput;
+import io.sluice.gateway.spi.LinkMeters;
+import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.Wire;
+import io.sluice.gatewaymqtt.wire.MqttMessages;
+import io.sluice.gatewaymqtt.wire.PacketCodec;
+import io.sluice.gatewaymqtt.wire.PacketProperties;
+import io.sluice.gatewaymqtt.wire.PacketRefused;
+import io.sluice.gatewaymqtt.wire.PacketWriter;
+import io.sluice.gatewaymqtt.wire.ReasonCode;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.frame.Claimed;
+import io.sluice.protocol.frame.Connected;
+import io.sluice.protocol.frame.Failure;
+import io.sluice.protocol.frame.Frame;
+import io.sluice.protocol.frame.GoAway;
+import io.sluice.protocol.frame.PresenceChanged;
+import io.sluice.protocol.frame.PresenceLost;
+import io.sluice.protocol.frame.Subscribed;
+import io.sluice.tenantmanager.api.QueueAdmin;
+import io.sluice.tenantmanager.api.Verdict;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** One connection of a client: logs it in, claims its session, and passes packets and frames on to that. */
+final class MqttLink implements ClientLink, FrameInput.Framing {
+    private static final int SINCE_FORMAT = 3;
+    /** Closing while the client still writes would reset the connection before it has read why. */
+    private static final int LINGER_MS = 300;
+    /** How long the last publishes of a client that has gone may wait for their outcomes. */
+    private static final int DRAIN_MS = 30_000;
+
+    final MqttLoop loop;
+    final ClientConnection connection;
+    final FrameInput input;
+    final CoreRequests requests;
+    private final Wire wire;
+    private final LinkMeters meters;
+    private final FrameOutput output;
+    private PacketCodec codec;
+    private PacketWriter writer;
+    private @Nullable ConnectRequest request;
+    private @Nullable MqttSession session;
+    /** Why the node takes no clients. It is told once the client's version is known. */
+    private @Nullable String earlyRefusal;
+
+    private int maxPacketBytes = Wire.MAX_BYTES_BEFORE_LOGIN;
+    private boolean accepted;
+    private boolean ending;
+
+    MqttLink(MqttLoop loop, Wire wire, LinkMeters meters) {
+        this.loop = loop;
+        this.wire = wire;
+        this.meters = meters;
+        this.output = loop.services.output(wire, meters);
+        this.codec = loop.v3;
+        this.writer = new PacketWriter(output, codec, MqttProperties.NO_PROPERTIES);
+        this.connection = loop.services.connect(this);
+        this.input = loop.services.input(wire, connection, meters, this);
+        this.requests = new CoreRequests(connection, loop.services.timers());
+        // A bad network must not count as failures of messages.
+        connection.leaving();
+    }
+
+    @Override
+    public Peer peer() {
+        return wire;
+    }
+
+    @Override
+    public String protocol() {
+        return meters.link();
+    }
+
+    @Override
+    public boolean checksTopics() {
+        return true;
+    }
+
+    @Override
+    public int frameBytes(ByteBuf bytes) {
+        try {
+            PacketRefused.unless(
+                    PacketCodec.isConnect(bytes) == (request == null),
+                    "CONNECT must be the first packet, and only that");
+            int size = PacketCodec.packetBytes(bytes);
+            if (size == 0 || request == null && !chooseVersion(bytes, size)) {
+                return 0;
+            }
+            if (size > maxPacketBytes) {
+                throw new PacketRefused(
+                        ReasonCode.TOO_LARGE, "the packet has " + size + " bytes; the most are " + maxPacketBytes);
+            }
+            return size;
+        } catch (PacketRefused refused) {
+            fail(refused.code(), String.valueOf(refused.getMessage()));
+            return 0;
+        }
+    }
+
+    /** @return false if more bytes are needed */
+    private boolean chooseVersion(ByteBuf connect, int size) {
+        int level = PacketCodec.level(connect);
+        if (level < 0) {
+            PacketRefused.unless(connect.readableBytes() < size, "the CONNECT is too short");
+            return false;
+        }
+        if (level != 4 && level != 5) {
+            throw new PacketRefused(ReasonCode.UNSUPPORTED_VERSION, "use MQTT 3.1.1 or 5");
+        }
+        codec = level == 5 ? loop.v5 : loop.v3;
+        writer = new PacketWriter(output, codec, MqttProperties.NO_PROPERTIES);
+        return true;
+    }
+
+    @Override
+    public void frame(ByteBuf bytes) {
+        MqttMessage packet = null;
+        try {
+            packet = codec.decode(bytes);
+            if (session == null) {
+                connect((MqttConnectMessage) packet);
+            } else {
+                session.serve(packet);
+            }
+        } catch (PacketRefused refused) {
+            fail(refused.code(), String.valueOf(refused.getMessage()));
+        } finally {
+            if (packet instanceof MqttPublishMessage publish) {
+                publish.release();
+            }
+        }
+    }
+
+    private void connect(MqttConnectMessage packet) {
+        ConnectRequest checked = ConnectRequest.of(packet, loop.messages);
+        request = checked;
+        writer = new PacketWriter(output, codec, packet.variableHeader().properties());
+        input.pause(true);
+        if (earlyRefusal != null) {
+            fail(ReasonCode.UNAVAILABLE, earlyRefusal);
+        } else if (loop.directory.version() < SINCE_FORMAT) {
+            fail(ReasonCode.UNAVAILABLE, "not all nodes know MQTT yet: finish their upgrade");
+        } else {
+            connection.open(checked.login());
+        }
+    }
+
+    private void loggedIn(ConnectRequest asked) {
+        TopicAccess access = new TopicAccess(Objects.requireNonNull(connection.principal()), asked.clientId());
+        String problem = access.problem(asked);
+        if (problem != null) {
+            fail(ReasonCode.NOT_AUTHORIZED, problem);
+            return;
+        }
+        loop.setup
+                .ensure(new QueueAdmin.Caller(access.principal, wire.remoteHost()))
+                .onComplete(made -> {
+                    if (made.failed()) {
+                        fail(ReasonCode.UNAVAILABLE, "the topic queue could not be made: try again");
+                    } else if (made.result() instanceof Verdict.Refused refused) {
+                        fail(refused.code(), refused.message());
+                    } else {
+                        requests.askPatiently(asked::claim, answer -> claimed(asked, access, answer));
+                    }
+                });
+    }
+
+    private void claimed(ConnectRequest asked, TopicAccess access, Frame answer) {
+        if (answer instanceof Failure failure) {
+            fail(failure.code(), failure.message());
+            return;
+        }
+        Claimed claimed = (Claimed) answer;
+        session = new MqttSession(new SessionContext(this, writer, asked, access, claimed.presenceId()));
+        session.resume(claimed.state(), () -> accept(asked, claimed.resumed()));
+    }
+
+    private void accept(ConnectRequest asked, boolean sessionPresent) {
+        maxPacketBytes =
+                Math.max(Wire.MAX_BYTES_BEFORE_LOGIN, connection.maxMessageBytes() - MqttMessages.OVERHEAD_BYTES);
+        MqttProperties properties = new MqttProperties();
+        PacketProperties.set(properties, MqttProperties.RECEIVE_MAXIMUM, InboundMessages.RECEIVE_MAXIMUM);
+        PacketProperties.set(properties, MqttProperties.TOPIC_ALIAS_MAXIMUM, InboundMessages.MOST_ALIASES);
+        PacketProperties.set(properties, MqttProperties.MAXIMUM_PACKET_SIZE, maxPacketBytes);
+        if (asked.assigned()) {
+            PacketProperties.set(properties, MqttProperties.ASSIGNED_CLIENT_IDENTIFIER, asked.clientId());
+        }
+        accepted = true;
+        writer.accept(sessionPresent, properties);
+        input.pause(false);
+    }
+
+    @Override
+    public void send(Frame frame) {
+        if (session != null && session.accept(frame)) {
+            return;
+        }
+        if (frame instanceof Connected) {
+            loggedIn(Objects.requireNonNull(request));
+        } else if (frame instanceof Claimed claimed) {
+            requests.answered(claimed.requestId(), frame);
+        } else if (frame instanceof Subscribed subscribed) {
+            requests.answered(subscribed.requestId(), frame);
+        } else if (frame instanceof PresenceChanged changed) {
+            requests.answered(changed.requestId(), frame);
+        } else if (frame instanceof Failure failure && failure.requestId() != 0) {
+            requests.answered(failure.requestId(), frame);
+        } else if (frame instanceof Failure failure) {
+            fail(failure.code(), failure.message());
+        } else if (frame instanceof GoAway away) {
+            fail(away.code(), away.message());
+        } else if (frame instanceof PresenceLost lost) {
+            fail(
+                    lost.code() == ErrorCode.ALREADY_EXISTS
+                            ? ReasonCode.TAKEN_OVER
+                            : ReasonCode.of(lost.code(), ReasonCode.ADMINISTRATIVE),
+                    lost.message());
+        }
+    }
+
+    void fail(ErrorCode code, String why) {
+        if (request == null) {
+            earlyRefusal = why;
+        } else {
+            fail(ReasonCode.of(code, ReasonCode.ADMINISTRATIVE), why);
+        }
+    }
+
+    /** Tells the client why, as far as its version can, and ends the connection. */
+    void fail(ReasonCode code, String why) {
+        if (ending) {
+            return;
+        }
+        if (accepted) {
+            writer.disconnect(code, why);
+        } else {
+            writer.refuse(code, why);
+        }
+        stop();
+        loop.services.timers().after(LINGER_MS, output::close);
+    }
+
+    /** Whether nothing more may be written. */
+    boolean isEnding() {
+        return ending;
+    }
+
+    private void stop() {
+        if (!ending) {
+            ending = true;
+            input.stop();
+            requests.close();
+            if (session != null) {
+                session.stop();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        stop();
+        output.close();
+    }
+
+    @Override
+    public void abort() {
+        stop();
+        output.abort();
+    }
+
+    /** The will follows the client's last publishes. */
+    @Override
+    public void ended() {
+        stop();
+        if (session == null) {
+            connection.closed();
+        } else {
+            session.drain(DRAIN_MS, connection::closed);
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.sluice.gatewaymqtt;
+
+import io.netty.handler.codec.mqtt.MqttVersion;
+import io.sluice.gateway.spi.LinkMeters;
+import io.sluice.gateway.spi.LoopProtocol;
+import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gateway.spi.Wire;
+import io.sluice.gatewaymqtt.wire.MqttMessages;
+import io.sluice.gatewaymqtt.wire.PacketCodec;
+import io.sluice.tenantmanager.api.Credential;
+import io.sluice.tenantmanager.api.Directory;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/** What the MQTT clients of one event loop share. */
+final class MqttLoop implements LoopProtocol {
+    /** From so many clients of one key on, shared producers are worth the connection that they take. */
+    private static final int FLEET_CLIENTS = 16;
+
+    final LoopServices services;
+    final Directory directory;
+    final TopicQueueSetup setup;
+    final LongSupplier nowMs;
+    final PacketCodec v3 = new PacketCodec(MqttVersion.MQTT_3_1_1);
+    final PacketCodec v5 = new PacketCodec(MqttVersion.MQTT_5);
+    final MqttMessages messages = new MqttMessages(v5);
+    private final LinkMeters tcpMeters;
+    private final LinkMeters webSocketMeters;
+    private final Map<Credential.Key, Integer> clientCounts = new HashMap<>();
+
+    MqttLoop(LoopServices services, Directory directory, TopicQueueSetup setup, LongSupplier nowMs) {
+        this.services = services;
+        this.directory = directory;
+        this.setup = setup;
+        this.nowMs = nowMs;
+        this.tcpMeters = services.meters("mqtt");
+        this.webSocketMeters = services.meters("ws-mqtt");
+    }
+
+    @Override
+    public void accept(Wire wire) {
+        MqttLink link = new MqttLink(this, wire, wire.subprotocol().isEmpty() ? tcpMeters : webSocketMeters);
+        wire.open(link.connection, link.input);
+    }
+
+    void countClients(Credential.Key key, int more) {
+        clientCounts.merge(key, more, (count, change) -> count + change == 0 ? null : count + change);
+    }
+
+    /** Clients without a password showed certificates, so they have no key in common. */
+    boolean isFleet(Credential.Key key) {
+        return !key.secret().isEmpty() && clientCounts.getOrDefault(key, 0) >= FLEET_CLIENTS;
+    }
+}

@@ -1,0 +1,140 @@
+package io.sluice.gatewaymqtt;
+
+import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.handler.codec.mqtt.MqttMessageIdVariableHeader;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttPubReplyMessageVariableHeader;
+import io.netty.handler.codec.mqtt.MqttPublishMessage;
+import io.netty.handler.codec.mqtt.MqttReasonCodeAndPropertiesVariableHeader;
+import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
+import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
+import io.sluice.gatewaymqtt.wire.PacketRefused;
+import io.sluice.gatewaymqtt.wire.ReasonCode;
+import io.sluice.protocol.frame.ChangePresence;
+import io.sluice.protocol.frame.ConsumerClosed;
+import io.sluice.protocol.frame.Deliver;
+import io.sluice.protocol.frame.Frame;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** A session while one connection has it: gives each packet and frame to the part that it concerns. */
+final class MqttSession {
+    private final SessionContext context;
+    private final SessionPublisher publisher;
+    private final InboundMessages inbound;
+    private final ExactDeliveries exact;
+    private final OutboundMessages outbound;
+    private final SessionFilters filters;
+
+    MqttSession(SessionContext context) {
+        this.context = context;
+        this.publisher = new SessionPublisher(context);
+        this.inbound = new InboundMessages(context, publisher);
+        this.exact = new ExactDeliveries(context, publisher);
+        this.outbound = new OutboundMessages(context, exact);
+        this.filters = new SessionFilters(context);
+    }
+
+    /** Continues from the stored state. @param accept writes the CONNACK */
+    void resume(Map<String, String> state, Runnable accept) {
+        inbound.restore(state);
+        outbound.hold(true);
+        filters.restore(state).onSuccess(done -> {
+            accept.run();
+            exact.restore(state);
+            outbound.hold(false);
+        });
+    }
+
+    void serve(MqttMessage packet) {
+        MqttMessageType type = packet.fixedHeader().messageType();
+        switch (type) {
+            case PUBLISH -> inbound.publish((MqttPublishMessage) packet);
+            case PUBREL -> inbound.release(packetId(packet));
+            case PUBACK -> outbound.acknowledged(packetId(packet));
+            case PUBREC ->
+                exact.received(
+                        packetId(packet),
+                        packet.variableHeader() instanceof MqttPubReplyMessageVariableHeader reply
+                                && reply.reasonCode() < 0,
+                        outbound::pump);
+            case PUBCOMP -> {
+                exact.completed(packetId(packet));
+                outbound.pump();
+            }
+            case SUBSCRIBE -> {
+                SessionFilters.check(
+                        (MqttSubscribeMessage) packet, context.writer().isV5());
+                inOrder(() -> filters.subscribe((MqttSubscribeMessage) packet));
+            }
+            case UNSUBSCRIBE -> {
+                List<String> texts = ((MqttUnsubscribeMessage) packet).payload().topics();
+                SessionFilters.checkCount(texts.size());
+                inOrder(() -> filters.unsubscribe(packetId(packet), texts));
+            }
+            case PINGREQ -> context.writer().pong();
+            case DISCONNECT -> disconnect((MqttReasonCodeAndPropertiesVariableHeader) packet.variableHeader());
+            default -> throw new PacketRefused(ReasonCode.PROTOCOL_ERROR, "a client must not send " + type + " here");
+        }
+    }
+
+    private static int packetId(MqttMessage packet) {
+        return ((MqttMessageIdVariableHeader) packet.variableHeader()).messageId();
+    }
+
+    /** In a shard, commands of consumers overtake publishes. Clients expect the order of their packets. */
+    private void inOrder(Supplier<Future<?>> request) {
+        context.link().input.pause(true);
+        publisher.whenIdle(() -> {
+            if (!context.link().isEnding()) {
+                outbound.hold(true);
+                request.get().onSuccess(done -> {
+                    outbound.hold(false);
+                    context.link().input.pause(false);
+                });
+            }
+        });
+    }
+
+    private void disconnect(MqttReasonCodeAndPropertiesVariableHeader header) {
+        long expiryMs = ConnectRequest.expiryMs(header.properties(), ChangePresence.SAME_EXPIRY);
+        PacketRefused.unless(
+                context.isKept() || expiryMs <= 0, "a session that began without an expiry cannot get one");
+        int flags = header.reasonCode() == 0 && context.request().will() != null ? ChangePresence.DROP_WILL : 0;
+        if (flags != 0 || expiryMs != ChangePresence.SAME_EXPIRY) {
+            context.link()
+                    .requests
+                    .ask(id -> new ChangePresence(id, SessionContext.GROUP, flags, expiryMs, Map.of()), answer -> {});
+        }
+        context.link().close();
+    }
+
+    /** @return whether the frame was for a part of the session */
+    boolean accept(Frame frame) {
+        if (frame instanceof Deliver deliver) {
+            SessionFilter filter = filters.find(deliver.handle());
+            if (filter != null) {
+                outbound.add(filter, deliver);
+            }
+            return true;
+        }
+        if (frame instanceof ConsumerClosed closed) {
+            filters.closed(closed);
+            return true;
+        }
+        return publisher.accept(frame);
+    }
+
+    /** Nothing more is read or written. */
+    void stop() {
+        filters.flushAcks();
+        outbound.clear();
+    }
+
+    /** Runs the task once all publishes have an outcome, or after that time. */
+    void drain(long mostMs, Runnable then) {
+        publisher.close(mostMs, then);
+    }
+}

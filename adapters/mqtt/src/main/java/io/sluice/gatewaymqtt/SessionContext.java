@@ -1,0 +1,52 @@
+package io.sluice.gatewaymqtt;
+
+import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gatewaymqtt.wire.PacketWriter;
+import io.sluice.protocol.frame.ChangePresence;
+import io.sluice.protocol.frame.Failure;
+import io.sluice.protocol.frame.Frame;
+import io.sluice.tenantmanager.api.TopicRules;
+import java.util.Map;
+
+/** What the parts of one session share. @param id of its presence */
+record SessionContext(MqttLink link, PacketWriter writer, ConnectRequest request, TopicAccess access, long id) {
+    static final String GROUP = TopicRules.QUEUE.group();
+
+    /** Whether the session outlives its connection, so that its state must be stored. */
+    boolean isKept() {
+        return request.expiryMs() > 0;
+    }
+
+    LoopServices services() {
+        return link.loop.services;
+    }
+
+    void tell(Frame frame) {
+        link.connection.accept(frame);
+    }
+
+    /** Sets entries of the state, in the order of the calls; an empty value removes one. A failure ends the connection. */
+    void save(Map<String, String> entries, Runnable then) {
+        if (!isKept() || entries.isEmpty()) {
+            then.run();
+        } else {
+            change(entries, then);
+        }
+    }
+
+    /** The same, also in a session that is not kept. */
+    void change(Map<String, String> entries, Runnable then) {
+        link.requests.ask(requestId -> ChangePresence.set(requestId, GROUP, entries), answer -> {
+            if (answer instanceof Failure failure) {
+                link.fail(failure.code(), failure.message());
+            } else {
+                then.run();
+            }
+        });
+    }
+
+    /** A number in the stored state, or -1. Clients of Sluice's own protocol can store any text there. */
+    static long number(String text) {
+        return text.matches("[0-9]{1,18}") ? Long.parseLong(text) : -1;
+    }
+}

@@ -1,0 +1,131 @@
+package io.sluice.gatewaymqtt;
+
+import io.netty.buffer.ByteBufUtil;
+import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
+import io.sluice.protocol.KeySyntax;
+import io.sluice.protocol.MappedNames;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.StartPosition;
+import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.frame.Ack;
+import io.sluice.protocol.frame.Ranges;
+import io.sluice.tenantmanager.api.TopicRules;
+import org.jspecify.annotations.Nullable;
+
+/** One filter of a session, with its options and its consumer. */
+final class SessionFilter {
+    /** Begins the name of its entry in the session's state; the value is {@link #options}. */
+    static final String STATE_PREFIX = "f:";
+
+    private static final String SHARE_PREFIX = "$share/";
+    private static final int MAX_TEXT_BYTES = 512;
+    private static final int NO_LOCAL = 4;
+    private static final int RETAIN_AS_PUBLISHED = 8;
+
+    /** As the client wrote it. */
+    final String text;
+
+    final QueueAddress queue;
+    /** The filter of keys; empty for a work queue. */
+    final String keys;
+    /** Of its subscription; empty for a work queue. */
+    final String name;
+    /** The low four bits of the options in SUBSCRIBE, and from bit 8 on the subscription identifier. */
+    long options;
+    /** Of its consumer; 0 while it has none. */
+    int handle;
+
+    private final SessionContext context;
+    private final boolean own;
+    /** Adjacent acks that wait for the end of the turn; 0 for none. */
+    private long firstAck;
+
+    private long lastAck;
+
+    SessionFilter(SessionContext context, String text) {
+        QueueAddress named = TopicAccess.queueOf(text);
+        this.context = context;
+        this.text = text;
+        this.queue = named == null ? TopicRules.QUEUE : named;
+        this.own = named == null && !isShared(text);
+        this.keys = named != null ? "" : text.substring(own ? 0 : text.indexOf('/', SHARE_PREFIX.length()) + 1);
+        this.name = named != null ? "" : MappedNames.subscription(own ? context.id() + " " + text : text);
+    }
+
+    static boolean isShared(String text) {
+        return text.startsWith(SHARE_PREFIX);
+    }
+
+    boolean isQueue() {
+        return name.isEmpty();
+    }
+
+    /** Whether no other session reads its subscription. */
+    boolean isOwn() {
+        return own;
+    }
+
+    /** What is wrong with the text, for people, or null. */
+    @Nullable
+    String problem() {
+        if (text.startsWith(TopicAccess.QUEUE_PREFIX)) {
+            return isQueue() ? null : "a work queue is $queue/GROUP/QUEUE, without wildcards";
+        }
+        if (!own && (ByteBufUtil.utf8Bytes(text) > MAX_TEXT_BYTES || !text.matches("[$]share/[^/+#]+/.+"))) {
+            return "a shared subscription is $share/NAME/FILTER, in at most " + MAX_TEXT_BYTES + " bytes";
+        }
+        return KeySyntax.MQTT.problem(keys);
+    }
+
+    /** An unacknowledged message of a shared subscription may go to another client, so that has at most QoS 1. */
+    void set(MqttSubscriptionOption wanted, long identifier) {
+        options = identifier << Byte.SIZE
+                | Math.min(own ? 2 : 1, wanted.qos().value())
+                | (wanted.isNoLocal() && own ? NO_LOCAL : 0)
+                | (wanted.isRetainAsPublished() ? RETAIN_AS_PUBLISHED : 0);
+    }
+
+    int qos() {
+        return (int) (options & 3);
+    }
+
+    boolean noLocal() {
+        return (options & NO_LOCAL) != 0;
+    }
+
+    boolean retainAsPublished() {
+        return (options & RETAIN_AS_PUBLISHED) != 0;
+    }
+
+    long identifier() {
+        return options >>> Byte.SIZE;
+    }
+
+    /** @param retained whether it gets the retained messages now */
+    SubscriptionSpec spec(boolean retained) {
+        if (isQueue()) {
+            return SubscriptionSpec.NONE;
+        }
+        boolean owned = context.isKept() || !own;
+        SubscriptionSpec spec = new SubscriptionSpec(name, keys, owned);
+        spec = retained ? spec.withStart(StartPosition.EARLIEST).withSeek(true) : spec;
+        return owned ? spec.owned() : spec;
+    }
+
+    void ack(long tag) {
+        if (firstAck == 0 || tag != lastAck + 1) {
+            flushAcks();
+            firstAck = tag;
+            context.services().turn().atEnd(this::flushAcks);
+        }
+        lastAck = tag;
+    }
+
+    void flushAcks() {
+        long first = firstAck;
+        firstAck = 0;
+        if (first != 0 && handle != 0) {
+            context.tell(new Ack(handle, Ranges.of(first, lastAck)));
+        }
+    }
+}

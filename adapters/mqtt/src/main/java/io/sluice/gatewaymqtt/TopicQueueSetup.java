@@ -1,0 +1,68 @@
+package io.sluice.gatewaymqtt;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.KeySyntax;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.QueueOption;
+import io.sluice.tenantmanager.api.Directory;
+import io.sluice.tenantmanager.api.GroupView;
+import io.sluice.tenantmanager.api.QueueAdmin;
+import io.sluice.tenantmanager.api.QueueView;
+import io.sluice.tenantmanager.api.TenantView;
+import io.sluice.tenantmanager.api.TopicRules;
+import io.sluice.tenantmanager.api.Verdict;
+import io.vertx.core.Future;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Makes a tenant's topic queue at the first login of a key that may manage it. */
+final class TopicQueueSetup {
+    private static final QueueAddress QUEUE = TopicRules.QUEUE;
+
+    private final Directory directory;
+    private final QueueAdmin admin;
+    /** By tenant. Clients that log in meanwhile wait for the same change. */
+    private final Map<Long, Future<Verdict>> making = new HashMap<>();
+
+    TopicQueueSetup(Directory directory, QueueAdmin admin) {
+        this.directory = directory;
+        this.admin = admin;
+    }
+
+    Future<Verdict> ensure(QueueAdmin.Caller caller) {
+        long tenantId = caller.key().tenantId();
+        TenantView tenant = directory.tenant(tenantId);
+        GroupView group = tenant == null ? null : tenant.groups().get(QUEUE.group());
+        QueueView queue = group == null ? null : group.queues().get(QUEUE.queue());
+        if (queue != null) {
+            return queue.options().get(QueueOption.KEY_SYNTAX) == KeySyntax.MQTT
+                    ? Future.succeededFuture(Verdict.ADMITTED)
+                    : forbid("queue " + QUEUE + " does not have keySyntax mqtt: delete it");
+        }
+        Future<Verdict> known = making.get(tenantId);
+        if (known != null) {
+            return known;
+        }
+        if (!caller.key().permissions().mayManage(QUEUE.group(), group == null ? "*" : QUEUE.queue())) {
+            return forbid("queue " + QUEUE + " does not exist: log in once with a key that has manage:mqtt/*");
+        }
+        Future<Verdict> made = group != null
+                ? makeQueue(caller)
+                : admin.createGroup(caller, QUEUE.group(), GroupForm.TOPIC)
+                        .compose(verdict -> verdict instanceof Verdict.Refused
+                                ? Future.succeededFuture(verdict)
+                                : makeQueue(caller));
+        making.put(tenantId, made);
+        return made.onComplete(done -> making.remove(tenantId));
+    }
+
+    private Future<Verdict> makeQueue(QueueAdmin.Caller caller) {
+        return admin.create(
+                caller, QUEUE, new QueueAdmin.Settings(Map.of("form", "topic", "keySyntax", "mqtt"), Map.of()));
+    }
+
+    private static Future<Verdict> forbid(String why) {
+        return Future.succeededFuture(new Verdict.Refused(ErrorCode.FORBIDDEN, "", why, 0));
+    }
+}
