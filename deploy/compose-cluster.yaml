@@ -12,6 +12,8 @@ x-node: &node
     secret: {condition: service_completed_successfully}
 
 x-settings: &settings
+  SLUICE_AMQP_PORT: "5672"
+  SLUICE_MQTT_PORT: "1883"
   SLUICE_CLUSTER_NODES: n1=n1:7612,n2=n2:7612,n3=n3:7612
   SLUICE_CLUSTER_SECRET_KEY: /etc/sluice/ca/cluster.secret
   # No TLS between the nodes: only these containers reach the ports 7612 to 7614.
@@ -39,6 +41,8 @@ services:
     ports:
       - 127.0.0.1:7610:7610
       - 127.0.0.1:7611:7611
+      - 127.0.0.1:5672:5672
+      - 127.0.0.1:1883:1883
     volumes:
       - n1:/var/lib/sluice
       - secret:/etc/sluice:ro

@@ -19,6 +19,10 @@ gateway:
   # Load balancers that send a PROXY protocol header.
   #proxies: [10.0.0.0/24]
 
+# For clients of RabbitMQ, JMS and MQTT. With gateway.tls, use tlsPort: 5671 and 8883.
+#amqp: {port: 5672}
+#mqtt: {port: 1883}
+
 # Operators get an address of their own; the port above then serves clients only.
 #admin: {host: 127.0.0.1, port: 7615}
 

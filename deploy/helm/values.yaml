@@ -28,6 +28,10 @@ storage:
 settings: {}
   # SLUICE_LOG_SHARDS: "4"
 
+# Ports for clients of AMQP and MQTT: 5672 and 1883, or with clientTls 5671 and 8883 instead.
+amqp: true
+mqtt: true
+
 # TLS for clients: a secret with tls.crt and tls.key.
 clientTls:
   secretName: ""

@@ -52,3 +52,14 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- $millis := ternary (float64 (trimSuffix "m" $cpu)) (mulf $cpu 1000) (hasSuffix "m" $cpu) }}
 {{- if $millis }}{{ max 1 (div (int64 $millis) 2000) }}{{ else }}0{{ end }}
 {{- end }}
+
+{{/* The open ports for AMQP and MQTT by their URL schemes, as YAML. */}}
+{{- define "sluice.adapterPorts" -}}
+{{- $plain := empty .Values.clientTls.secretName }}
+{{- if .Values.amqp }}
+{{ ternary "amqp: 5672" "amqps: 5671" $plain }}
+{{- end }}
+{{- if .Values.mqtt }}
+{{ ternary "mqtt: 1883" "mqtts: 8883" $plain }}
+{{- end }}
+{{- end }}

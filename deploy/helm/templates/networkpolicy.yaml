@@ -20,6 +20,9 @@ spec:
     - ports:
         - {port: 7610}
         - {port: 7611}
+        {{- range $scheme, $port := include "sluice.adapterPorts" . | fromYaml }}
+        - {port: {{ $port }}}
+        {{- end }}
       {{- with .Values.networkPolicy.clients }}
       from: {{- toYaml . | nindent 8 }}
       {{- end }}

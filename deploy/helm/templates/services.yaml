@@ -10,6 +10,9 @@ spec:
   ports:
     - {name: tcp, port: 7610, targetPort: tcp}
     - {name: http, port: 7611, targetPort: http}
+    {{- range $scheme, $port := include "sluice.adapterPorts" . | fromYaml }}
+    - {name: {{ $scheme }}, port: {{ $port }}, targetPort: {{ $scheme }}}
+    {{- end }}
     - {name: admin, port: 7615, targetPort: admin}
 ---
 # Gives each node a name, also before it is ready: nodes look for each other to become so.
@@ -25,3 +28,6 @@ spec:
   ports:
     - {name: tcp, port: 7610, targetPort: tcp}
     - {name: http, port: 7611, targetPort: http}
+    {{- range $scheme, $port := include "sluice.adapterPorts" . | fromYaml }}
+    - {name: {{ $scheme }}, port: {{ $port }}, targetPort: {{ $scheme }}}
+    {{- end }}

@@ -64,6 +64,10 @@ spec:
               value: $(POD_NAME).{{ $name }}-nodes.{{ .Release.Namespace }}.svc
             - name: SLUICE_ADMIN_HOST
               value: 0.0.0.0
+            {{- range $scheme, $port := include "sluice.adapterPorts" . | fromYaml }}
+            - name: SLUICE_{{ $scheme | replace "s" "_tls" | upper }}_PORT
+              value: {{ $port | quote }}
+            {{- end }}
             # For commands that are run in the container.
             - name: SLUICE_SERVER
               value: http://127.0.0.1:7615
@@ -110,6 +114,9 @@ spec:
           ports:
             - {name: tcp, containerPort: 7610}
             - {name: http, containerPort: 7611}
+            {{- range $scheme, $port := include "sluice.adapterPorts" . | fromYaml }}
+            - {name: {{ $scheme }}, containerPort: {{ $port }}}
+            {{- end }}
             - {name: raft, containerPort: 7612}
             - {name: bus, containerPort: 7613}
             - {name: grid, containerPort: 7614}

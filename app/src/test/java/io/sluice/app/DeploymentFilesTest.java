@@ -25,6 +25,7 @@ class DeploymentFilesTest {
     void theChartRendersTheSameEachTimeAndProbesTheOperatorsPort() throws Exception {
         assertThat(render("{}"))
                 .isEqualTo(render("{}"))
+                .contains("SLUICE_AMQP_PORT", "{name: mqtt, port: 1883, targetPort: mqtt}", "{port: 5672}")
                 .containsPattern("/healthz\\s+port: admin")
                 .containsPattern("/readyz\\s+port: admin");
     }
