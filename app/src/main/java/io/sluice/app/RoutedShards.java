@@ -2,6 +2,7 @@ package io.sluice.app;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.Peek;
@@ -149,17 +150,22 @@ final class RoutedShards implements DataShards {
 
     @Override
     public Future<Optional<ShardEvent.Failed>> seek(int shard, long tenantId, long groupId, SeekCommand seek) {
-        return ask(router -> router.tell(shard, seek.forGroup(tenantId, groupId)))
-                .map(Optional.<ShardEvent.Failed>empty())
-                .recover(RoutedShards::refusedSeek);
+        return tell(shard, seek.forGroup(tenantId, groupId));
     }
 
-    private static Future<Optional<ShardEvent.Failed>> refusedSeek(Throwable failure) {
-        int code = failure instanceof ReplyException refused ? refused.failureCode() : 0;
-        return code == ErrorCode.NOT_FOUND.wire() || code == ErrorCode.FORBIDDEN.wire()
-                ? Future.succeededFuture(Optional.of(new ShardEvent.Failed(
-                        0, CommandType.SEEK, ErrorCode.ofWire(code), String.valueOf(failure.getMessage()))))
-                : Future.failedFuture(failure);
+    @Override
+    public Future<Optional<ShardEvent.Failed>> tell(int shard, ShardCommand command) {
+        return ask(router -> router.tell(shard, command))
+                .map(Optional.<ShardEvent.Failed>empty())
+                .recover(failure -> refusal(command.type(), failure));
+    }
+
+    private static Future<Optional<ShardEvent.Failed>> refusal(CommandType type, Throwable failure) {
+        ErrorCode code = failure instanceof ReplyException refused ? ErrorCode.find(refused.failureCode()) : null;
+        return code == null || code == ErrorCode.UNAVAILABLE || code == ErrorCode.INTERNAL
+                ? Future.failedFuture(failure)
+                : Future.succeededFuture(
+                        Optional.of(new ShardEvent.Failed(0, type, code, String.valueOf(failure.getMessage()))));
     }
 
     private static Future<Boolean> unknown(Throwable failure) {
@@ -171,5 +177,10 @@ final class RoutedShards implements DataShards {
     @Override
     public Future<PeekedMessages> peek(int shard, Peek peek) {
         return ask(router -> router.peek(shard, peek));
+    }
+
+    @Override
+    public Future<LocalsPage> locals(int shard, LocalsPage.Query query) {
+        return ask(router -> router.locals(shard, query));
     }
 }

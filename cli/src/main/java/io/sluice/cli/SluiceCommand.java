@@ -24,6 +24,8 @@ final class SluiceCommand implements Runnable {
             OperatorCommand.class,
             IdentityProviderCommand.class,
             ConnectionCommand.class,
+            PresenceCommand.class,
+            LocalQueueCommand.class,
             LimitsCommand.class,
             PlanCommand.class,
             ClusterNodeCommand.class,

@@ -54,6 +54,7 @@ public final class ConsoleFiles {
             "pages/plans.js",
             "pages/redeploy.js",
             "pages/secret.js",
+            "pages/sessions.js",
             "pages/sign-on.js",
             "pages/subscriptions.js",
             "pages/tenant.js",

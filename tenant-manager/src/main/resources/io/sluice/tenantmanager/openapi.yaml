@@ -698,6 +698,65 @@ paths:
           $ref: "#/components/responses/QueuePurged"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/presences:
+    get:
+      operationId: listPresences
+      x-permission: tenant
+      summary: Sessions and client ids of a group, the oldest first, a page at a time
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Limit"
+        - $ref: "#/components/parameters/AfterPresence"
+        - $ref: "#/components/parameters/ClientId"
+      responses:
+        "200":
+          $ref: "#/components/responses/PresencePage"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/presences/{presence}:
+    delete:
+      operationId: deletePresence
+      x-permission: manage
+      summary: End a presence with its subscriptions and exclusive queues, and publish its will
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Presence"
+      responses:
+        "200":
+          $ref: "#/components/responses/LocalDeleted"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/local-queues:
+    get:
+      operationId: listLocalQueues
+      x-permission: tenant
+      summary: Temporary queues that clients made, with their figures, by name, a page at a time
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Limit"
+        - $ref: "#/components/parameters/AfterQueue"
+      responses:
+        "200":
+          $ref: "#/components/responses/LocalQueuePage"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/local-queues/{queue}:
+    delete:
+      operationId: deleteLocalQueue
+      x-permission: manage
+      summary: Delete a local queue with its messages, and close its consumers
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Queue"
+      responses:
+        "200":
+          $ref: "#/components/responses/LocalDeleted"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/tenants/{tenant}/groups/{group}/queues/{queue}/subscriptions:
     get:
       operationId: listSubscriptions
@@ -1270,6 +1329,28 @@ components:
       description: Only names after this one; `next` of the page before.
       schema:
         $ref: "#/components/schemas/Name"
+    Presence:
+      name: presence
+      in: path
+      required: true
+      description: The `id` of a presence.
+      schema:
+        type: string
+        pattern: "^[0-9]{1,18}$"
+    AfterPresence:
+      name: after
+      in: query
+      description: Only presences with a greater id; `next` of the page before.
+      schema:
+        type: integer
+        minimum: 0
+    ClientId:
+      name: clientId
+      in: query
+      description: Only the presence with this client id.
+      schema:
+        type: string
+        maxLength: 1024
     AfterQueue:
       name: after
       in: query
@@ -1550,6 +1631,24 @@ components:
         application/json:
           schema:
             $ref: "#/components/schemas/QueuePurged"
+    PresencePage:
+      description: One page.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/PresencePage"
+    LocalQueuePage:
+      description: One page.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/LocalQueuePage"
+    LocalDeleted:
+      description: It is deleted.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/LocalDeleted"
     SubscriptionPage:
       description: One page.
       content:
@@ -3512,6 +3611,89 @@ components:
           description: As `group/queue`.
         purged:
           const: true
+    PresencePage:
+      type: object
+      required: [presences, total, next]
+      properties:
+        presences:
+          type: array
+          items:
+            $ref: "#/components/schemas/PresenceView"
+        total:
+          description: In the group.
+          type: integer
+        next:
+          $ref: "#/components/schemas/NextName"
+    PresenceView:
+      type: object
+      required: [id, clientId, key, connected, since, subscriptions, exclusiveQueues, will]
+      properties:
+        id:
+          type: integer
+        clientId:
+          description: Empty for none.
+          type: string
+        key:
+          description: Name of the key that claimed it.
+          type: string
+        connected:
+          type: boolean
+        since:
+          description: When its connection came or went.
+          type: string
+        expires:
+          description: When it ends unless its client returns.
+          type: string
+        subscriptions:
+          type: integer
+        exclusiveQueues:
+          type: integer
+        will:
+          type: boolean
+    LocalQueuePage:
+      type: object
+      required: [queues, total, next]
+      properties:
+        queues:
+          type: array
+          items:
+            $ref: "#/components/schemas/LocalQueueView"
+        total:
+          description: In the group.
+          type: integer
+        next:
+          $ref: "#/components/schemas/NextName"
+    LocalQueueView:
+      type: object
+      required: [name, alias, form, autoDelete, idleMs, depth, unacked, consumers, bytes]
+      properties:
+        name:
+          type: string
+        alias:
+          type: string
+        form:
+          type: string
+        exclusiveTo:
+          description: The id of its presence.
+          type: integer
+        autoDelete:
+          type: boolean
+        idleMs:
+          type: integer
+        depth:
+          type: integer
+        unacked:
+          type: integer
+        consumers:
+          type: integer
+        bytes:
+          type: integer
+    LocalDeleted:
+      type: object
+      required: [deleted]
+      properties:
+        deleted:
+          type: boolean
     SubscriptionPage:
       type: object
       required: [subscriptions, next]

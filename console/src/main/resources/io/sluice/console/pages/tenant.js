@@ -16,10 +16,12 @@ import { keys } from "./keys.js";
 import { limits } from "./limits.js";
 import { messages } from "./messages.js";
 import { placement } from "./placement.js";
+import { sessions } from "./sessions.js";
 import { trial } from "./trial.js";
 
 const TABS = [
-  ["", "Overview"], ["queues", "Queues"], ["connections", "Connections"], ["limits", "Limits"], ["keys", "Keys"],
+  ["", "Overview"], ["queues", "Queues"], ["connections", "Connections"], ["sessions", "Sessions"],
+  ["limits", "Limits"], ["keys", "Keys"],
   ["shards", "Shards"], ["history", "History"],
 ];
 
@@ -77,7 +79,7 @@ async function change(name, action) {
 }
 
 const PAGES = {
-  "": overview, queues, connections: ownConnections, limits, keys, shards: placement, history: ownHistory,
+  "": overview, queues, connections: ownConnections, sessions, limits, keys, shards: placement, history: ownHistory,
 };
 
 const row = (name) => tenantNow(name).tenant;

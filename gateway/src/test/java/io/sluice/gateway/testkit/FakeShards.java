@@ -4,6 +4,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.Contention;
+import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.MoveStatus;
@@ -306,5 +307,10 @@ public final class FakeShards implements ShardRouter {
         public void send(int shard, ShardCommand command) {
             submit(command);
         }
+    }
+
+    @Override
+    public Future<LocalsPage> locals(int shard, LocalsPage.Query query) {
+        return Future.succeededFuture(LocalsPage.EMPTY);
     }
 }

@@ -46,6 +46,9 @@ public interface ShardRouter {
     /** Messages of a queue for somebody who only looks: nothing is given out, counted or changed. */
     Future<PeekedMessages> peek(int shard, Peek peek);
 
+    /** Presences or local queues of a group. */
+    Future<LocalsPage> locals(int shard, LocalsPage.Query query);
+
     /**
      * Named subscriptions of a topic, by name.
      *

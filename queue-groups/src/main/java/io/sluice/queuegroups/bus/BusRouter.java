@@ -2,6 +2,7 @@ package io.sluice.queuegroups.bus;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.Contention;
+import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.MoveStatus;
@@ -117,6 +118,11 @@ public final class BusRouter implements ShardRouter {
     @Override
     public Future<SubscriptionList> subscriptions(int shard, long groupId, long queueId, String after, int most) {
         return ask(shard, new ShardAsk.Subscriptions(groupId, queueId, after, most), nowMs() + REQUEST_TIMEOUT_MS);
+    }
+
+    @Override
+    public Future<LocalsPage> locals(int shard, LocalsPage.Query query) {
+        return ask(shard, new ShardAsk.Locals(query), nowMs() + REQUEST_TIMEOUT_MS);
     }
 
     private long nowMs() {

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.bus;
 
+import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.MoveStatus;
 import io.sluice.queuegroups.api.PeekedMessages;
@@ -8,6 +9,8 @@ import io.vertx.core.buffer.Buffer;
 /** A record as a message between nodes: {@code u8 version}, then its {@link RecordLayout}. Immutable. */
 final class RecordWire<T> implements LocalCodec.WireForm<T> {
     static final RecordWire<LoopReport> LOOP_REPORT = new RecordWire<>(LoopReport.class);
+    static final RecordWire<LocalsPage.Query> LOCALS_QUERY = new RecordWire<>(LocalsPage.Query.class);
+    static final RecordWire<LocalsPage> LOCALS = new RecordWire<>(LocalsPage.class);
     static final RecordWire<MoveStatus> MOVE_STATUS = new RecordWire<>(MoveStatus.class);
     static final RecordWire<MoveProgress> MOVE_PROGRESS = new RecordWire<>(MoveProgress.class);
     static final RecordWire<PeekedMessages> PEEKED = new RecordWire<>(PeekedMessages.class, "next", "messages");

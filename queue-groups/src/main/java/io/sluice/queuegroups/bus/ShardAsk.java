@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.bus;
 
+import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.QueueId;
@@ -35,4 +36,7 @@ public sealed interface ShardAsk {
 
     /** The reply is the {@link io.sluice.queuegroups.api.MoveStatus} of a move here. */
     record MoveState(long groupId, long moveId) implements ShardAsk {}
+
+    /** The reply is a {@link LocalsPage}. */
+    record Locals(LocalsPage.Query query) implements ShardAsk {}
 }

@@ -95,6 +95,10 @@ final class ShardRequests {
             stats(stats, message);
         } else if (body instanceof ShardAsk.Subscriptions list) {
             subscriptions(list, message);
+        } else if (body instanceof ShardAsk.Locals locals) {
+            ask(machine -> machine.locals(locals.query()))
+                    .onSuccess(page -> message.reply(page, BusCodecs.forLocals()))
+                    .onFailure(failure -> fail(message, failure));
         } else if (body instanceof ShardAsk.Look look) {
             peek(look.peek(), message);
         } else if (body instanceof ShardAsk.Move move) {

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.rest;
 
 import io.sluice.tenantmanager.admission.AdmissionControl;
+import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.lists.ConnectionList;
 import io.sluice.tenantmanager.lists.EventList;
 import io.sluice.tenantmanager.lists.VersionList;
@@ -75,12 +76,7 @@ public final class AdminRoutes {
         addKeys(handlers, new KeyHandlers(control.state(), changes, control.secrets()));
         addGroups(handlers, groups);
         handlers.put("peek", new MessageHandlers(vertx, control.state(), admission, shards)::peek);
-        SubscriptionHandlers subscriptions = new SubscriptionHandlers(control.state(), changes, shards);
-        handlers.put("listSubscriptions", subscriptions::list);
-        handlers.put("deleteSubscription", subscriptions::delete);
-        handlers.put("patchSubscription", subscriptions::patch);
-        handlers.put("purgeSubscription", subscriptions::purge);
-        handlers.put("seekSubscription", subscriptions::seek);
+        addShardState(handlers, control.state(), changes, shards);
         addRedrives(handlers, new RedriveHandlers(control.state(), new Redrives(requests, shards)));
         handlers.put("listAllQueues", new QueueList(control.state(), admission, shards)::list);
         NodeHandlers nodes = new NodeHandlers(control.state(), changes, cluster);
@@ -291,5 +287,21 @@ public final class AdminRoutes {
                         request.ctx().fail(failure);
                     }
                 });
+    }
+
+    /** For what only the data shards know. */
+    private static void addShardState(
+            Map<String, Consumer<Request>> handlers, ControlState state, ChangeResponder changes, DataShards shards) {
+        SubscriptionHandlers subscriptions = new SubscriptionHandlers(state, changes, shards);
+        handlers.put("listSubscriptions", subscriptions::list);
+        handlers.put("deleteSubscription", subscriptions::delete);
+        handlers.put("patchSubscription", subscriptions::patch);
+        handlers.put("purgeSubscription", subscriptions::purge);
+        handlers.put("seekSubscription", subscriptions::seek);
+        LocalsHandlers locals = new LocalsHandlers(state, changes, shards);
+        handlers.put("listPresences", locals::listPresences);
+        handlers.put("deletePresence", locals::deletePresence);
+        handlers.put("listLocalQueues", locals::listQueues);
+        handlers.put("deleteLocalQueue", locals::deleteQueue);
     }
 }

@@ -1,11 +1,13 @@
 package io.sluice.tenantmanager.spi;
 
+import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports.Report;
+import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
@@ -82,10 +84,16 @@ public interface DataShards {
     /** Messages of a queue for somebody who only looks: nothing is given out, counted or changed. */
     Future<PeekedMessages> peek(int shard, Peek peek);
 
+    /** Presences or local queues of a group. */
+    Future<LocalsPage> locals(int shard, LocalsPage.Query query);
+
     /**
      * Moves a subscription of a stream.
      *
      * @return the shard's refusal, if there is one
      */
     Future<Optional<ShardEvent.Failed>> seek(int shard, long tenantId, long groupId, SeekCommand seek);
+
+    /** Sends a command once. Completes with the refusal of the machine, if there is one. */
+    Future<Optional<ShardEvent.Failed>> tell(int shard, ShardCommand command);
 }

@@ -9,6 +9,7 @@ import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RedriveState;
 import io.sluice.queuegroups.api.InspectedMessage;
+import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.Peek;
@@ -19,6 +20,7 @@ import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports.Report;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.RedriveStatus;
+import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
@@ -282,6 +284,16 @@ public final class RecordingShards implements DataShards {
 
     @Override
     public Future<Optional<ShardEvent.Failed>> seek(int shard, long tenantId, long groupId, SeekCommand seek) {
+        return Future.succeededFuture(Optional.empty());
+    }
+
+    @Override
+    public Future<LocalsPage> locals(int shard, LocalsPage.Query query) {
+        return Future.succeededFuture(LocalsPage.EMPTY);
+    }
+
+    @Override
+    public Future<Optional<ShardEvent.Failed>> tell(int shard, ShardCommand command) {
         return Future.succeededFuture(Optional.empty());
     }
 }

@@ -1,0 +1,119 @@
+// The presences and local queues of one of a tenant's queue groups.
+
+import { html, nothing } from "../lit-html.js";
+import { call, mayWith } from "../api.js";
+import { count, duration, several, time } from "../format.js";
+import { reload, use } from "../store.js";
+import * as ui from "../ui.js";
+
+/**
+ * @typedef {{id: number, clientId: string, key: string, connected: boolean, since: string, expires?: string,
+ *   subscriptions: number, exclusiveQueues: number, will: boolean}} Presence
+ * @typedef {{name: string, alias: string, form: string, exclusiveTo?: number, autoDelete: boolean, idleMs: number,
+ *   depth: number, unacked: number, consumers: number}} LocalQueue
+ * @typedef {{page: string, path: string, group: string, query: URLSearchParams}} Place
+ */
+
+const EVERY_MS = 3_000;
+
+/**
+ * @param {{tenant: string, groups: {name: string}[]}} definition
+ * @param {URLSearchParams} query
+ */
+export function sessions({ tenant, groups }, query) {
+  const names = groups.map(({ name }) => name);
+  const group = [query.get("group") ?? "", "mqtt", "amqp", ...names].find((name) => names.includes(name));
+  if (!group) return html`<p class="empty">It has no queue group.</p>`;
+  const place = { page: `#tenant/${tenant}/sessions`, path: `tenants/${tenant}/groups/${group}`, group, query };
+  const show = ui.act("sessions", (/** @type {Record<string, string>} */ fields) => {
+    location.hash = `${place.page}?${new URLSearchParams(fields)}`;
+  });
+  return html`<form class="row" @submit=${show}>
+      <label>Queue group <select name="group">
+        ${names.map((name) => html`<option ?selected=${name === group}>${name}</option>`)}</select></label>
+      <label>Client id
+        <input name="clientId" value=${query.get("clientId") ?? ""} placeholder="any" autocomplete="off"></label>
+      <button>Show</button>
+    </form>
+    ${ui.trouble("sessions")}
+    <h2>Sessions</h2> ${presences(place)}
+    <h2>Local queues</h2> ${localQueues(place)}`;
+}
+
+/** @param {Place} place */
+function presences(place) {
+  /** @type {[string, (row: Presence) => unknown, string?][]} */
+  const columns = [
+    ["Id", (row) => row.id, "number"],
+    ["Client id", (row) => row.clientId || "–"],
+    ["Key", (row) => row.key, "wide"],
+    ["State", (row) => `${row.connected ? "connected" : "away"} since ${time(row.since)}`],
+    ["Expires", (row) => (row.expires ? time(row.expires) : "–"), "wide"],
+    ["Subscriptions", (row) => count(row.subscriptions), "number wide"],
+    ["Queues", (row) => count(row.exclusiveQueues), "number wide"],
+    ["Will", (row) => (row.will ? "yes" : "–"), "wide"],
+    ["", (row) => remove(place, "*", `presences/${row.id}`, `session ${row.clientId || row.id}`,
+      "Its connection is closed. Its subscriptions and exclusive queues go with their messages.")],
+  ];
+  const clientId = place.query.get("clientId");
+  return list(place, "presences", "presences", columns, clientId ? { clientId } : {});
+}
+
+/** @param {Place} place */
+function localQueues(place) {
+  /** @type {[string, (row: LocalQueue) => unknown, string?][]} */
+  const columns = [
+    ["Queue", (row) => html`<span title=${row.name}>${row.alias || row.name}</span>`],
+    ["Form", (row) => row.form, "wide"],
+    ["Ends", ends, "wide"],
+    ["Waiting", (row) => count(row.depth), "number"],
+    ["Unacked", (row) => count(row.unacked), "number wide"],
+    ["Consumers", (row) => count(row.consumers), "number"],
+    ["", (row) => remove(place, row.name, `local-queues/${row.name}`, row.alias || row.name,
+      `This closes its consumers, and drops ${several(row.depth + row.unacked, "message")}.`)],
+  ];
+  return list(place, "local-queues", "queues", columns, {});
+}
+
+/** @param {LocalQueue} queue */
+function ends({ exclusiveTo, autoDelete, idleMs }) {
+  return [
+    exclusiveTo && `with session ${exclusiveTo}`,
+    autoDelete && "with its last consumer",
+    idleMs && `after ${duration(idleMs)} unused`,
+  ].filter(Boolean).join(", or ") || "when deleted";
+}
+
+/**
+ * @param {Place} place
+ * @param {string} route below the group
+ * @param {"presences" | "queues"} field has the rows in the answer, and the cursor in the page's address
+ * @param {unknown[]} columns
+ * @param {Record<string, string>} filters
+ */
+function list({ page, path, group, query }, route, field, columns, filters) {
+  const after = query.get(field);
+  const entry = use(`${path}/${route}?${new URLSearchParams(after ? { ...filters, after } : filters)}`, EVERY_MS);
+  /** @param {{presences: Presence[], queues: LocalQueue[], total: number, next: string | null}} data */
+  const view = (data) => html`${ui.table(columns, data[field], "None.")}
+    <p class="faint">${count(data.total)} in this group.
+      ${after ? html`<a href="${page}?group=${group}">First</a>` : nothing}
+      ${data.next ? html`<a href="${page}?group=${group}&${field}=${data.next}">Next</a>` : nothing}</p>`;
+  return ui.loaded(entry, view);
+}
+
+/**
+ * @param {Place} place
+ * @param {string} queue that the key must be allowed to manage
+ * @param {string} route below the group
+ * @param {string} name
+ * @param {string} text
+ */
+function remove({ path, group }, queue, route, name, text) {
+  const ask = ui.act("sessions", async () => {
+    if (!(await ui.confirm({ title: `Delete ${name}?`, action: "Delete", text, typed: undefined }))) return;
+    await call("DELETE", `${path}/${route}`);
+    await reload(path);
+  });
+  return mayWith("manage", `${group}/${queue}`) ? html`<button class="quiet" @click=${ask}>Delete…</button>` : nothing;
+}
