@@ -7,12 +7,15 @@ import io.sluice.protocol.DeadLetterReason;
 import io.sluice.protocol.DedupeScope;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.Selector;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.frame.Claim;
+import io.sluice.protocol.frame.Declare;
 import io.sluice.queuegroups.Golden;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
@@ -25,6 +28,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -113,6 +117,11 @@ class CommandLayoutsTest {
                 1, 2, true, List.of(new PublishCommand.Section(3, 1, 9, 0)), List.of(), bytes(9), parts));
         samples.add(new ForwardCommand(1, 2, 3, 4, bytes(5)));
         samples.add(new ForwardedCommand(1, 2));
+        samples.add(new ClaimCommand("id", "key", Claim.Mode.REPLACE, 1, 2, 3, bytes(4)));
+        samples.add(new ChangePresenceCommand(1, 2, true, false, -1, Map.of("a", "b")));
+        samples.add(new EndPresenceCommand(1));
+        samples.add(new DeclareCommand(
+                Declare.Action.DELETE, "q", 1, true, 2, 3, new LocalQueueSpec(true, false, 4, OPTIONS, "note")));
         samples.add(new RedriveCommand(1, 2, 3, 4, Selector.parse("a = 1")));
         samples.add(new RelocateCommand(1, List.of(new MessageRange(2, 3, 4)), bytes(5), List.of(6L)));
         samples.add(new ScreenCommand(1, 2, 3, 4, 9, List.of(new ScreenCommand.Match(5, 7))));
@@ -164,6 +173,8 @@ class CommandLayoutsTest {
         assertThat(names(RestoreMessagesCommand.State.values()))
                 .as("RESTORE_MESSAGES")
                 .isEqualTo("RETURNED READY DELAYED");
+        assertThat(names(Claim.Mode.values())).as("CLAIM").isEqualTo("REFUSE RESUME REPLACE");
+        assertThat(names(Declare.Action.values())).as("DECLARE").isEqualTo("INSPECT MAKE PURGE DELETE");
         assertThat(names(Step.values())).as("HOLD_GROUP").isEqualTo("HOLD SEAL LIFT LIFT_SEALED");
         assertThat(names(ChangeSubscriptionCommand.Change.values()))
                 .as("CHANGE_SUBSCRIPTION")

@@ -1,0 +1,407 @@
+package io.sluice.queuegroups.machine;
+
+import static io.sluice.queuegroups.machine.Harness.GROUP;
+import static io.sluice.queuegroups.machine.Harness.TENANT;
+import static io.sluice.queuegroups.machine.Harness.only;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.LocalQueueSpec;
+import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.frame.Claim;
+import io.sluice.protocol.frame.Declare;
+import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.LocalsPage;
+import io.sluice.queuegroups.api.Origin;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.SubscriptionStats;
+import io.sluice.queuegroups.api.command.ChangePresenceCommand;
+import io.sluice.queuegroups.api.command.ClaimCommand;
+import io.sluice.queuegroups.api.command.DeclareCommand;
+import io.sluice.queuegroups.api.command.DeleteQueueCommand;
+import io.sluice.queuegroups.api.command.EndPresenceCommand;
+import io.sluice.queuegroups.api.command.GatewayLostCommand;
+import io.sluice.queuegroups.api.command.Payload;
+import io.sluice.queuegroups.api.command.SubscribeCommand;
+import io.sluice.queuegroups.api.command.UnsubscribeCommand;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Random clients of one group against a model of presences, local queues and wills. Commands are repeated, gateways are
+ * lost, and the group is restored, relocated and moved.
+ */
+final class PresenceSimulation {
+    private static final long WILLS = 10;
+    private static final long TOPIC = 11;
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private final Random random;
+    private final TwoShards shards = new TwoShards((shard, sent) -> {});
+    private final List<Visit> visits = new ArrayList<>();
+    private final TreeMap<String, Temporary> queues = new TreeMap<>();
+    private final List<Long> publishedWills = new ArrayList<>();
+    private final int epoch;
+    private long sequence;
+    private long lastNumber = 1;
+
+    /** A presence. Its node is 0 while it has no connection. */
+    private static final class Visit {
+        final Map<String, String> state = new TreeMap<>();
+        final Set<String> subscriptions = new TreeSet<>();
+        String clientId;
+        String key;
+        int node;
+        long id;
+        long sender;
+        long expiryMs;
+        long leftMs;
+        long will;
+        long willDelayMs;
+    }
+
+    private static final class Temporary {
+        /** Their nodes by their senders. */
+        final TreeMap<Long, Integer> consumers = new TreeMap<>();
+
+        LocalQueueSpec spec;
+        Visit owner;
+        long usedMs;
+        long messages;
+    }
+
+    PresenceSimulation(long seed) {
+        random = new Random(seed);
+        shards.group(GROUP, 0);
+        shards.queue(GROUP, WILLS, QueueOptions.DEFAULT);
+        shards.queue(GROUP, TOPIC, QueueOptions.DEFAULT.with(QueueOption.FORM, GroupForm.TOPIC));
+        epoch = home().openProducer(1);
+    }
+
+    /** For {@link RecordedLogs}. */
+    static Collection<ByteBuffer> log() {
+        PresenceSimulation simulation = new PresenceSimulation(1);
+        for (int i = 0; i < 200; i++) {
+            simulation.step();
+        }
+        simulation.finish();
+        return simulation.home().log.values();
+    }
+
+    /** Returns the number of wills that were published. */
+    int run(int steps) {
+        for (int i = 0; i < steps; i++) {
+            step();
+            long hash = home().machine.stateHash();
+            switch (random.nextInt(40)) {
+                case 0 -> shards.relocate(home());
+                case 1 -> shards.move(GROUP, () -> {});
+                case 2, 3 -> {
+                    home().restart();
+                    assertThat(home().machine.stateHash()).isEqualTo(hash);
+                }
+                default -> {}
+            }
+        }
+        finish();
+        return publishedWills.size();
+    }
+
+    private Harness home() {
+        return shards.of(GROUP);
+    }
+
+    private long nowMs() {
+        return home().nowMs;
+    }
+
+    private void step() {
+        List<Visit> connected = visits.stream().filter(visit -> visit.node != 0).toList();
+        Visit visit = connected.isEmpty() ? null : connected.get(random.nextInt(connected.size()));
+        String name = "t" + random.nextInt(4);
+        switch (visit == null ? 0 : random.nextInt(17)) {
+            case 0, 1, 2 -> claim();
+            case 3, 4 -> change(visit);
+            case 5, 6, 7 -> declare(visit, name);
+            case 8, 9 -> consume(visit, name);
+            case 10, 11 -> publish(name);
+            case 12 -> subscribe(visit);
+            case 13 -> lose(visit.node);
+            case 14 -> forward();
+            case 15 -> remove(visits.get(random.nextInt(visits.size())));
+            default -> pass(random.nextInt(600));
+        }
+        settle();
+    }
+
+    /** Returns the answer. A repeat must succeed or fail as the first did. */
+    private ShardEvent send(int node, long sender, Payload payload) {
+        ShardCommand command = payload.from(TENANT, GROUP, new Origin(node, 1, 0).pack(), sender);
+        ShardEvent answer = answer(command);
+        if (random.nextInt(4) == 0 && payload.type() != CommandType.UNSUBSCRIBE) {
+            assertThat(code(answer(command))).isEqualTo(code(answer));
+        }
+        return answer;
+    }
+
+    private ShardEvent answer(ShardCommand command) {
+        return only(shards.apply(command), ShardEvent.class).stream()
+                .filter(event -> event.sender() == command.sender())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static ErrorCode code(ShardEvent answer) {
+        return answer instanceof ShardEvent.Failed failed ? failed.code() : null;
+    }
+
+    private void claim() {
+        String clientId = List.of("", "a", "b", "c").get(random.nextInt(4));
+        long sender = ++lastNumber;
+        boolean hasWill = random.nextBoolean();
+        ClaimCommand claim = new ClaimCommand(
+                clientId,
+                random.nextInt(8) == 0 ? "other" : "key",
+                Claim.Mode.values()[random.nextInt(3)],
+                List.of(0L, 500L, NEVER).get(random.nextInt(3)),
+                hasWill ? WILLS : 0,
+                300L * random.nextInt(3),
+                Messages.encode(Harness.plain(sender, hasWill ? 1 : 0)));
+        int node = 2 + random.nextInt(3);
+        ShardEvent answer = send(node, sender, claim);
+        Visit old = visits.stream()
+                .filter(each -> !clientId.isEmpty() && each.clientId.equals(clientId))
+                .findFirst()
+                .orElse(null);
+        if (old != null && old.node != 0 && claim.mode() == Claim.Mode.REFUSE) {
+            assertThat(code(answer)).isEqualTo(ErrorCode.ALREADY_EXISTS);
+            return;
+        }
+        boolean resumed = old != null && resumes(old, claim);
+        Visit visit = resumed ? old : new Visit();
+        if (!resumed) {
+            visits.add(visit);
+            visit.id = ((ShardEvent.Claimed) answer).presenceId();
+        }
+        assertThat(answer).isEqualTo(new ShardEvent.Claimed(sender, visit.id, resumed, visit.state));
+        visit.clientId = clientId;
+        visit.key = claim.keyName();
+        visit.node = node;
+        visit.sender = sender;
+        visit.expiryMs = clientId.isEmpty() ? 0 : claim.expiryMs();
+        visit.will = hasWill ? sender : 0;
+        visit.willDelayMs = claim.willDelayMs();
+    }
+
+    private boolean resumes(Visit old, ClaimCommand claim) {
+        leave(old);
+        if (claim.mode() == Claim.Mode.REPLACE || !old.key.equals(claim.keyName())) {
+            old.expiryMs = 0;
+        }
+        expire(old);
+        return visits.contains(old);
+    }
+
+    private void leave(Visit visit) {
+        visit.leftMs = visit.node == 0 ? visit.leftMs : nowMs();
+        visit.node = 0;
+    }
+
+    private void expire(Visit visit) {
+        long awayMs = visit.node == 0 ? nowMs() - visit.leftMs : -1;
+        if (visit.will != 0 && awayMs >= Math.min(visit.willDelayMs, visit.expiryMs)) {
+            publishedWills.add(visit.will);
+            visit.will = 0;
+        }
+        if (awayMs >= visit.expiryMs) {
+            visits.remove(visit);
+        }
+    }
+
+    private void change(Visit visit) {
+        Map<String, String> entry = Map.of("k" + random.nextInt(3), "v".repeat(random.nextInt(3)));
+        ChangePresenceCommand change = new ChangePresenceCommand(
+                visit.sender,
+                ++lastNumber,
+                random.nextInt(4) == 0,
+                random.nextBoolean(),
+                random.nextInt(4) == 0 ? 200 : -1,
+                entry);
+        assertThat(send(visit.node, lastNumber, change)).isInstanceOf(ShardEvent.Settled.class);
+        visit.state.putAll(entry);
+        visit.state.values().remove("");
+        visit.will = change.dropWill() ? 0 : visit.will;
+        visit.expiryMs = change.expiryMs() < 0 || visit.clientId.isEmpty() ? visit.expiryMs : change.expiryMs();
+        if (change.leave()) {
+            leave(visit);
+        }
+    }
+
+    private ErrorCode access(Visit visit, String name) {
+        Temporary queue = queues.get(name);
+        if (queue == null) {
+            return ErrorCode.NOT_FOUND;
+        }
+        return queue.owner == null || queue.owner == visit ? null : ErrorCode.CONFLICT;
+    }
+
+    private void declare(Visit visit, String name) {
+        Declare.Action action = random.nextBoolean() ? Declare.Action.MAKE : Declare.Action.values()[random.nextInt(4)];
+        LocalQueueSpec spec = new LocalQueueSpec(
+                random.nextBoolean(), random.nextBoolean(), 700L * random.nextInt(2), QueueOptions.DEFAULT, "note");
+        ShardEvent answer =
+                send(visit.node, ++lastNumber, new DeclareCommand(action, name, 0, true, visit.sender, 100, spec));
+        boolean created = action == Declare.Action.MAKE && queues.putIfAbsent(name, new Temporary()) == null;
+        Temporary queue = queues.get(name);
+        if (created) {
+            queue.spec = spec;
+            queue.owner = spec.exclusive() ? visit : null;
+        }
+        assertThat(code(answer)).isEqualTo(access(visit, name));
+        if (code(answer) == null) {
+            assertThat(answer)
+                    .isEqualTo(new ShardEvent.Declared(
+                            lastNumber, created, true, queue.messages, queue.consumers.size(), queue.spec));
+            queue.usedMs = nowMs();
+            queue.messages = action == Declare.Action.PURGE ? 0 : queue.messages;
+            if (action == Declare.Action.DELETE) {
+                queues.remove(name);
+            }
+        }
+    }
+
+    private void consume(Visit visit, String name) {
+        Temporary queue = queues.get(name);
+        if (queue != null && !queue.consumers.isEmpty() && random.nextBoolean()) {
+            Map.Entry<Long, Integer> consumer = queue.consumers.pollFirstEntry();
+            send(consumer.getValue(), consumer.getKey(), new UnsubscribeCommand());
+            consumerLeft(name, queue);
+            return;
+        }
+        SubscribeCommand subscribe = new SubscribeCommand(
+                LocalQueueIds.of(GROUP, name), 0, 1 << 20, SubscriptionSpec.NONE.withPresence(visit.sender), visit.key);
+        assertThat(code(send(visit.node, ++lastNumber, subscribe))).isEqualTo(access(visit, name));
+        if (access(visit, name) == null) {
+            queue.consumers.put(lastNumber, visit.node);
+        }
+    }
+
+    private void consumerLeft(String name, Temporary queue) {
+        queue.usedMs = nowMs();
+        if (queue.consumers.isEmpty() && queue.spec.autoDelete()) {
+            queues.remove(name);
+        }
+    }
+
+    private void publish(String name) {
+        shards.apply(Harness.publish(1, epoch, ++sequence, false, TOPIC, Harness.plain(0, 1)));
+        ShardEvent answer = answer(
+                Harness.publish(1, epoch, ++sequence, false, LocalQueueIds.of(GROUP, name), Harness.plain(0, 1)));
+        assertThat(answer instanceof ShardEvent.Confirmed).isEqualTo(queues.containsKey(name));
+        queues.getOrDefault(name, new Temporary()).messages++;
+    }
+
+    private void subscribe(Visit visit) {
+        String name = random.nextBoolean() ? "shared." + visit.key : "of." + visit.id;
+        SubscriptionSpec spec = new SubscriptionSpec(name, "", true).withPresence(visit.sender);
+        assertThat(code(send(visit.node, ++lastNumber, new SubscribeCommand(TOPIC, 2, 1 << 20, spec, visit.key))))
+                .isNull();
+        visit.subscriptions.add(name);
+    }
+
+    private void lose(int node) {
+        assertThat(Harness.found(home().machine.origins())).contains(new Origin(node, 1, 0).pack());
+        shards.apply(home(), new GatewayLostCommand(node, 1, 0).forShard());
+        visits.stream().filter(visit -> visit.node == node).forEach(this::leave);
+        new TreeMap<>(queues).forEach((name, queue) -> {
+            if (queue.consumers.values().removeIf(each -> each == node)) {
+                consumerLeft(name, queue);
+            }
+        });
+    }
+
+    private void remove(Visit visit) {
+        shards.apply(new EndPresenceCommand(visit.id).forGroup(TENANT, GROUP));
+        leave(visit);
+        visit.expiryMs = 0;
+    }
+
+    /** A leader may fail between FORWARD and FORWARDED. */
+    private void forward() {
+        shards.outboxes().forEach(id -> shards.send(home(), id, shards.read(id, 1 + random.nextInt(3))));
+        if (random.nextBoolean()) {
+            shards.forward(2);
+        }
+    }
+
+    private void pass(long ms) {
+        shards.shards.forEach(shard -> shard.nowMs += ms);
+    }
+
+    private void settle() {
+        shards.tick();
+        List.copyOf(visits).forEach(this::expire);
+        queues.values().removeIf(queue -> queue.owner != null && !visits.contains(queue.owner));
+        queues.values()
+                .removeIf(queue -> queue.spec.idleMs() > 0
+                        && queue.consumers.isEmpty()
+                        && nowMs() >= queue.usedMs + queue.spec.idleMs());
+        assertThat(page(true).presences().stream()
+                        .map(row -> List.of(row.id(), row.connected(), row.hasWill()))
+                        .toList())
+                .isEqualTo(visits.stream()
+                        .map(visit -> List.of(visit.id, visit.node != 0, visit.will != 0))
+                        .toList());
+        assertThat(page(false).queues().stream()
+                        .map(LocalsPage.LocalQueueRow::name)
+                        .toList())
+                .isEqualTo(List.copyOf(queues.keySet()));
+        assertThat(home().machine.subscriptions(GROUP, TOPIC, "", 100).stream()
+                        .map(SubscriptionStats::name)
+                        .toList())
+                .isEqualTo(visits.stream()
+                        .flatMap(visit -> visit.subscriptions.stream())
+                        .distinct()
+                        .sorted()
+                        .toList());
+    }
+
+    private LocalsPage page(boolean ofPresences) {
+        return home().machine.locals(new LocalsPage.Query(GROUP, ofPresences, "", 0, 100));
+    }
+
+    /** Only what has no end of its own is deleted. */
+    private void finish() {
+        visits.stream()
+                .map(visit -> visit.node)
+                .filter(node -> node != 0)
+                .distinct()
+                .toList()
+                .forEach(this::lose);
+        visits.stream().filter(visit -> visit.expiryMs == NEVER).forEach(this::remove);
+        pass(1_000);
+        settle();
+        queues.keySet()
+                .forEach(name -> shards.apply(DeclareCommand.deletion(name).forGroup(TENANT, GROUP)));
+        shards.forward(1_000);
+        assertThat(home().ids(shards.apply(home().subscribe(++lastNumber, WILLS, 1_000))))
+                .containsExactlyInAnyOrderElementsOf(publishedWills);
+        shards.apply(new DeleteQueueCommand(NEVER, WILLS).forGroup(TENANT, GROUP));
+        shards.tick();
+        assertThat(shards.liveBytes()).isZero();
+        assertThat(home().machine.outboxHeapBytes(GROUP)).isZero();
+        assertThat(home().machine.usage(TENANT).subscriptions()).isZero();
+    }
+}
