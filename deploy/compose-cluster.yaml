@@ -55,9 +55,13 @@ services:
       SLUICE_CLUSTER_HOST: n2
       SLUICE_GATEWAY_TCP_PORT: 7620
       SLUICE_GATEWAY_HTTP_PORT: 7621
+      SLUICE_AMQP_PORT: 5682
+      SLUICE_MQTT_PORT: 1893
     ports:
       - 127.0.0.1:7620:7620
       - 127.0.0.1:7621:7621
+      - 127.0.0.1:5682:5682
+      - 127.0.0.1:1893:1893
     volumes:
       - n2:/var/lib/sluice
       - secret:/etc/sluice:ro
@@ -70,9 +74,13 @@ services:
       SLUICE_CLUSTER_HOST: n3
       SLUICE_GATEWAY_TCP_PORT: 7630
       SLUICE_GATEWAY_HTTP_PORT: 7631
+      SLUICE_AMQP_PORT: 5692
+      SLUICE_MQTT_PORT: 1903
     ports:
       - 127.0.0.1:7630:7630
       - 127.0.0.1:7631:7631
+      - 127.0.0.1:5692:5692
+      - 127.0.0.1:1903:1903
     volumes:
       - n3:/var/lib/sluice
       - secret:/etc/sluice:ro

@@ -1,6 +1,6 @@
 package io.sluice.gateway.link;
 
-import io.vertx.core.http.ServerWebSocket;
+import io.vertx.core.MultiMap;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -28,12 +28,10 @@ public final class ClientCertificates implements X509TrustManager {
         }
     }
 
-    /** A browser shows its certificate for a WebSocket of any site's page, so it counts only for the node's own origin. */
-    static List<X509Certificate> of(ServerWebSocket socket) {
-        String origin = socket.headers().get("Origin");
-        return origin == null || origin.endsWith("://" + socket.headers().get("Host"))
-                ? of(socket.sslSession())
-                : List.of();
+    /** A browser shows its certificate for the pages of any site, so it counts only for the node's own origin. */
+    public static List<X509Certificate> of(@Nullable SSLSession session, MultiMap headers) {
+        String origin = headers.get("Origin");
+        return origin == null || origin.endsWith("://" + headers.get("Host")) ? of(session) : List.of();
     }
 
     @Override

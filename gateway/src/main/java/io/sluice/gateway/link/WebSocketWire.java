@@ -173,7 +173,7 @@ public final class WebSocketWire implements Wire {
 
     @Override
     public List<X509Certificate> certificates() {
-        return ClientCertificates.of(socket);
+        return ClientCertificates.of(socket.sslSession(), socket.headers());
     }
 
     @Override

@@ -4,8 +4,11 @@ import io.sluice.gateway.link.ChargedInflow;
 import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.spi.Inflow;
 import io.sluice.gateway.spi.Peer;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * A client that has no socket of its own: those of its HTTP requests are counted by themselves. <em>Confined to:</em>
@@ -16,13 +19,25 @@ final class HttpPeer implements Peer {
     private final ConnectionMemory memory;
     private final Inflow inflow;
     private final LongPredicate admits;
+    private final Supplier<List<X509Certificate>> certificates;
 
-    HttpPeer(String remoteHost, ConnectionMemory memory, LongSupplier nowNs, LongPredicate admits) {
+    HttpPeer(
+            String remoteHost,
+            ConnectionMemory memory,
+            LongSupplier nowNs,
+            LongPredicate admits,
+            Supplier<List<X509Certificate>> certificates) {
+        this.certificates = certificates;
         this.admits = admits;
         this.remoteHost = remoteHost;
         this.memory = memory;
         // Nothing can be stopped: what a request may send has a bound of its own.
         this.inflow = new ChargedInflow(memory, on -> {}, nowNs, 0);
+    }
+
+    @Override
+    public List<X509Certificate> certificates() {
+        return certificates.get();
     }
 
     @Override

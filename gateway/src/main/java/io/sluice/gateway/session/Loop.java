@@ -5,6 +5,7 @@ import io.sluice.gateway.api.FailedLogins;
 import io.sluice.gateway.held.HeldProducers;
 import io.sluice.gateway.held.SharedProducers;
 import io.sluice.gateway.link.AcceptedSocket;
+import io.sluice.gateway.link.ClientCertificates;
 import io.sluice.gateway.link.GatheredOutput;
 import io.sluice.gateway.link.PacedInput;
 import io.sluice.gateway.memory.ConnectionMemory;
@@ -125,7 +126,7 @@ public final class Loop implements LoopServices {
 
     @Override
     public Peer peer(String remoteHost) {
-        return new HttpPeer(remoteHost, openMemory(), timers::nowNs, tenantId -> true);
+        return new HttpPeer(remoteHost, openMemory(), timers::nowNs, tenantId -> true, List::of);
     }
 
     @Override
@@ -134,7 +135,8 @@ public final class Loop implements LoopServices {
                 request.remoteAddress().hostAddress(),
                 openMemory(),
                 timers::nowNs,
-                tenantId -> proven(request, tenantId));
+                tenantId -> proven(request, tenantId),
+                () -> ClientCertificates.of(request.sslSession(), request.headers()));
     }
 
     @Override

@@ -20,6 +20,7 @@ public final class SharedNodes implements ParameterResolver {
             1,
             spec -> spec.withFlags(PLAIN)
                     .withFlags(List.of("--amqp-tls-port=0", "--mqtt-tls-port=0", "--gateway-tls-ports=dedicated"))
+                    .withFlags(List.of("--gateway-tls-client-certificates=tcp"))
                     .withFlags(NodeTls.flags()));
     private static final SluiceExtension CLUSTER = SluiceExtension.nodes(3, spec -> spec.withFlags(PLAIN));
     private static final AtomicInteger TENANT_COUNT = new AtomicInteger();

@@ -1,0 +1,132 @@
+package io.sluice.protocols;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.rabbitmq.client.AuthenticationFailureException;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+import com.rabbitmq.client.DefaultSaslConfig;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import io.sluice.local.LocalNode;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Clients of other brokers log in by JWT and by certificate. */
+@Timeout(240)
+@ExtendWith(SharedNodes.class)
+final class LoginsIT {
+    @Test
+    void aConnectionEndsWhenItsTokenExpires(Account account) throws Exception {
+        TenantAuthority authority = TenantAuthority.of(account);
+        // On a slow machine a token may expire before it arrives.
+        AtomicInteger seconds = new AtomicInteger(1);
+        Connection connection =
+                Account.eventually(() -> rabbit(account, authority.token("app", seconds.incrementAndGet()), 0)
+                        .newConnection());
+
+        assertThat(endOf(connection)).contains("expired");
+    }
+
+    @Test
+    void aCertificateNamesItsTenantAndIsRevokedByItsSerial(Account account) throws Exception {
+        TenantAuthority authority = TenantAuthority.of(account);
+        X509Bundle stolen = authority.certificate("app-1", new CertificateBuilder().serial(BigInteger.valueOf(0xA1F)));
+        Connection thief = external(account, stolen);
+        try (Connection other = external(account, authority.certificate("app-2"))) {
+            assertThat(account.admin("GET", "/connections", "").encode()).contains("login:certificate (app-1)");
+
+            revoke(account, "serial=0A:1F");
+
+            assertThat(endOf(thief)).contains("revoked");
+            sendsAndReceives(other);
+        }
+        Instant past = Instant.now().minusSeconds(600);
+        for (X509Bundle wrong : List.of(
+                stolen,
+                authority.certificate("guest"),
+                authority.certificate("app", new CertificateBuilder().notAfter(past)),
+                authority.certificate("app", new CertificateBuilder().addExtendedKeyUsageServerAuth()),
+                new TenantAuthority(account.name()).certificate("app"))) {
+            assertThatThrownBy(() -> external(account, wrong)).isInstanceOf(AuthenticationFailureException.class);
+        }
+    }
+
+    @Test
+    @InCluster
+    void loginsAndOperatorsHoldOnEveryNode(Account account) throws Exception {
+        String token = TenantAuthority.of(account).token("app", 3_600);
+        String wanted = JsonObject.of("name", account.name(), "role", "metrics").encode();
+        String scraper = new JsonObject(account.node().admin("POST", "/v1/operators", wanted)).getString("token");
+        Connection connection =
+                Account.eventually(() -> rabbit(account, token, 2).newConnection());
+        Account.eventually(() -> scrape(account.cluster().node(1), scraper) == 200);
+
+        revoke(account, "sub=app");
+        account.node().admin("DELETE", "/v1/operators/" + account.name(), "");
+
+        assertThat(endOf(connection)).contains("revoked");
+        Account.eventually(() -> scrape(account.cluster().node(1), scraper) == 401);
+    }
+
+    private static int scrape(LocalNode node, String token) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(node.http() + "/metrics"))
+                .header("Authorization", "Bearer " + token)
+                .build();
+        return HttpClient.newHttpClient()
+                .send(request, HttpResponse.BodyHandlers.discarding())
+                .statusCode();
+    }
+
+    private static void revoke(Account account, String claim) throws IOException {
+        account.admin("POST", "/logins/revoke", JsonObject.of("claim", claim).encode());
+    }
+
+    private static ConnectionFactory rabbit(Account account, String password, int node) {
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setHost(Account.HOST);
+        factory.setPort(account.port("amqp", node));
+        factory.setUsername(account.name());
+        factory.setPassword(password);
+        factory.setHandshakeTimeout(60_000);
+        factory.setAutomaticRecoveryEnabled(false);
+        return factory;
+    }
+
+    private static Connection external(Account account, X509Bundle certificate) throws Exception {
+        ConnectionFactory factory = rabbit(account, "", 0);
+        factory.setPort(account.port("amqps"));
+        factory.useSslProtocol(TenantAuthority.showing(certificate));
+        factory.setSaslConfig(DefaultSaslConfig.EXTERNAL);
+        return factory.newConnection();
+    }
+
+    private static void sendsAndReceives(Connection connection) throws Exception {
+        Channel channel = connection.createChannel();
+        channel.queueDeclare("jobs", true, false, false, null);
+        channel.basicPublish("", "jobs", null, new byte[] {7});
+        assertThat(Account.eventually(() -> channel.basicGet("jobs", true)).getBody())
+                .containsExactly(7);
+    }
+
+    private static String endOf(Connection connection) throws Exception {
+        CompletableFuture<String> reason = new CompletableFuture<>();
+        connection.addShutdownListener(cause -> reason.complete(cause.getMessage()));
+        return reason.get(60, TimeUnit.SECONDS);
+    }
+}
