@@ -36,7 +36,7 @@ export function editor(path, current, example) {
         <p><button ?disabled=${ui.busy(path)}>Save…</button></p>
         ${ui.trouble(path)}
       </form>
-      <aside><p class="faint">An example</p><pre>${JSON.stringify(example, null, 2)}</pre></aside>
+      <aside><p class="faint">An example</p><pre tabindex="0">${JSON.stringify(example, null, 2)}</pre></aside>
     </div>
   </details>`;
 }
