@@ -10,6 +10,7 @@ import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.queuegroups.api.QueueReports.Report;
+import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardRouter;
@@ -182,5 +183,10 @@ final class RoutedShards implements DataShards {
     @Override
     public Future<LocalsPage> locals(int shard, LocalsPage.Query query) {
         return ask(router -> router.locals(shard, query));
+    }
+
+    @Override
+    public Future<RoutingPage> routing(int shard, RoutingPage.Wanted wanted) {
+        return ask(router -> router.routing(shard, wanted));
     }
 }

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 final class KeyValues {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     /** Fields that hold names, which may look like a number or a boolean. */
-    private static final Pattern TEXT_FIELD = Pattern.compile(".*(Header|Queue|By|Subscription)");
+    private static final Pattern TEXT_FIELD = Pattern.compile(".*(Header|Queue|Exchange|LetterKey|By|Subscription)");
 
     private KeyValues() {}
 

@@ -19,6 +19,8 @@ final class SluiceCommand implements Runnable {
             TenantCommand.class,
             GroupCommand.class,
             QueueCommand.class,
+            ExchangeCommand.class,
+            ImportCommand.class,
             KeyCommand.class,
             LoginsCommand.class,
             OperatorCommand.class,

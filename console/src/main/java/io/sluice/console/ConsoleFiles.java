@@ -42,6 +42,7 @@ public final class ConsoleFiles {
             "pages/dead-letters.js",
             "pages/document.js",
             "pages/events.js",
+            "pages/exchanges.js",
             "pages/finding.js",
             "pages/history.js",
             "pages/keys.js",

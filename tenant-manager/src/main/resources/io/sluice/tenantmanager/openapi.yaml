@@ -846,6 +846,110 @@ paths:
           $ref: "#/components/responses/SubscriptionMoved"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/exchanges:
+    get:
+      operationId: listExchanges
+      x-permission: tenant
+      summary: Declared exchanges of a group, the oldest first, a page at a time
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Limit"
+        - $ref: "#/components/parameters/AfterRouting"
+      responses:
+        "200":
+          $ref: "#/components/responses/ExchangePage"
+        default:
+          $ref: "#/components/responses/Problem"
+    post:
+      operationId: declareExchange
+      x-permission: manage
+      summary: Declare an exchange; repeating it changes nothing
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/Exchange"
+      responses:
+        "200":
+          $ref: "#/components/responses/RoutingChanged"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/exchanges/delete:
+    post:
+      operationId: deleteExchange
+      x-permission: manage
+      summary: Delete an exchange with its bindings, if it exists
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/ExchangeDeletion"
+      responses:
+        "200":
+          $ref: "#/components/responses/RoutingChanged"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/bindings:
+    get:
+      operationId: listBindings
+      x-permission: tenant
+      summary: Bindings of a group, the oldest first, a page at a time
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Limit"
+        - $ref: "#/components/parameters/AfterRouting"
+      responses:
+        "200":
+          $ref: "#/components/responses/BindingPage"
+        default:
+          $ref: "#/components/responses/Problem"
+    post:
+      operationId: bind
+      x-permission: manage
+      summary: Bind a queue or an exchange; repeating it changes nothing
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/Binding"
+      responses:
+        "200":
+          $ref: "#/components/responses/RoutingChanged"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/bindings/delete:
+    post:
+      operationId: unbind
+      x-permission: manage
+      summary: Remove a binding, if it exists
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/Binding"
+      responses:
+        "200":
+          $ref: "#/components/responses/RoutingChanged"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/plans:
     get:
       operationId: listPlans
@@ -1351,6 +1455,13 @@ components:
       schema:
         type: string
         maxLength: 1024
+    AfterRouting:
+      name: after
+      in: query
+      description: The `next` of the page before.
+      schema:
+        type: integer
+        minimum: 0
     AfterQueue:
       name: after
       in: query
@@ -1411,6 +1522,24 @@ components:
       schema:
         $ref: "#/components/schemas/Name"
   responses:
+    ExchangePage:
+      description: A page of exchanges.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/ExchangePage"
+    BindingPage:
+      description: A page of bindings.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/BindingPage"
+    RoutingChanged:
+      description: The change is in force.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/RoutingChanged"
     Operators:
       description: The operators.
       content:
@@ -2419,6 +2548,83 @@ components:
         How a topic reads keys and filters: `a.*.#` or `a/+/#`. With `mqtt` it keeps retained messages. Cannot change.
       type: string
       enum: [dots, mqtt]
+    Exchange:
+      type: object
+      additionalProperties: false
+      required: [name, type]
+      properties:
+        name:
+          type: string
+          maxLength: 255
+        type:
+          type: string
+          enum: [direct, fanout, topic, headers]
+        durable:
+          description: Only compared with later declarations; true if not given.
+          type: boolean
+        autoDelete:
+          type: boolean
+        internal:
+          type: boolean
+        alternate:
+          type: string
+          maxLength: 255
+    ExchangeDeletion:
+      type: object
+      additionalProperties: false
+      required: [name]
+      properties:
+        name:
+          type: string
+          maxLength: 255
+        ifUnused:
+          type: boolean
+    Binding:
+      type: object
+      additionalProperties: false
+      required: [source, destination]
+      properties:
+        source:
+          type: string
+          maxLength: 255
+        destination:
+          type: string
+          maxLength: 255
+        toExchange:
+          description: Whether the destination is an exchange and no queue.
+          type: boolean
+        key:
+          type: string
+          maxLength: 255
+        arguments:
+          type: object
+          additionalProperties:
+            type: string
+    ExchangePage:
+      type: object
+      properties:
+        exchanges:
+          type: array
+          items:
+            $ref: "#/components/schemas/Exchange"
+        next:
+          type: [integer, "null"]
+    BindingPage:
+      type: object
+      properties:
+        bindings:
+          type: array
+          items:
+            $ref: "#/components/schemas/Binding"
+        next:
+          type: [integer, "null"]
+    RoutingChanged:
+      type: object
+      properties:
+        group:
+          type: string
+        done:
+          type: string
     TtlRule:
       description: Whether a message's `own` time to live holds, or the `least` of that and `ttlMs`.
       type: string

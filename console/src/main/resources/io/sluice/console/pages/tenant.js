@@ -10,6 +10,7 @@ import { activity } from "./activity.js";
 import { ownConnections } from "./connections.js";
 import { deadLetterQueues } from "./dead-letters.js";
 import { latest } from "./events.js";
+import { exchanges } from "./exchanges.js";
 import { finding } from "./finding.js";
 import { ownHistory } from "./history.js";
 import { keys } from "./keys.js";
@@ -20,7 +21,8 @@ import { sessions } from "./sessions.js";
 import { trial } from "./trial.js";
 
 const TABS = [
-  ["", "Overview"], ["queues", "Queues"], ["connections", "Connections"], ["sessions", "Sessions"],
+  ["", "Overview"], ["queues", "Queues"], ["exchanges", "Exchanges"],
+  ["connections", "Connections"], ["sessions", "Sessions"],
   ["limits", "Limits"], ["keys", "Keys"],
   ["shards", "Shards"], ["history", "History"],
 ];
@@ -79,6 +81,7 @@ async function change(name, action) {
 }
 
 const PAGES = {
+  exchanges,
   "": overview, queues, connections: ownConnections, sessions, limits, keys, shards: placement, history: ownHistory,
 };
 

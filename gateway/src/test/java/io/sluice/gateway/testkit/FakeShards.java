@@ -13,6 +13,7 @@ import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports;
+import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardRouter;
@@ -312,5 +313,10 @@ public final class FakeShards implements ShardRouter {
     @Override
     public Future<LocalsPage> locals(int shard, LocalsPage.Query query) {
         return Future.succeededFuture(LocalsPage.EMPTY);
+    }
+
+    @Override
+    public Future<RoutingPage> routing(int shard, RoutingPage.Wanted wanted) {
+        return Future.succeededFuture(new RoutingPage(List.of()));
     }
 }

@@ -56,6 +56,9 @@ public interface ShardRouter {
      */
     Future<SubscriptionList> subscriptions(int shard, long groupId, long queueId, String after, int most);
 
+    /** Exchanges or bindings of a group. */
+    Future<RoutingPage> routing(int shard, RoutingPage.Wanted wanted);
+
     /** One gateway loop's connection to all shards. Confined to the loop's context. */
     interface ShardPort {
         Origin origin();

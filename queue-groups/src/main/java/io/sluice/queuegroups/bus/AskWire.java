@@ -20,6 +20,7 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
     private static final byte MOVE_STATE = 5;
     private static final byte LOOK = 6;
     private static final byte SUBSCRIPTIONS = 7;
+    private static final byte ROUTINGS = 12;
     private static final byte LOCALS = 8;
 
     @Override
@@ -33,6 +34,8 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
             stats.queues().forEach(queue -> target.appendLong(queue.groupId()).appendLong(queue.queueId()));
         } else if (ask instanceof ShardAsk.Locals locals) {
             RecordWire.LOCALS_QUERY.write(target.appendByte(LOCALS), locals.query());
+        } else if (ask instanceof ShardAsk.Routings routings) {
+            RecordWire.ROUTING_WANTED.write(target.appendByte(ROUTINGS), routings.wanted());
         } else if (ask instanceof ShardAsk.Versions) {
             target.appendByte(VERSIONS);
         } else if (ask instanceof ShardAsk.Move move) {
@@ -61,6 +64,7 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
             case DEFINE -> define(source, position + 2);
             case STATS -> new ShardAsk.Stats(queues(source, position + 2));
             case LOCALS -> new ShardAsk.Locals(RecordWire.LOCALS_QUERY.read(source, position + 2));
+            case ROUTINGS -> new ShardAsk.Routings(RecordWire.ROUTING_WANTED.read(source, position + 2));
             case VERSIONS -> new ShardAsk.Versions();
             case MOVE -> new ShardAsk.Move(order(source, position + 2));
             case MOVE_STATE -> new ShardAsk.MoveState(source.getLong(position + 2), source.getLong(position + 10));

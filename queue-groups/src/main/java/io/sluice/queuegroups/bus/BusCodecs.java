@@ -14,6 +14,7 @@ public final class BusCodecs {
     private static final String MOVE_STATUS = "sluice.move-status";
     private static final String MOVE_PROGRESS = "sluice.move-progress";
     private static final String PEEKED = "sluice.peeked";
+    private static final String ROUTING = "sluice.routing";
     private static final String LOCALS = "sluice.locals";
     private static final String SUBSCRIPTIONS = "sluice.subscriptions";
 
@@ -28,13 +29,25 @@ public final class BusCodecs {
         bus.registerCodec(new LocalCodec<>(MOVE_STATUS, RecordWire.MOVE_STATUS));
         bus.registerCodec(new LocalCodec<>(MOVE_PROGRESS, RecordWire.MOVE_PROGRESS));
         bus.registerCodec(new LocalCodec<>(PEEKED, RecordWire.PEEKED));
+        bus.registerCodec(new LocalCodec<>(ROUTING, RecordWire.ROUTING));
         bus.registerCodec(new LocalCodec<>(LOCALS, RecordWire.LOCALS));
         bus.registerCodec(new LocalCodec<>(SUBSCRIPTIONS, new SubscriptionsWire()));
     }
 
     /** For an event bus that outlives the queue groups. */
     public static void unregister(EventBus bus) {
-        List.of(COMMANDS, EVENTS, ASK, REPORT, STATS, MOVE_STATUS, MOVE_PROGRESS, PEEKED, LOCALS, SUBSCRIPTIONS)
+        List.of(
+                        COMMANDS,
+                        EVENTS,
+                        ASK,
+                        REPORT,
+                        ROUTING,
+                        STATS,
+                        MOVE_STATUS,
+                        MOVE_PROGRESS,
+                        PEEKED,
+                        LOCALS,
+                        SUBSCRIPTIONS)
                 .forEach(bus::unregisterCodec);
     }
 
@@ -86,5 +99,10 @@ public final class BusCodecs {
     /** Options for a reply of {@link io.sluice.queuegroups.api.LocalsPage}. */
     public static DeliveryOptions forLocals() {
         return new DeliveryOptions().setCodecName(LOCALS);
+    }
+
+    /** Options for a reply of {@link io.sluice.queuegroups.api.RoutingPage}. */
+    public static DeliveryOptions forRouting() {
+        return new DeliveryOptions().setCodecName(ROUTING);
     }
 }

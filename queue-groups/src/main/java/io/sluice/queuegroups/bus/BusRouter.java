@@ -12,6 +12,7 @@ import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports;
+import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardRouter;
@@ -123,6 +124,11 @@ public final class BusRouter implements ShardRouter {
     @Override
     public Future<LocalsPage> locals(int shard, LocalsPage.Query query) {
         return ask(shard, new ShardAsk.Locals(query), nowMs() + REQUEST_TIMEOUT_MS);
+    }
+
+    @Override
+    public Future<RoutingPage> routing(int shard, RoutingPage.Wanted wanted) {
+        return ask(shard, new ShardAsk.Routings(wanted), nowMs() + REQUEST_TIMEOUT_MS);
     }
 
     private long nowMs() {

@@ -4,6 +4,7 @@ import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.MoveStatus;
 import io.sluice.queuegroups.api.PeekedMessages;
+import io.sluice.queuegroups.api.RoutingPage;
 import io.vertx.core.buffer.Buffer;
 
 /** A record as a message between nodes: {@code u8 version}, then its {@link RecordLayout}. Immutable. */
@@ -13,6 +14,8 @@ final class RecordWire<T> implements LocalCodec.WireForm<T> {
     static final RecordWire<LocalsPage> LOCALS = new RecordWire<>(LocalsPage.class);
     static final RecordWire<MoveStatus> MOVE_STATUS = new RecordWire<>(MoveStatus.class);
     static final RecordWire<MoveProgress> MOVE_PROGRESS = new RecordWire<>(MoveProgress.class);
+    static final RecordWire<RoutingPage> ROUTING = new RecordWire<>(RoutingPage.class);
+    static final RecordWire<RoutingPage.Wanted> ROUTING_WANTED = new RecordWire<>(RoutingPage.Wanted.class);
     static final RecordWire<PeekedMessages> PEEKED = new RecordWire<>(PeekedMessages.class, "next", "messages");
 
     private static final byte VERSION = 1;

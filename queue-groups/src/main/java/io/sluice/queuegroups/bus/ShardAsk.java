@@ -4,6 +4,7 @@ import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.QueueId;
+import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import java.util.List;
 
@@ -39,4 +40,7 @@ public sealed interface ShardAsk {
 
     /** The reply is a {@link LocalsPage}. */
     record Locals(LocalsPage.Query query) implements ShardAsk {}
+
+    /** The reply is that {@link RoutingPage}. */
+    record Routings(RoutingPage.Wanted wanted) implements ShardAsk {}
 }

@@ -10,6 +10,7 @@ import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionStats;
@@ -418,6 +419,14 @@ public final class ShardMachine {
     public LocalsPage locals(LocalsPage.Query query) {
         GroupMachine group = groups.find(query.groupId());
         return group == null ? LocalsPage.EMPTY : group.locals(query);
+    }
+
+    /** Empty where there is no such group. */
+    public RoutingPage routing(RoutingPage.Wanted wanted) {
+        GroupMachine group = groups.find(wanted.groupId());
+        return group == null
+                ? new RoutingPage(List.of())
+                : RoutingPage.of(group.queues().exchanges().list(wanted.ofBindings(), wanted.afterId(), wanted.most()));
     }
 
     /** How far a move is here. */

@@ -101,6 +101,10 @@ final class ShardRequests {
                     .onFailure(failure -> fail(message, failure));
         } else if (body instanceof ShardAsk.Look look) {
             peek(look.peek(), message);
+        } else if (body instanceof ShardAsk.Routings routings) {
+            ask(machine -> machine.routing(routings.wanted()))
+                    .onSuccess(page -> message.reply(page, BusCodecs.forRouting()))
+                    .onFailure(failure -> fail(message, failure));
         } else if (body instanceof ShardAsk.Move move) {
             move(move.order(), message);
         } else if (body instanceof ShardAsk.MoveState state) {

@@ -69,6 +69,7 @@ record RecordedLogs(Map<String, String> fields, List<List<Step>> logs) {
         recorded.add(commandsThatTheSimulationLacks(), SNAPSHOT_EVERY);
         Stream.of("work", "topic", "stream").map(SelectorSimulationTest::log).forEach(log -> recorded.add(log, 40));
         recorded.add(FormsLog.entries(), 7);
+        recorded.add(RoutingSimulationTest.log(), 40);
         recorded.add(PresenceSimulation.log(), 20);
         return recorded;
     }

@@ -75,6 +75,7 @@ public final class AdminRoutes {
         addTenants(handlers, tenants);
         addKeys(handlers, new KeyHandlers(control.state(), changes, control.secrets()));
         addGroups(handlers, groups);
+        new RoutingHandlers(control.state(), changes, shards).addTo(handlers);
         handlers.put("peek", new MessageHandlers(vertx, control.state(), admission, shards)::peek);
         addShardState(handlers, control.state(), changes, shards);
         addRedrives(handlers, new RedriveHandlers(control.state(), new Redrives(requests, shards)));

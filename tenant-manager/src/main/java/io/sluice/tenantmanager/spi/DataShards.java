@@ -7,6 +7,7 @@ import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports.Report;
+import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionStats;
@@ -96,4 +97,7 @@ public interface DataShards {
 
     /** Sends a command once. Completes with the refusal of the machine, if there is one. */
     Future<Optional<ShardEvent.Failed>> tell(int shard, ShardCommand command);
+
+    /** Exchanges or bindings of a group. */
+    Future<RoutingPage> routing(int shard, RoutingPage.Wanted wanted);
 }

@@ -8,6 +8,10 @@ import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RedriveState;
+import io.sluice.protocol.routing.BindingSpec;
+import io.sluice.protocol.routing.ExchangeSpec;
+import io.sluice.protocol.routing.ExchangeType;
+import io.sluice.protocol.routing.RoutingChange;
 import io.sluice.queuegroups.api.InspectedMessage;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveOrder;
@@ -20,6 +24,7 @@ import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports.Report;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.RedriveStatus;
+import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionStats;
@@ -295,5 +300,14 @@ public final class RecordingShards implements DataShards {
     @Override
     public Future<Optional<ShardEvent.Failed>> tell(int shard, ShardCommand command) {
         return Future.succeededFuture(Optional.empty());
+    }
+
+    @Override
+    public Future<RoutingPage> routing(int shard, RoutingPage.Wanted wanted) {
+        return Future.succeededFuture(RoutingPage.of(Map.of(
+                1L,
+                wanted.ofBindings()
+                        ? new RoutingChange.Bind(BindingSpec.of("events", "paid", "#"))
+                        : new RoutingChange.DeclareExchange(ExchangeSpec.of("events", ExchangeType.TOPIC)))));
     }
 }
