@@ -1,5 +1,6 @@
 // Who the operators are: named tokens, and sign-in by OpenID Connect.
 
+// @ts-expect-error The node serves this module from a library.
 import { html, nothing } from "../lit-html.js";
 import * as api from "../api.js";
 import { reload, use } from "../store.js";

@@ -1,5 +1,6 @@
 // A JSON document of the API that is replaced as a whole. A dry run shows the changes first.
 
+// @ts-expect-error The node serves this module from a library.
 import { html } from "../lit-html.js";
 import { call, Problem } from "../api.js";
 import { reload } from "../store.js";

@@ -1,5 +1,6 @@
 // Which JWTs and certificates log in to a tenant.
 
+// @ts-expect-error The node serves this module from a library.
 import { html, nothing } from "../lit-html.js";
 import { call, may } from "../api.js";
 import { reload, use } from "../store.js";

@@ -1,5 +1,6 @@
 // Sign-in by OpenID Connect. The node redeems the code, since the page may call no other host.
 
+// @ts-expect-error The node serves this module from a library.
 import { html, nothing } from "../lit-html.js";
 import { call, Problem, signIn } from "../api.js";
 import { start } from "../live.js";
