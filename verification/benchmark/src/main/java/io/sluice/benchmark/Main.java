@@ -23,6 +23,7 @@ import picocli.CommandLine.Spec;
             IdleBench.class,
             ConsoleBench.class,
             SqsBench.class,
+            MqttBench.class,
             WorkBench.class,
             TransactionBench.class,
             FormsBench.class,
