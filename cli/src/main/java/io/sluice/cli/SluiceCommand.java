@@ -30,6 +30,8 @@ final class SluiceCommand implements Runnable {
             LocalQueueCommand.class,
             LimitsCommand.class,
             PlanCommand.class,
+            ApplyCommand.class,
+            ExportCommand.class,
             ClusterNodeCommand.class,
             VersionCommand.class,
             TopCommand.class,

@@ -52,6 +52,13 @@ paths:
         - $ref: "#/components/parameters/Replace"
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/Force"
+        - name: exact
+          in: query
+          description: >-
+            Settings, limits, options and labels that the body leaves out return to their defaults; `paused` and
+            `defaultSubscription` stay. No group, queue or key is deleted.
+          schema:
+            type: boolean
       requestBody:
         required: true
         content:
@@ -109,6 +116,18 @@ paths:
           $ref: "#/components/responses/TenantDeleted"
         "202":
           $ref: "#/components/responses/TenantDeleted"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/definition:
+    get:
+      operationId: getDefinition
+      x-permission: tenant
+      summary: The tenant without secrets and defaults, as a body for `putTenant` with `exact=true`
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+      responses:
+        "200":
+          $ref: "#/components/responses/Definition"
         default:
           $ref: "#/components/responses/Problem"
   /v1/tenants/{tenant}/suspend:
@@ -1033,6 +1052,30 @@ paths:
           $ref: "#/components/responses/Now"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/queues:
+    get:
+      operationId: searchQueues
+      x-permission: operator
+      summary: Search and sort the queues of all tenants
+      parameters:
+        - $ref: "#/components/parameters/Limit"
+        - name: find
+          in: query
+          description: A part of `tenant/group/queue`, in any case.
+          schema:
+            type: string
+            maxLength: 250
+        - name: sort
+          in: query
+          description: By name, or by a figure with the largest first.
+          schema:
+            type: string
+            enum: [queue, depth, oldestAgeMs, inPerSecond, outPerSecond, unacked, consumers, bytes, deadLettered]
+      responses:
+        "200":
+          $ref: "#/components/responses/FoundQueues"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/connections:
     get:
       operationId: listAllConnections
@@ -1674,6 +1717,18 @@ components:
         application/json:
           schema:
             $ref: "#/components/schemas/GroupDeleted"
+    Definition:
+      description: The definition.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/TenantPut"
+    FoundQueues:
+      description: The first matches.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/FoundQueues"
     AllQueuesPage:
       description: One page.
       content:
@@ -2838,13 +2893,21 @@ components:
       properties:
         name:
           $ref: "#/components/schemas/Name"
+        signing:
+          description: Of a signing key that exists. `makeKey` makes new ones.
+          type: object
+          additionalProperties: false
+          required: [group]
+          properties:
+            group:
+              $ref: "#/components/schemas/Name"
         permissions:
           type: array
           minItems: 1
           maxItems: 64
           items:
             type: string
-            maxLength: 140
+            maxLength: 160
             description: publish:GROUP/QUEUE or consume:GROUP/QUEUE, * for any characters. With mqtt/topics:FILTER
               in place of GROUP/QUEUE, it holds for those topics and for MQTT clients only.
     KeyPost:
@@ -3426,6 +3489,9 @@ components:
             $ref: "#/components/schemas/Lane"
         redrive:
           $ref: "#/components/schemas/RedriveProgress"
+        growing:
+          type: string
+          description: Why the backlog grows, for people; missing if it does not.
     Lane:
       type: object
       required: [position, oldestAgeMs, ready, unacked]
@@ -3476,6 +3542,32 @@ components:
             $ref: "#/components/schemas/QueueDefinition"
         next:
           $ref: "#/components/schemas/NextName"
+    FoundQueues:
+      type: object
+      required: [queues, count, complete]
+      properties:
+        queues:
+          type: array
+          items:
+            allOf:
+              - type: object
+                required: [tenant, queue, form, status]
+                properties:
+                  tenant:
+                    type: string
+                  queue:
+                    type: string
+                  form:
+                    $ref: "#/components/schemas/Form"
+                  status:
+                    type: string
+              - $ref: "#/components/schemas/QueueFigures"
+        count:
+          type: integer
+          description: All matches.
+        complete:
+          type: boolean
+          description: False if only the first 10,000 matches were compared by the figure.
     AllQueuesPage:
       type: object
       required: [queues, next]
@@ -4128,6 +4220,7 @@ components:
             - log-slow
             - tenant-waits
             - tenant-held-back
+            - backlog-grows
             - fine
         severity:
           type: string

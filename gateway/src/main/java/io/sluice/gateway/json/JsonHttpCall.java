@@ -93,7 +93,7 @@ final class JsonHttpCall implements ClientLink, HeldPublishers.Answers, RequestR
         }
         JsonHttpCall call = new JsonHttpCall(request, services, meters);
         request.pause();
-        request.response().endHandler(ended -> call.abandoned());
+        request.response().endHandler(ended -> call.abandoned()).closeHandler(closed -> call.abandoned());
         call.connection.open(
                 new Login(credential, "", 0, Features.REPLIES | Features.SUBSCRIPTION_OPTIONS, new byte[0]));
         return call;

@@ -79,16 +79,13 @@ public final class AdminRoutes {
         handlers.put("peek", new MessageHandlers(vertx, control.state(), admission, shards)::peek);
         addShardState(handlers, control.state(), changes, shards);
         addRedrives(handlers, new RedriveHandlers(control.state(), new Redrives(requests, shards)));
-        handlers.put("listAllQueues", new QueueList(control.state(), admission, shards)::list);
+
         NodeHandlers nodes = new NodeHandlers(control.state(), changes, cluster);
         addOperator(handlers, operator, nodes, new PlacementHandlers(control.state(), changes, nodes));
         VersionHandlers versions = new VersionHandlers(control.state(), changes, figures.versions());
         handlers.put("getVersion", versions::show);
         handlers.put("raiseVersion", versions::raise);
-        NowHandlers now = new NowHandlers(control.state(), figures.samples(), cluster);
-        handlers.put("getNow", now::now);
-        handlers.put("getTenantNow", now::tenant);
-        handlers.put("getHistory", now::history);
+        addFigures(handlers, control.state(), figures, parts);
         addConnections(handlers, new ConnectionHandlers(control.state(), changes, figures.connections()));
         EventHandlers events = new EventHandlers(control.state(), figures.events());
         handlers.put("listAllEvents", events::listAll);
@@ -134,11 +131,27 @@ public final class AdminRoutes {
         handlers.put("listTenants", tenants::list);
         handlers.put("getTenant", tenants::get);
         handlers.put("putTenant", tenants::put);
+        handlers.put("getDefinition", tenants::definition);
         handlers.put("patchTenant", tenants::patch);
         handlers.put("deleteTenant", tenants::delete);
         handlers.put("suspendTenant", tenants::suspend);
         handlers.put("resumeTenant", tenants::resume);
         handlers.put("getUsage", tenants::usage);
+    }
+
+    private static void addFigures(
+            Map<String, Consumer<Request>> handlers,
+            ControlState state,
+            Figures figures,
+            TenantManagerEnvironment parts) {
+        QueueList queues = new QueueList(state, figures.admission(), parts.shards());
+        handlers.put("listAllQueues", queues::list);
+        handlers.put("searchQueues", queues::search);
+        NowHandlers now =
+                new NowHandlers(state, figures.samples(), parts.cluster(), new GrowingBacklogs(state, queues));
+        handlers.put("getNow", now::now);
+        handlers.put("getTenantNow", now::tenant);
+        handlers.put("getHistory", now::history);
     }
 
     private static void addKeys(Map<String, Consumer<Request>> handlers, KeyHandlers keys) {

@@ -37,6 +37,7 @@ final class NowHandlers {
     private final ControlState state;
     private final Samples samples;
     private final ClusterView cluster;
+    private final GrowingBacklogs backlogs;
     private volatile @Nullable Made made;
 
     /** @param sample number of the sample @param changes number of the last change of the definitions */
@@ -44,7 +45,8 @@ final class NowHandlers {
 
     private record Made(Asked asked, Buffer answer) {}
 
-    NowHandlers(ControlState state, Samples samples, ClusterView cluster) {
+    NowHandlers(ControlState state, Samples samples, ClusterView cluster, GrowingBacklogs backlogs) {
+        this.backlogs = backlogs;
         this.state = state;
         this.samples = samples;
         this.cluster = cluster;
@@ -83,7 +85,7 @@ final class NowHandlers {
         return new JsonObject()
                 .put("time", Views.time(cluster.nowMs()))
                 .put("node", cluster.self())
-                .put("finding", finding(samples.finding(tenants)))
+                .put("finding", finding(backlogs.orGrowing(samples.finding(tenants), tenants)))
                 .put("nodes", Views.array(cluster.nodes(), OperatorHandlers::node))
                 .put("shards", Views.array(cluster.shards(), OperatorHandlers::shard))
                 .put("total", total(tenants))
@@ -101,7 +103,7 @@ final class NowHandlers {
                 200,
                 new JsonObject()
                         .put("time", Views.time(cluster.nowMs()))
-                        .put("finding", finding(samples.finding(tenant)))
+                        .put("finding", finding(backlogs.orGrowing(samples.finding(tenant), List.of(tenant))))
                         .put("tenant", withRecent(tenant)));
     }
 

@@ -14,7 +14,9 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,10 +24,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** All queues of a tenant with their figures, a page at a time. */
+/** Queues with their figures: those of a tenant a page at a time, or the best matches among all tenants. */
 final class QueueList {
     private static final int DEFAULT_LIMIT = 100;
     private static final int AT_ONCE = 100;
+    private static final int MOST_COMPARED = 10_000;
     private static final long SHARD_TIMEOUT_MS = 5_000;
 
     private final ControlState state;
@@ -54,6 +57,47 @@ final class QueueList {
             page.forEach(place -> rows.add(row(place, figures)));
             request.answer(200, new JsonObject().put("queues", rows).put("next", next));
         });
+    }
+
+    void search(Request request) {
+        String find = request.parameter("find", "").toLowerCase(Locale.ROOT);
+        String sort = request.parameter("sort", "queue");
+        int limit = request.intParameter("limit", DEFAULT_LIMIT);
+        List<Place> found = state.tenants().values().stream()
+                .flatMap(tenant -> after(tenant, null))
+                .filter(place -> (place.tenant() + "/" + place.address())
+                        .toLowerCase(Locale.ROOT)
+                        .contains(find))
+                .toList();
+        boolean byName = sort.equals("queue");
+        List<Place> compared = found.subList(0, Math.min(found.size(), byName ? limit : MOST_COMPARED));
+        figures(compared)
+                .onSuccess(figures -> request.answer(200, () -> {
+                    List<JsonObject> rows = compared.stream()
+                            .map(place -> row(place, figures).put("tenant", place.tenant()))
+                            .sorted(Comparator.comparingDouble(row -> byName ? 0 : -row.getDouble(sort, 0.0)))
+                            .limit(limit)
+                            .toList();
+                    return JsonObject.of(
+                            "queues",
+                            new JsonArray(rows),
+                            "count",
+                            found.size(),
+                            "complete",
+                            byName || compared.size() == found.size());
+                }));
+    }
+
+    /** The rows of those among the tenant's first queues whose backlog grows. */
+    Future<List<JsonObject>> growing(TenantRecord tenant, int mostCount) {
+        List<Place> places = after(tenant, null).limit(mostCount).toList();
+        return figures(places)
+                .map(figures -> places.stream()
+                        .filter(place -> GrowingBacklogs.cause(
+                                        place.queue(), figures.get(place.queue().id()))
+                                != null)
+                        .map(place -> row(place, figures))
+                        .toList());
     }
 
     /** Each queue is looked up, as for a request for it alone; the first one is paid for by the request. */
@@ -102,16 +146,16 @@ final class QueueList {
             return row.put("status", place.queue().ready() ? "unavailable" : "pending");
         }
         boolean paused = place.queue().options().get(QueueOption.PAUSED);
-        return Views.figures(row.put("status", paused ? "paused" : "ready"), stats);
+        return Views.figures(row.put("status", paused ? "paused" : "ready"), place.queue(), stats);
     }
 
     private static Stream<Place> after(TenantRecord tenant, @Nullable String address) {
         return tenant.groups().values().stream()
-                .flatMap(group -> group.queues().values().stream().map(queue -> new Place(group, queue)))
+                .flatMap(group -> group.queues().values().stream().map(queue -> new Place(tenant.name(), group, queue)))
                 .filter(place -> address == null || place.isAfter(address));
     }
 
-    private record Place(GroupRecord group, QueueRecord queue) {
+    private record Place(String tenant, GroupRecord group, QueueRecord queue) {
         String address() {
             return group.name() + "/" + queue.name();
         }

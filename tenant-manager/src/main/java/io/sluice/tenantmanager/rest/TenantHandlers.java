@@ -51,16 +51,28 @@ final class TenantHandlers {
         }
     }
 
+    void definition(Request request) {
+        TenantRecord tenant = request.tenant(state);
+        if (tenant != null) {
+            request.answer(200, TenantDeclarations.of(tenant));
+        }
+    }
+
     void put(Request request) {
         RequestReader reader = new RequestReader(material);
-        JsonObject body = request.body();
+        boolean exact = request.isTrue("exact");
+        JsonObject body = exact ? TenantDeclarations.complete(request.body()) : request.body();
+        TenantRecord before = state.tenant(request.path("tenant"));
+        TenantDeclarations.checkSigning(before, body);
+        List<ControlCommand.GroupSpec> groups =
+                reader.groups(body, state.cluster().version());
         ControlCommand command = new ControlCommand.PutTenant(
                 request.path("tenant"),
                 body.getString("displayName"),
                 body.getString("plan"),
-                reader.limits(body, request.isTrue("replace")),
+                reader.limits(body, exact || request.isTrue("replace")),
                 body.getInteger("weight"),
-                reader.groups(body, state.cluster().version()),
+                exact ? TenantDeclarations.complete(before, groups) : groups,
                 reader.keys(body),
                 false,
                 shards.count(),

@@ -106,7 +106,12 @@ final class Views {
     }
 
     static JsonObject queue(QueueRecord queue, Report stats) {
-        return figures(queue(queue), stats);
+        return figures(queue(queue), queue, stats);
+    }
+
+    static JsonObject figures(JsonObject view, QueueRecord queue, Report report) {
+        String cause = GrowingBacklogs.cause(queue, report);
+        return figures(cause == null ? view : view.put("growing", cause), report);
     }
 
     static JsonObject figures(JsonObject queue, Report report) {

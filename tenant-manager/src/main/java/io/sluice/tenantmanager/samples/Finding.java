@@ -19,6 +19,7 @@ public record Finding(Kind kind, String title, String detail, String tenant, Str
         LOG_SLOW("log-slow", Severity.WARNING),
         TENANT_WAITS("tenant-waits", Severity.WARNING),
         TENANT_HELD_BACK("tenant-held-back", Severity.WARNING),
+        BACKLOG_GROWS("backlog-grows", Severity.WARNING),
         FINE("fine", Severity.FINE);
 
         private final String label;

@@ -68,6 +68,11 @@ public record TenantSample(String tenant, double[] values) {
         return found;
     }
 
+    /** How many more messages a second are confirmed than acked. */
+    public double surplusPerSecond() {
+        return get(Figure.CONFIRMED) - get(Figure.ACKED);
+    }
+
     public double bytesPerSecond() {
         return get(Figure.BYTES_IN) + get(Figure.BYTES_OUT);
     }

@@ -53,6 +53,8 @@ class DescriptionIT {
             "POST /tenants/acme/keys {'name':'other','permissions':['consume:*/*']}",
             "POST /tenants/acme/keys/app/rotate",
             "GET /tenants/acme/keys",
+            "GET /tenants/acme/definition",
+            "GET /queues?sort=depth&find=acme",
             "DELETE /tenants/acme/keys/app/secrets/old",
             "DELETE /tenants/acme/keys/app",
             "GET /connections?find=acme&limit=1",

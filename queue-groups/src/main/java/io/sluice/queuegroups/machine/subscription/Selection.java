@@ -42,6 +42,8 @@ final class Selection {
     private long goalEnd;
 
     private long goalMs;
+    /** Whether the last complete dispatch left a question for the leader. */
+    private boolean searching;
 
     private final RedeliveryQueue redeliveries;
     private long passEnd;
@@ -78,12 +80,13 @@ final class Selection {
     }
 
     boolean isSearching() {
-        return ready.asks() || returned.asks();
+        return searching;
     }
 
     /** After {@link #plan}: pull receives whose wait ended by the returned time may be told that there is nothing. */
     long advanceGoal(long readyEnd, long nowMs) {
-        long searchedMs = isSearching() ? nowMs - Screening.PULL_GRACE_MS : nowMs;
+        searching = ready.asks() || returned.asks();
+        long searchedMs = searching ? nowMs - Screening.PULL_GRACE_MS : nowMs;
         if (!returned.asks() && (!ready.asks() || ready.cursor() >= goalEnd)) {
             searchedMs = Math.max(searchedMs, goalMs - 1);
             goalEnd = readyEnd;
@@ -139,6 +142,7 @@ final class Selection {
         out.varint(keptUntilMs);
         out.varint(goalEnd);
         out.varint(goalMs);
+        out.bool(searching);
         for (Set<Subscriber> subscribers : List.of(members, line)) {
             out.varint(subscribers.size());
             subscribers.forEach(subscriber -> subscriber.client().write(out));
@@ -154,6 +158,7 @@ final class Selection {
         keptUntilMs = in.varint();
         goalEnd = in.varint();
         goalMs = in.varint();
+        searching = in.bool();
         for (int left = in.count(); left > 0; left--) {
             join(Objects.requireNonNull(subscribers.get(ClientKey.read(in))));
         }
