@@ -209,8 +209,10 @@ final class ChannelConsumers {
 
     /** Whether the prefetch and the socket allow one more delivery. */
     boolean mayDeliver(boolean noAck) {
+        // As in RabbitMQ, a full global prefetch also stops no-ack consumers, but only if the client asked for one.
+        boolean exempt = noAck && session.connection.handshake.qosIsGlobal();
         return channel.takesDeliveries()
-                && (noAck || unackedCount < orAny(globalCount) && !channel.tags.isFull())
+                && (exempt || unackedCount < orAny(globalCount) && !channel.tags.isFull())
                 && session.isWritableFor(this);
     }
 

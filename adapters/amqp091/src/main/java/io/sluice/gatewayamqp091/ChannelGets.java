@@ -26,7 +26,9 @@ final class ChannelGets {
     private final RabbitSession session;
     private final Map<Long, byte[]> receiptsByTag = new LinkedHashMap<>();
     private @Nullable Future<?> closed;
+    private Future<?> lastAutoAck = Future.succeededFuture();
     private boolean extending;
+    private boolean foundLast;
 
     ChannelGets(RabbitChannel channel) {
         this.channel = channel;
@@ -41,19 +43,30 @@ final class ChannelGets {
         if (channel.tags.isFull()) {
             throw ReplyCode.PRECONDITION_FAILED.because("the channel has too many unacked messages: ack some first");
         }
-        return host.about(
-                        queue,
-                        session.requests.ask(
-                                Received.class, id -> new Receive(id, 1, 0, 0, LEASE_MS, host.address(queue))))
-                .compose(received -> received.items().isEmpty()
-                        ? new MethodAnswer(MethodId.BASIC_GET_EMPTY, out -> out.shortText("")).now()
-                        : countAndWrite(queue, received.items().get(0), noAck));
+        Future<Received> answer =
+                session.requests.ask(Received.class, id -> new Receive(id, 1, 0, 0, LEASE_MS, host.address(queue)));
+        // Where a message is likely, the count shares a log entry with the receive.
+        Future<Long> early = foundLast ? count(queue) : null;
+        return host.about(queue, answer).compose(received -> {
+            foundLast = !received.items().isEmpty();
+            return foundLast
+                    ? writeWhenCounted(queue, received.items().get(0), noAck, early == null ? count(queue) : early)
+                    : new MethodAnswer(MethodId.BASIC_GET_EMPTY, out -> out.shortText("")).now();
+        });
     }
 
-    private Future<MethodAnswer> countAndWrite(String queue, Received.Item item, boolean noAck) {
+    /** Receives leave at the end of the turn, and the count must follow them. */
+    private Future<Long> count(String queue) {
+        return Future.<Void>future(due -> session.atEndOfTurn(due::complete))
+                .compose(due -> session.queues.find(queue))
+                .map(Declared::messages)
+                .otherwise(0L);
+    }
+
+    private Future<MethodAnswer> writeWhenCounted(String queue, Received.Item item, boolean noAck, Future<Long> count) {
         int bytes = item.message().remaining();
         session.connection.wire.holdUnsent(bytes);
-        return session.queues.find(queue).map(Declared::messages).otherwise(0L).map(leftCount -> {
+        return count.map(leftCount -> {
             session.connection.wire.holdUnsent(-bytes);
             if (channel.isAbandoned() || session.connection.isLeaving()) {
                 settle(SettleReceipts.Action.RELEASE, List.of(item.receipt()));
@@ -80,7 +93,7 @@ final class ChannelGets {
                         .u32(leftCount),
                 message);
         if (noAck) {
-            settle(SettleReceipts.Action.ACK, List.of(item.receipt()));
+            lastAutoAck = send(SettleReceipts.Action.ACK, 0, List.of(item.receipt()));
         } else {
             receiptsByTag.put(tag, item.receipt());
             extendLater();
@@ -145,7 +158,7 @@ final class ChannelGets {
         if (closed == null) {
             List<byte[]> receipts = List.copyOf(receiptsByTag.values());
             receiptsByTag.clear();
-            closed = send(SettleReceipts.Action.RELEASE, 0, receipts);
+            closed = Future.join(lastAutoAck, send(SettleReceipts.Action.RELEASE, 0, receipts));
         }
         return closed;
     }

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The publishes of one channel: checks them, and tells their outcomes in order, once a turn. */
 final class ChannelPublishes {
+    /** What the outcome of a reply takes while it waits for those of earlier publishes. */
+    private static final int REPLY_BYTES = 256;
+
     private final RabbitChannel channel;
     private final RabbitSession session;
     private final ArrayDeque<Pending> pending = new ArrayDeque<>(1);
@@ -29,11 +32,13 @@ final class ChannelPublishes {
     private long toldNumber;
 
     private final class Pending implements RabbitProducer.Outcome {
-        private final ByteBuffer stored;
+        /** Null for a reply, which is never returned. */
+        private final @Nullable ByteBuffer stored;
+
         private boolean resolved;
         private @Nullable GatewayRefusal refusal;
 
-        Pending(ByteBuffer stored) {
+        Pending(@Nullable ByteBuffer stored) {
             this.stored = stored;
         }
 
@@ -88,11 +93,11 @@ final class ChannelPublishes {
             transaction.publish(HeldPublish.of(null, target, 0, stored), reply);
             return;
         }
-        // A reply is charged to nobody once it is sent, and is never returned.
-        Pending outcome = new Pending(reply ? ByteBuffer.allocate(0) : stored);
+        Pending outcome = new Pending(reply ? null : stored);
         pending.addLast(outcome);
         channel.pending(1);
         if (reply) {
+            session.hold(REPLY_BYTES);
             outcome.resolved(session.replies.send(stored));
         } else {
             session.producer.publish(HeldPublish.of(outcome, target, 0, stored));
@@ -128,6 +133,9 @@ final class ChannelPublishes {
         while (!pending.isEmpty() && pending.element().resolved) {
             Pending first = pending.remove();
             channel.pending(-1);
+            if (first.stored == null) {
+                session.hold(-REPLY_BYTES);
+            }
             if (first.refusal == null) {
                 count();
             } else if (!channel.isAbandoned()) {
@@ -141,8 +149,8 @@ final class ChannelPublishes {
         resolvedNumber += confirming ? 1 : 0;
     }
 
-    private void refused(ByteBuffer stored, GatewayRefusal refusal) {
-        if (refusal.code == ErrorCode.NO_ROUTE) {
+    private void refused(@Nullable ByteBuffer stored, GatewayRefusal refusal) {
+        if (refusal.code == ErrorCode.NO_ROUTE && stored != null) {
             giveBack(stored);
             count();
             return;

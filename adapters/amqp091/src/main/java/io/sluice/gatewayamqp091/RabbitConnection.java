@@ -341,8 +341,11 @@ final class RabbitConnection implements ClientLink, FrameInput.Framing {
 
     @Override
     public void abort() {
-        abandon();
-        input.stop();
-        output.abort();
+        writer.close(
+                0,
+                ReplyCode.CONNECTION_FORCED.because("the client has missed its heartbeats, or does not read"),
+                MethodId.NONE);
+        close();
+        services.timers().after(LINGER_MS, output::abort);
     }
 }

@@ -49,13 +49,16 @@ final class RabbitConsumer {
     RabbitConsumer(RabbitChannel channel, ConsumeRequest request, Subscribed subscribed) {
         this.channel = channel;
         this.session = channel.session;
-        this.request = request;
+        this.request = request.subscription().start().equals(StartPosition.LATEST)
+                ? request.from(
+                        StartPosition.time(session.connection.node.nowMs().getAsLong()))
+                : request;
         this.handle = subscribed.handle();
         this.prefetchCount = subscribed.prefetchCount();
         this.prefetchBytes = subscribed.prefetchBytes();
     }
 
-    /** In a stream, it continues after the last delivery. */
+    /** In a stream, it continues after the last delivery, or where this consumer began. */
     ConsumeRequest request() {
         return nextOffset == 0 ? request : request.from(StartPosition.offset(nextOffset));
     }

@@ -249,6 +249,10 @@ public final class HeldProducers implements HeldPublishers {
         if (request == null) {
             return false;
         }
+        if (request.publisher.opensAgainAfter(failure)) {
+            timers.after(Math.max(REST_MS, failure.retryAfterMs()), () -> open(request));
+            return true;
+        }
         publishers.remove(request.producer, request.publisher);
         if (request.asked) {
             answers.refused(request.id, failure);

@@ -30,12 +30,14 @@ final class HeldPublisher {
     private static final int OVERDRAFT = 16 * 1024;
 
     private static final int BATCH_BYTES = 64 * 1024;
+    private static final long OPEN_PATIENCE_NS = 20_000_000_000L;
 
     private final HeldProducers owner;
     private final ClientConnection connection;
     private final HeldPublishers.Answers answers;
     private final ArrayDeque<Held> held = new ArrayDeque<>();
     private final Long2ObjectLinkedOpenHashMap<Held> unconfirmed = new Long2ObjectLinkedOpenHashMap<>();
+    private final long createdNs;
     private boolean open;
     private boolean closing;
     private boolean forget;
@@ -53,6 +55,7 @@ final class HeldPublisher {
         this.owner = owner;
         this.connection = connection;
         this.answers = answers;
+        this.createdNs = owner.nowNs();
     }
 
     /** @param share of its client, if it came through a {@link io.sluice.gateway.spi.BatchSender} */
@@ -276,6 +279,14 @@ final class HeldPublisher {
         if (left && unconfirmed.isEmpty()) {
             owner.done(handle);
         }
+    }
+
+    /** Whether to ask again. The clients of a sender may have no way to hear of a refusal, and wait instead. */
+    boolean opensAgainAfter(Failure failure) {
+        return failure.code().retryable()
+                && !held.isEmpty()
+                && held.element().share != null
+                && owner.nowNs() - createdNs < OPEN_PATIENCE_NS;
     }
 
     /** The producer was not opened: nothing was sent. */

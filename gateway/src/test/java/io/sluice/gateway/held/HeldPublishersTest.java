@@ -16,6 +16,7 @@ import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.frame.Confirm;
+import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.ProducerOpened;
@@ -223,5 +224,15 @@ final class HeldPublishersTest {
         assertThat(sent.stream().mapToInt(Publish::count).sum()).isEqualTo(30);
         assertThat(retriesMs).isEmpty();
         assertThat(wire.memory().received().usedBytes()).isZero();
+    }
+
+    @Test
+    void senderWaitsWhileItsProducerCannotBeOpenedYet() {
+        publishers.sender(wire, new Answers()).publish("orders", to("a", 1));
+        publishers.accept(new Failure(requestId, ErrorCode.THROTTLED, "too many operations", 500));
+        loop.pass(500);
+        open(1 << 20);
+        assertThat(sent).hasSize(1);
+        assertThat(retriesMs).isEmpty();
     }
 }
