@@ -211,6 +211,11 @@ final class RabbitConnection implements ClientLink, FrameInput.Framing {
     }
 
     @Override
+    public boolean closesOnGoAway() {
+        return true;
+    }
+
+    @Override
     public String protocol() {
         return node.name();
     }

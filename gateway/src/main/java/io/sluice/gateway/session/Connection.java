@@ -32,6 +32,7 @@ final class Connection implements ClientConnection {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
     private static final int LINGER_MS = 300;
+    private static final int ELECTION_MS = 5_000;
     private static final int MOST_NAME_CHARS = 64;
     /** Read of a client that never logged in, most of it so that it sees why it was refused. */
     private static final int MOST_OF_STRANGERS_BYTES = 256 * 1024;
@@ -292,7 +293,13 @@ final class Connection implements ClientConnection {
 
     /** Advises the client to try another node. Clients that are not logged in are refused by the handshake. */
     void advise(GoAway reason) {
-        if (state == State.OPEN) {
+        if (state == State.OPEN && link.closesOnGoAway()) {
+            later(ELECTION_MS, () -> {
+                if (state == State.OPEN && loop.isolation() != null) {
+                    link.send(reason);
+                }
+            });
+        } else if (state == State.OPEN) {
             link.send(reason);
         }
     }

@@ -31,6 +31,11 @@ public interface ClientLink {
         return false;
     }
 
+    /** Whether a GOAWAY ends the connection. The client then gets none for a node that only waits for an election. */
+    default boolean closesOnGoAway() {
+        return false;
+    }
+
     /** Whether the leases of its pull receives are visibility timeouts, with the rules of Amazon SQS. */
     default boolean hasVisibilityTimeouts() {
         return false;
