@@ -91,6 +91,7 @@
     <paho.version>1.2.5</paho.version>
     <qpid-jms.version>2.10.0</qpid-jms.version>
     <protonj2.version>1.5.0</protonj2.version>
+    <reactive-streams.version>1.0.4</reactive-streams.version>
     <nimbus.version>10.10</nimbus.version>
     <debezium.version>3.7.1.Final</debezium.version>
     <kafka.version>4.3.1</kafka.version>
@@ -808,6 +809,11 @@
       </dependency>
 
       <!-- Clients of other brokers, for tests. Spring logs through jcl-over-slf4j. -->
+      <dependency>
+        <groupId>org.reactivestreams</groupId>
+        <artifactId>reactive-streams</artifactId>
+        <version>${reactive-streams.version}</version>
+      </dependency>
       <dependency>
         <groupId>com.rabbitmq</groupId>
         <artifactId>amqp-client</artifactId>

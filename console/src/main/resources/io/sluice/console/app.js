@@ -64,7 +64,7 @@ function frame(at) {
     <header>
       <a class="brand" href="#now">Sluice</a>
       ${api.isOperator() ? html`${menu(at.page)} ${find()}` : html`<span class="faint end">key ${api.me.key}</span>`}
-      ${api.me.name?.includes(" ") ? html`<span class="faint">${api.me.name}, ${api.me.operatorRole}</span>` : nothing}
+      ${who(api.me)}
       ${state()}
       <button class="quiet" title="Light or dark" aria-label="Switch between light and dark" @click=${switchTheme}>
         ◐</button>
@@ -74,6 +74,11 @@ function frame(at) {
     <main id="content" tabindex="-1" class=${live.state === "lost" ? "stale" : ""}>${PAGES[at.page](at)}</main>
     ${ui.dialog()} ${ui.notices()}`;
 }
+
+/** An operator with a name, without the kind and the mail domain. */
+const who = ({ name = "", operatorRole }) => (name.includes(" ")
+  ? html`<span class="faint" title="${name}, ${operatorRole}">${name.replace(/^\S+ |@.*/g, "")}</span>`
+  : nothing);
 
 const outdated = () => html`<p class="outdated" role="alert">
   ${live.now ? `The figures are from ${time(live.now.time)}.` : nothing} ${live.problem?.message}</p>`;

@@ -7,7 +7,6 @@ import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.gatewaymqtt.wire.MqttMessages;
 import io.sluice.gatewaymqtt.wire.PacketCodec;
-import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.Directory;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,7 +26,7 @@ final class MqttLoop implements LoopProtocol {
     final MqttMessages messages = new MqttMessages(v5);
     private final LinkMeters tcpMeters;
     private final LinkMeters webSocketMeters;
-    private final Map<Credential.Key, Integer> clientCounts = new HashMap<>();
+    private final Map<String, Integer> clientCounts = new HashMap<>();
 
     MqttLoop(LoopServices services, Directory directory, TopicQueueSetup setup, LongSupplier nowMs) {
         this.services = services;
@@ -44,12 +43,12 @@ final class MqttLoop implements LoopProtocol {
         wire.open(link.connection, link.input);
     }
 
-    void countClients(Credential.Key key, int more) {
+    void countClients(String key, int more) {
         clientCounts.merge(key, more, (count, change) -> count + change == 0 ? null : count + change);
     }
 
     /** Clients without a password showed certificates, so they have no key in common. */
-    boolean isFleet(Credential.Key key) {
-        return !key.secret().isEmpty() && clientCounts.getOrDefault(key, 0) >= FLEET_CLIENTS;
+    boolean isFleet(String key) {
+        return clientCounts.getOrDefault(key, 0) >= FLEET_CLIENTS;
     }
 }

@@ -6,6 +6,7 @@ import io.sluice.gateway.spi.HeldPublishers;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.tenantmanager.api.Credential;
+import io.sluice.tenantmanager.api.Principal;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -21,6 +22,9 @@ final class SessionPublisher implements HeldPublishers.Answers {
     private static final int IDLE_MS = 5_000;
 
     private final SessionContext context;
+    /** Its key, or the rule of its JWT or certificate. */
+    private final String fleet;
+
     private final List<Runnable> idleTasks = new ArrayList<>(0);
     private final Set<String> ownGroups = new HashSet<>(2);
     private @Nullable HeldPublishers producers;
@@ -38,7 +42,9 @@ final class SessionPublisher implements HeldPublishers.Answers {
 
     SessionPublisher(SessionContext context) {
         this.context = context;
-        context.link().loop.countClients(context.request().credential(), 1);
+        Principal who = Objects.requireNonNull(context.link().connection.principal());
+        this.fleet = who.tenantId() + "/" + who.keyName();
+        context.link().loop.countClients(fleet, 1);
     }
 
     void publish(String group, HeldPublish publish) {
@@ -53,7 +59,7 @@ final class SessionPublisher implements HeldPublishers.Answers {
     private BatchSender sender(String group, boolean transaction) {
         MqttLink link = context.link();
         Credential.Key key = context.request().credential();
-        if (!watching && !transaction && link.loop.isFleet(key)) {
+        if (!watching && !transaction && link.loop.isFleet(fleet)) {
             shared = context.services().sharedSender(key, link, this);
         }
         if (shared != null && !transaction) {
@@ -141,7 +147,7 @@ final class SessionPublisher implements HeldPublishers.Answers {
 
     /** Waits at most so long for the last outcomes. */
     void close(long mostMs, Runnable then) {
-        context.link().loop.countClients(context.request().credential(), -1);
+        context.link().loop.countClients(fleet, -1);
         whenIdle(() -> {
             if (shared != null) {
                 shared.close();

@@ -60,7 +60,9 @@ public final class IssuerCache {
     /** Fetches now, before an issuer is put into force. @param through has the origins that will hold then */
     public CompletableFuture<IssuerKeys> probe(TokenIssuer issuer, ProviderCalls through) {
         return load(issuer, through).thenApply(keys -> {
-            entry(issuer).loaded(keys, null);
+            if (issuer.jwks() == null) {
+                entry(issuer).loaded(keys, null);
+            }
             return keys;
         });
     }
@@ -134,7 +136,7 @@ public final class IssuerCache {
             if (failure == null) {
                 keys = fetched;
             } else if (!failing) {
-                LOG.warn("the keys of issuer {} could not be fetched: {}", issuer.issuer(), failure.getMessage());
+                LOG.warn("the keys at {} could not be fetched: {}", IssuerKeys.firstUrl(issuer), failure.getMessage());
             }
             failing = failure != null;
             fetching = false;

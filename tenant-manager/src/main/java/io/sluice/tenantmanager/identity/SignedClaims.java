@@ -1,10 +1,12 @@
 package io.sluice.tenantmanager.identity;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
@@ -19,13 +21,16 @@ public record SignedClaims(Map<String, List<String>> claims, long expiresMs, Obj
         return claims.getOrDefault(claim, List.of());
     }
 
-    /** The first value that one of these claims has, made fit for logs. */
+    /** The first value that one of these claims has, made fit for logs. Permissions use it, so it stays distinct. */
     public String name(String... preferred) {
+        // A name with $ gets nothing from permissions for one device's topics.
         String name = Stream.of(preferred)
                 .flatMap(claim -> values(claim).stream())
+                .filter(value -> !value.isEmpty())
                 .findFirst()
-                .orElse("unnamed");
-        return name.substring(0, Math.min(name.length(), MOST_NAME_CHARS)).replaceAll("\\p{C}", "?");
+                .orElse("$unnamed");
+        String fit = name.substring(0, Math.min(name.length(), MOST_NAME_CHARS)).replaceAll("\\p{C}", "?");
+        return fit.equals(name) ? name : "$" + fit + UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
     }
 
     /** @param revoked each {@code CLAIM=VALUE} */

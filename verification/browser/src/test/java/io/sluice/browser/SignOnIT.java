@@ -73,7 +73,7 @@ class SignOnIT {
 
     private void anAdminMakesAnOperator(LocalNode node) throws Exception {
         signOnAs("platform");
-        browser.sees("person platform@example.com, admin");
+        browser.sees("New operator");
         browser.type("name", "grafana");
         browser.click("Make token");
         browser.sees("slo_");
