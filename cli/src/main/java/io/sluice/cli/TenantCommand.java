@@ -159,6 +159,7 @@ final class TenantCommand extends CommandGroup {
 
         JsonNode toJson() {
             ObjectNode body = file == null ? JsonNodeFactory.instance.objectNode() : StrictJson.file("--file", file);
+            DefinitionFiles.withoutFigures(body);
             if (displayName != null) {
                 body.put("displayName", displayName);
             }

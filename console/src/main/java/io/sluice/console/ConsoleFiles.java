@@ -40,6 +40,7 @@ public final class ConsoleFiles {
             "pages/cluster.js",
             "pages/connections.js",
             "pages/dead-letters.js",
+            "pages/definition.js",
             "pages/document.js",
             "pages/events.js",
             "pages/exchanges.js",
@@ -53,6 +54,9 @@ public final class ConsoleFiles {
             "pages/onboarding.js",
             "pages/placement.js",
             "pages/plans.js",
+            "pages/queue.js",
+            "pages/queue-settings.js",
+            "pages/queues.js",
             "pages/redeploy.js",
             "pages/secret.js",
             "pages/sessions.js",
@@ -60,7 +64,8 @@ public final class ConsoleFiles {
             "pages/subscriptions.js",
             "pages/tenant.js",
             "pages/tenants.js",
-            "pages/trial.js");
+            "pages/trial.js",
+            "pages/workbench.js");
 
     /** By the name under which the pages ask for them. */
     private static final Map<String, String> LIBRARIES = Map.of(

@@ -29,6 +29,8 @@ export const may = (permission) => changesAll() || me.permissions.includes(permi
 export const mayWith = (verb, address) =>
   changesAll() || me.permissions.some((pattern) => matches(pattern, `${verb}:${address}`));
 
+export const mayManageAny = () => changesAll() || me.permissions.some((pattern) => /^manage:.*\//.test(pattern));
+
 function matches(pattern, text) {
   const [first, ...parts] = pattern.split("*");
   if (parts.length === 0) return pattern === text;
@@ -79,10 +81,20 @@ export function signOut() {
   me = null;
 }
 
-/** The tenant and key that are signed in, for a connection of messages. */
-export function tenantKey() {
-  const [tenant, ...key] = atob(sessionStorage.getItem(KEY).slice("Basic ".length)).split(":");
-  return { tenant, key: key.join(":") };
+/** Whether a tenant's key is signed in, which clients can use too. */
+export const hasKey = () => sessionStorage.getItem(KEY)?.startsWith("Basic ") ?? false;
+
+/** Publishes, receives or settles with the given key, or else with the one that is signed in. */
+export async function callAsClient({ tenant, key }, op, body) {
+  const response = await fetch(new URL(`../messages/${op}`, BASE), {
+    method: "POST",
+    headers: { Authorization: key ? basic(tenant, key) : sessionStorage.getItem(KEY) },
+    body: JSON.stringify(body),
+  }).catch(() => undefined);
+  const answer = await response?.json().catch(() => undefined);
+  if (!answer) throw new Problem(0, { detail: "No answer. Test messages need the clients' HTTP port." });
+  if (!response.ok) throw new Problem(response.status, answer);
+  return answer;
 }
 
 /** @returns the JSON of the answer; throws a Problem */

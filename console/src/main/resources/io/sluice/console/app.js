@@ -13,16 +13,21 @@ import { history } from "./pages/history.js";
 import { now } from "./pages/now.js";
 import { onboarding } from "./pages/onboarding.js";
 import { plans } from "./pages/plans.js";
+import { allQueues } from "./pages/queues.js";
 import { finishSignOn, signOn } from "./pages/sign-on.js";
 import { tenant } from "./pages/tenant.js";
 import { tenants } from "./pages/tenants.js";
 
-const PAGES = { now, tenants, tenant, new: onboarding, connections, cluster, plans, history, access };
+const PAGES = {
+  now, tenants, tenant, new: onboarding, queues: allQueues, connections, cluster, plans, history, access,
+};
 const MENU = [
-  ["now", "Now"], ["tenants", "Tenants"], ["connections", "Connections"], ["cluster", "Cluster"], ["plans", "Plans"],
-  ["history", "History"], ["access", "Access"],
+  ["now", "Now"], ["tenants", "Tenants"], ["queues", "Queues"], ["connections", "Connections"],
+  ["cluster", "Cluster"], ["plans", "Plans"], ["history", "History"], ["access", "Access"],
 ];
-const KEYS = { n: "now", t: "tenants", o: "connections", c: "cluster", p: "plans", h: "history", a: "access" };
+const KEYS = {
+  n: "now", t: "tenants", q: "queues", o: "connections", c: "cluster", p: "plans", h: "history", a: "access",
+};
 /** Parts of the address go into requests. With `..`, a link could send the credential to any path of this host. */
 const NAME = /^[\w-][\w.-]*$/;
 const THEME = "sluice.theme";
@@ -211,9 +216,10 @@ addEventListener("storage", showTheme);
 ROOT.replaceChildren();
 ui.onChange(update);
 store.onChange(update);
-addEventListener("hashchange", () => {
+addEventListener("hashchange", ({ oldURL, newURL }) => {
   update();
-  scrollTo(0, 0);
+  // A filter, an order or a tab within the page keeps the place.
+  if (oldURL.split("?")[0] !== newURL.split("?")[0] || newURL.includes("before=")) scrollTo(0, 0);
 });
 addEventListener("keydown", key);
 onChange(update);

@@ -16,6 +16,10 @@ export const refresh = () => changed();
 
 const forms = new Map();
 
+/** For fields whose text goes into the path of a request. */
+export const NAME_PATTERN = "[\\w\\-][\\w.\\-]*";
+export const NAME_HINT = "letters, digits, dots, dashes and underscores";
+
 /** Handles a submit or click; what fails is shown by `trouble` with the same name, and the input is kept. */
 export function act(name, action) {
   return async (event) => {

@@ -47,10 +47,13 @@ const after = (path, question, action) => ui.act("dead letters", async () => {
 
 function sendAllBack(path) {
   return ui.loaded(use(path, 1_000, () => get(path)), ({ depth, redrive }) => {
+    let where;
     const begin = after(path, {
       title: `Send ${several(depth, "message")} back?`, action: "Send back",
-      text: "Each goes to the queue that it came from. Its failures count from 0.",
-    }, () => call("POST", `${path}/redrive`, {}));
+      text: html`<p>Each goes to the queue that it came from. Its failures count from 0.</p>
+        <label>Only those that match a selector
+          <input name="where" placeholder="all" @input=${(event) => (where = event.target.value.trim())}></label>`,
+    }, () => call("POST", `${path}/redrive`, where ? { where } : {}));
     const stop = ui.act("dead letters", async () => {
       await call("DELETE", `${path}/redrive`);
       await reload(path);
@@ -72,7 +75,8 @@ function sendAllBack(path) {
 function others({ moved, messages, running, stopped }) {
   if (moved >= messages) return "";
   if (running) return "The others follow as their queues have room.";
-  return stopped ? "It was stopped." : "The others have no queue to go back to, are with consumers, or have left.";
+  if (stopped) return "It was stopped.";
+  return "The others do not match, have no queue to go back to, are with consumers, or have left.";
 }
 
 function actions(path, { position }) {

@@ -7,7 +7,7 @@ import { reload } from "../store.js";
 import * as ui from "../ui.js";
 
 /** @param {string} text @returns {unknown} */
-function parse(text) {
+export function parse(text) {
   try {
     return JSON.parse(text);
   } catch (error) {

@@ -22,6 +22,7 @@ function remedies({ kind, tenant, cause }) {
     "tenant-refused": [
       [`#tenant/${tenant}/limits`, `Limits of ${tenant}…`], [`#tenant/${tenant}/queues`, "Its queues"],
     ],
+    "backlog-grows": [[`#tenant/${tenant}/queues?sort=depth`, `Backlogs of ${tenant}`]],
     "node-silent": [["#cluster", "Cluster"]],
     "shard-without-leader": [["#cluster", "Cluster"]],
     "log-slow": [["#cluster", "Cluster"]],

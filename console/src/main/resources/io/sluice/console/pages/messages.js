@@ -6,8 +6,6 @@ import { bytes, count, time } from "../format.js";
 import { use } from "../store.js";
 import * as ui from "../ui.js";
 import { deadLetters } from "./dead-letters.js";
-import { queueForm } from "./redeploy.js";
-import { subscriptions } from "./subscriptions.js";
 
 const STATES = [["ready", "Waiting"], ["delayed", "Delayed"], ["unacked", "With consumers"]];
 const PAGE = 25;
@@ -21,12 +19,8 @@ export function messages(data, group, queue, query) {
   const path = `tenants/${tenant}/groups/${group}/queues/${queue}/messages?state=${state}&limit=${PAGE}&after=${after}`;
   const here = `#tenant/${tenant}/queues/${group}/${queue}`;
   const first = `${here}?${new URLSearchParams({ state, find: query.get("find") ?? "" })}`;
-  const definition = data.groups.find(({ name }) => name === group)?.queues.find(({ name }) => name === queue);
   const dead = deadLetters(data, group, queue);
   return html`
-    <h2><a href="#tenant/${tenant}/queues">Queues</a> › ${group}/${queue}</h2>
-    ${queueForm(tenant, group, definition)}
-    ${subscriptions(tenant, group, definition)}
     <nav class="tabs" aria-label="Messages">
       ${STATES.map(([key, text]) => html`
         <a href="${here}?state=${key}" aria-current=${key === state ? "page" : nothing}>${text}</a>`)}

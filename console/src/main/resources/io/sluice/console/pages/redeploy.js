@@ -25,8 +25,9 @@ const FORMS = ["work", "topic", "stream", "state"];
  * @returns {Promise<object | undefined>} the answer, if it was sent
  */
 export async function redeploy({ title, action, name }, method, path, body) {
+  const withQuery = path + (path.includes("?") ? "&" : "?");
   /** @type {Preview} */
-  const { changes, consequences, needsForce } = await call(method, `${path}?dryRun=true`, body);
+  const { changes, consequences, needsForce } = await call(method, `${withQuery}dryRun=true`, body);
   const text = html`<ul>
     ${consequences.map(({ what, drops }) => html`
       <li>${drops ? html`<strong class="bad">${what}</strong>` : what}</li>`)}
@@ -35,7 +36,7 @@ export async function redeploy({ title, action, name }, method, path, body) {
     ${changes.length === 0 ? html`<li>Nothing changes.</li>` : nothing}
   </ul>`;
   if (!(await ui.confirm({ title, action, text, typed: needsForce ? name : undefined }))) return undefined;
-  const answer = await call(method, needsForce ? `${path}?force=true` : path, body);
+  const answer = await call(method, needsForce ? `${withQuery}force=true` : path, body);
   await reload();
   return answer;
 }

@@ -1,7 +1,7 @@
 // Subscriptions of a topic: how far each is behind, and what it missed.
 
 import { html, nothing } from "../lit-html.js";
-import { all, call, mayWith } from "../api.js";
+import { all, call, get, mayWith, Problem } from "../api.js";
 import { count, duration } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
@@ -11,26 +11,48 @@ export function subscriptions(tenant, group, definition) {
   if (!definition || definition.form === "work") return nothing;
   const queue = `tenants/${tenant}/groups/${group}/queues/${definition.name}`;
   const path = `${queue}/subscriptions`;
-  const declared = definition.subscriptions ?? {};
+  const mayAct = mayWith("manage", `${group}/${definition.name}`);
   const isStream = definition.form === "stream";
   const columns = [
-    ["Subscription", ({ name }) => name],
+    ["Subscription", ({ name, paused }) => html`${name} ${paused ? html`<b class="warn">paused</b>` : nothing}`],
     ["Filter", ({ filter, where }) => html`<code>${where ? `${filter} where ${where}` : filter}</code>`, "wide"],
     ["Consumers", consumers, "number"],
-    ...(isStream ? [["Offset", ({ offset }) => offset, "number"]] : []),
+    ...(isStream ? [["Offset", ({ offset }) => offset, "number wide"]] : []),
     ["Behind", ({ lag }) => count(lag), "number"],
-    ["Oldest", ({ lag, oldestAgeMs }) => (lag ? duration(oldestAgeMs) : "–"), "number"],
+    ["Oldest", ({ lag, oldestAgeMs }) => (lag ? duration(oldestAgeMs) : "–"), "number wide"],
     ["Unacked", ({ unacked }) => count(unacked), "number wide"],
     definition.form === "state"
-      ? ["Skipped", (one) => count(one.missed), "number"]
-      : ["Missed", missed, "number"],
-    ...(mayWith("manage", `${group}/${definition.name}`)
-      ? [["", (one) => html`${isStream ? seek(queue, one) : nothing} ${actions(queue, one, one.name in declared)}`]]
-      : []),
+      ? ["Skipped", (one) => count(one.missed), "number wide"]
+      : ["Missed", missed, "number wide"],
+    ...(mayAct ? [["", (one) => html`${isStream ? seek(queue, one) : nothing} ${actions(queue, one)}`]] : []),
   ];
-  return html`${ui.trouble("subscription")}
+  return html`<h2>Subscriptions</h2> ${ui.trouble("subscription")}
     ${ui.loaded(use(path, 3_000, () => all(path, "subscriptions")), (rows) =>
-      ui.table(columns, rows, "None has a name. Consumers without one get messages only while they are connected."))}`;
+      ui.table(columns, rows, "None has a name. Consumers without one get messages only while they are connected."))}
+    ${mayAct ? create(queue, definition.form) : nothing}`;
+}
+
+function create(queue, form) {
+  const submit = ui.act("new subscription", async ({ name, filter, where }, fields) => {
+    const { subscriptions: declared, selectors } = await get(queue);
+    if (Object.hasOwn(declared, name)) throw new Problem(409, { detail: `${name} exists. Choose another name.` });
+    await call("PATCH", queue, {
+      subscriptions: { ...declared, [name]: filter.trim() },
+      selectors: where?.trim() ? { ...selectors, [name]: where } : undefined,
+    });
+    fields.reset();
+    await reload(queue);
+  });
+  return html`<details class="aside"><summary>New subscription…</summary>
+    <form class="row" @submit=${submit}>
+      <label>Name <input name="name" required autocomplete="off"></label>
+      <label>Filter on the key <input name="filter" value="#" required></label>
+      ${form === "state"
+        ? nothing
+        : html`<label class="grow">Selector <input name="where" placeholder="region = 'eu' AND total > 100"></label>`}
+      <button ?disabled=${ui.busy("new subscription")}>Create subscription</button>
+    </form>${ui.trouble("new subscription")}
+  </details>`;
 }
 
 const consumers = ({ consumers: number, lag }) =>
@@ -52,14 +74,29 @@ function seek(queue, { name }) {
 }
 
 /** One that is declared with its topic would come back. */
-function actions(queue, { name, lag }, isDeclared) {
+async function undeclare(queue, name) {
+  const { subscriptions: declared, selectors, defaultSubscription } = await get(queue);
+  const without = (map) => map && { ...map, [name]: undefined };
+  if (Object.hasOwn(declared, name) && name !== defaultSubscription) {
+    await call("PATCH", queue, { subscriptions: without(declared), selectors: without(selectors) });
+  }
+}
+
+function actions(queue, { name, lag, paused }) {
+  const pause = ui.act("subscription", async () => {
+    await call("PATCH", `${queue}/subscriptions/${name}`, { paused: !paused });
+    await reload(queue);
+  });
   const drop = (method, suffix, action, text) => ui.act("subscription", async () => {
     if (!(await ui.confirm({ title: `${action} ${name}?`, action, typed: name, text }))) return;
+    if (method === "DELETE") await undeclare(queue, name);
     await call(method, `${queue}/subscriptions/${name}${suffix}`);
     await reload(queue);
   });
   const purge = drop("POST", "/purge", "Purge", `${count(lag)} messages are lost to it. Others keep them.`);
   const remove = drop("DELETE", "", "Delete", `Its consumers are closed, and ${count(lag)} messages are lost to it.`);
-  return html`<button class="quiet" @click=${purge}>Purge…</button>
-    ${isDeclared ? nothing : html`<button class="quiet" @click=${remove}>Delete…</button>`}`;
+  const busy = ui.busy("subscription");
+  return html`<button class="quiet" ?disabled=${busy} @click=${pause}>${paused ? "Resume" : "Pause"} it</button>
+    <button class="quiet" ?disabled=${busy} @click=${purge}>Purge…</button>
+    <button class="quiet" ?disabled=${busy} @click=${remove}>Delete…</button>`;
 }

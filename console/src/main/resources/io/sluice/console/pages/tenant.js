@@ -1,7 +1,7 @@
 // One tenant: what it does, its queues, limits, keys, and what was changed.
 
 import { html, nothing } from "../lit-html.js";
-import { all, call, isOperator, mayWith, tenantKey } from "../api.js";
+import { call, isOperator } from "../api.js";
 import { bytes, count, duration, percent, several } from "../format.js";
 import { tenantNow } from "../live.js";
 import { reload, use } from "../store.js";
@@ -15,16 +15,17 @@ import { finding } from "./finding.js";
 import { ownHistory } from "./history.js";
 import { keys } from "./keys.js";
 import { limits } from "./limits.js";
-import { messages } from "./messages.js";
 import { placement } from "./placement.js";
 import { sessions } from "./sessions.js";
-import { trial } from "./trial.js";
+import { definition } from "./definition.js";
+import { queuePage } from "./queue.js";
+import { isUnattended, queues } from "./queues.js";
 
 const TABS = [
   ["", "Overview"], ["queues", "Queues"], ["exchanges", "Exchanges"],
   ["connections", "Connections"], ["sessions", "Sessions"],
   ["limits", "Limits"], ["keys", "Keys"],
-  ["shards", "Shards"], ["history", "History"],
+  ["shards", "Shards"], ["definition", "Definition"], ["history", "History"],
 ];
 
 export function tenant({ path: [name, tab = "", group, queue], query }) {
@@ -43,7 +44,7 @@ export function tenant({ path: [name, tab = "", group, queue], query }) {
       ${tabs.map(([key, text]) => html`
         <a href="#tenant/${name}${key && `/${key}`}" aria-current=${key === tab ? "page" : nothing}>${text}</a>`)}
     </nav>
-    ${tab === "queues" && queue ? messages(data, group, queue, query) : page(data, query)}`);
+    ${tab === "queues" && queue ? queuePage(data, group, queue, query) : page(data, query)}`);
 }
 
 const missing = () => html`<p class="empty">There is no such page.</p>`;
@@ -71,7 +72,7 @@ function actions({ tenant: name, suspended }) {
     ${suspended
       ? html`<button @click=${ui.act("tenant", () => change(name, "resume"))}>Resume</button>`
       : html`<button @click=${suspend}>Suspend…</button>`}
-    <button @click=${remove}>Delete…</button>
+    <button @click=${remove}>Delete tenant…</button>
   </span>`;
 }
 
@@ -81,6 +82,7 @@ async function change(name, action) {
 }
 
 const PAGES = {
+  definition,
   exchanges,
   "": overview, queues, connections: ownConnections, sessions, limits, keys, shards: placement, history: ownHistory,
 };
@@ -117,53 +119,4 @@ function unattended(name, groups) {
     <div><a href="#tenant/${name}/queues/${queue}">${queue}</a> has
       ${dead.has(queue) ? several(depth, "failed message") : `${several(depth, "message")} and no consumer`}.</div>`)}
   </section>`;
-}
-
-/** Clients that pull, as those of Amazon SQS, do not count as consumers. */
-const isUnattended = (queue) => queue.depth > 0 && queue.consumers === 0 && !queue.unacked && !queue.outPerSecond;
-
-function queues({ tenant: name, groups }) {
-  const list = use(`tenants/${name}/queues`, 3_000, () => all(`tenants/${name}/queues`, "queues"));
-  const columns = [
-    ["Queue", (queue) => html`<a href="#tenant/${name}/queues/${queue.queue}">${queue.queue}</a>`],
-    ["Form", (queue) => queue.form, "wide"],
-    ["In/s", (queue) => count(queue.inPerSecond), "number wide"],
-    ["Out/s", (queue) => count(queue.outPerSecond), "number wide"],
-    ["Waiting", (queue) => count(queue.depth), "number"],
-    ["Oldest", (queue) => (queue.depth ? duration(queue.oldestAgeMs) : "–"), "number wide"],
-    ["Unacked", (queue) => count(queue.unacked), "number wide"],
-    ["Consumers", (queue) => consumers(queue), "number"],
-    ["Stored", (queue) => bytes(queue.bytes), "number wide"],
-    ["Storage", ({ queue }) => groups.find((group) => queue.startsWith(`${group.name}/`))?.storage, "wide"],
-    ["Dead-lettered", (queue) => count(queue.deadLettered), "number wide"],
-    ["", (queue) => (mayWith("manage", queue.queue)
-      ? html`<button class="quiet" @click=${purge(name, queue)}>Purge…</button>`
-      : nothing)],
-  ];
-  return html`${ui.trouble("purge")}
-    ${ui.loaded(list, (rows) => html`
-      ${ui.table(columns, rows, html`It has no queue. <code>./sluice queue put ${name} GROUP/QUEUE</code> makes one.`)}
-      ${rows.length === 0
-        ? nothing
-        : trial(rows.map(({ queue }) => queue), isOperator() ? { tenant: name } : tenantKey())}`)}`;
-}
-
-function consumers(queue) {
-  if (queue.status !== "ready") return queue.status;
-  if (queue.stopped) return html`<strong class="bad">stopped after an error, see History</strong>`;
-  return isUnattended(queue) ? html`<strong class="warn">none</strong>` : count(queue.consumers);
-}
-
-function purge(tenantName, { queue, depth }) {
-  return ui.act("purge", async () => {
-    const sure = await ui.confirm({
-      title: `Purge ${queue}?`, action: "Purge", typed: queue,
-      text: `This deletes the ${count(depth)} messages that wait. Those that consumers have stay.`,
-    });
-    if (!sure) return;
-    const [group, name] = queue.split("/");
-    await call("POST", `tenants/${tenantName}/groups/${group}/queues/${name}/purge`);
-    await reload(`tenants/${tenantName}/queues`);
-    ui.tell(`${queue} is purged.`);
-  });
 }

@@ -1,48 +1,43 @@
 // A test message, sent as a client would: over a connection of its own, with a key of the tenant.
 
 import { html, nothing } from "../lit-html.js";
-import { Problem } from "../api.js";
+import { callAsClient, hasKey, Problem } from "../api.js";
 import * as ui from "../ui.js";
 
-const WAIT_MS = 10_000;
+const WAIT_MS = 5_000;
 
-/** @param queues their addresses @param login {tenant, key}; without a key the form asks for one */
+/** Asks for a key, unless the login has one or one is signed in. */
+export const keyField = ({ tenant, key = "" }) => (key || hasKey() ? nothing : html`<label>A key of ${tenant}
+  <input name="secret" type="password" placeholder="made under Keys" autocomplete="off" required></label>`);
+
+/** @param queues their addresses @param login {tenant, key} */
 export function trial(queues, login) {
-  const send = ui.act("trial", async ({ queue, key, body, secret }) => {
+  const send = ui.act("trial", async ({ queue, key, headers, body, secret, op = "publish" }) => {
     const began = performance.now();
-    await publish({ key: secret?.trim(), ...login }, queue, key, body);
-    ui.tell(`On disk in ${queue} after ${Math.round(performance.now() - began)} ms.`);
+    const message = { queue, key, headers: parseHeaders(headers), body, timeoutMs: WAIT_MS };
+    const { replies } = await callAsClient({ key: secret?.trim(), ...login }, op, message);
+    const after = `after ${Math.round(performance.now() - began)} ms`;
+    if (!replies) return ui.tell(`Confirmed in ${queue} ${after}.`);
+    if (replies.length === 0) throw new Problem(0, { detail: `No reply came ${after}.` });
+    const text = html`<pre tabindex="0">${replies[0].body ?? `In Base64: ${replies[0].bodyBase64}`}</pre>`;
+    return ui.confirm({ title: `Reply ${after}`, text });
   });
   return html`<h2>Send a test message</h2>
     <form class="row" @submit=${send}>
       <label>Queue <select name="queue">${queues.map((queue) => html`<option>${queue}</option>`)}</select></label>
-      ${login.key ? nothing : html`<label>A key of ${login.tenant}
-        <input name="secret" type="password" placeholder="made under Keys" autocomplete="off" required></label>`}
+      ${keyField(login)}
       <label>Message key <input name="key" placeholder="none"></label>
+      <label>Headers <input name="headers" placeholder="region=eu, total=120"></label>
       <label class="grow">Body <input name="body" value="hello" required></label>
+      <label class="choice"><input type="checkbox" name="op" value="request"> wait for a reply</label>
       <button ?disabled=${ui.busy("trial")}>Send</button>
     </form>${ui.trouble("trial")}`;
 }
 
-function publish(login, queue, key, body) {
-  const address = new URL("../ws", location.href.split("#")[0]);
-  address.protocol = address.protocol.replace("http", "ws");
-  const socket = new WebSocket(address, "sluice.v1.json");
-  const say = (message) => socket.send(JSON.stringify(message));
-  let timer;
-  return new Promise((resolve, reject) => {
-    const refuse = (detail) => reject(new Problem(0, { detail }));
-    timer = setTimeout(() => refuse("No answer came within 10 s."), WAIT_MS);
-    socket.onopen = () => say({ op: "connect", ...login, client: "console" });
-    socket.onclose = ({ reason }) => refuse(reason || "No connection. Test messages need the clients' HTTP port.");
-    socket.onmessage = ({ data }) => {
-      const answer = JSON.parse(data);
-      if (answer.op === "connected") say({ op: "publish", id: 1, queue, key, body });
-      else if (answer.op === "confirm") resolve();
-      else if (answer.op === "reject" || answer.op === "error") refuse(answer.message);
-    };
-  }).finally(() => {
-    clearTimeout(timer);
-    socket.close();
-  });
+function parseHeaders(text) {
+  return Object.fromEntries(text.split(",").filter((pair) => pair.trim()).map((pair) => {
+    const [name, ...value] = pair.split("=");
+    if (value.length === 0) throw new Problem(400, { detail: `Write the header “${pair.trim()}” as NAME=VALUE.` });
+    return [name.trim(), value.join("=").trim()];
+  }));
 }

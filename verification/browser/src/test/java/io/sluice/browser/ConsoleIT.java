@@ -59,7 +59,7 @@ class ConsoleIT {
         browser.sees("hats is ready");
         String key = browser.first("code.secret").getText();
         browser.click("Send");
-        browser.sees("On disk in orders/created");
+        browser.sees("Confirmed in orders/created");
         browser.click("I have the key");
         browser.sees("orders/created has 1 message and no consumer");
         browser.go("now");
@@ -77,7 +77,7 @@ class ConsoleIT {
         browser.click("Queues");
         browser.type("body", SCRIPT);
         browser.click("Send");
-        browser.sees("On disk in orders/created");
+        browser.sees("Confirmed in orders/created");
 
         browser.click("orders/created");
         browser.sees(SCRIPT);
@@ -327,6 +327,7 @@ class ConsoleIT {
                 Map.entry(tenant + "/limits", "publish.messagesPerSecond"),
                 Map.entry(tenant + "/keys", "Permissions"),
                 Map.entry(tenant + "/shards", "Queue group"),
+                Map.entry("queues", "Dead-lettered"),
                 Map.entry("connections", "Connections"),
                 Map.entry("cluster", "Shards"),
                 Map.entry("plans", "unlimited"),

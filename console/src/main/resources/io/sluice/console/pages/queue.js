@@ -1,0 +1,142 @@
+// One queue: its figures over time, its consumers, and what can be done with it.
+
+// @ts-expect-error The node serves this module from a library.
+import { html, nothing } from "../lit-html.js";
+import { call, get, mayWith } from "../api.js";
+import { chart } from "../charts.js";
+import { bytes, count, duration, several } from "../format.js";
+import { reload, use } from "../store.js";
+import * as ui from "../ui.js";
+import { messages } from "./messages.js";
+import { settings } from "./queue-settings.js";
+import { retains } from "./queues.js";
+import { queueForm } from "./redeploy.js";
+import { subscriptions } from "./subscriptions.js";
+
+/** @typedef {import("./queues.js").Row & {name: string, form: string}} Queue */
+
+const EVERY_MS = 1_000;
+const MOST_POINTS = 600;
+
+/** @type {Record<string, (queue: Queue) => number>[]} the lines of each chart */
+const CHARTS = [
+  { messages: (queue) => queue.depth, unacked: (queue) => queue.unacked },
+  { "in/s": (queue) => queue.inPerSecond, "out/s": (queue) => queue.outPerSecond },
+  { "oldest, in s": (queue) => queue.oldestAgeMs / 1_000 },
+];
+
+/** Loads a queue, and keeps its earlier figures while its page is open. @param {string} path */
+function watch(path) {
+  /** @type {Queue[]} */
+  let past = [];
+  return use(path, EVERY_MS, async () => {
+    const now = await get(path);
+    if (now.depth !== undefined) past = [...past, { ...now, at: Date.now() / 1_000 }].slice(-MOST_POINTS);
+    return { ...now, past };
+  });
+}
+
+/**
+ * @param {import("./queues.js").Tenant} data
+ * @param {string} group
+ * @param {string} name
+ * @param {URLSearchParams} query
+ */
+export function queuePage(data, group, name, query) {
+  const { tenant } = data;
+  const address = `${group}/${name}`;
+  const path = `tenants/${tenant}/groups/${group}/queues/${name}`;
+  const entry = watch(path);
+  return ui.loaded(entry, (/** @type {Queue} */ queue) => html`
+    <div class="title">
+      <h2><a href="#tenant/${tenant}/queues">Queues</a> › ${address}</h2>
+      ${queue.paused ? html`<strong class="warn">paused</strong>` : nothing}
+      ${mayWith("manage", address) ? actions(tenant, address, path, queue) : nothing}
+    </div>
+    ${ui.trouble(path)}
+    ${entry.problem ? html`<p class="problem" role="alert">${entry.problem.message}</p>` : nothing}
+    ${queue.growing
+      ? html`<section class="finding warning"><strong>The backlog grows.</strong> ${queue.growing}</section>`
+      : nothing}
+    ${figures(queue)} ${charts(queue.past)}
+    ${queueForm(tenant, group, queue)} ${settings(address, path, queue)}
+    ${queue.consumers > 0 ? consumers(tenant, address) : nothing}
+    ${subscriptions(tenant, group, queue)}
+    <h2>Messages</h2>
+    ${messages(data, group, name, query)}`);
+}
+
+/** @param {string} tenant @param {string} address @param {string} path @param {Queue} queue */
+function actions(tenant, address, path, { paused, depth, unacked }) {
+  const pause = ui.act(path, async () => {
+    await call("PATCH", path, { paused: !paused });
+    await reload(path);
+  });
+  const purge = ui.act(path, async () => {
+    const text = `This deletes ${several(depth, "message")}. Those that consumers have stay.`;
+    if (!(await ui.confirm({ title: `Purge ${address}?`, action: "Purge", typed: address, text }))) return;
+    await call("POST", `${path}/purge`, undefined);
+    await reload(path);
+    ui.tell(`${address} is purged.`, undefined);
+  });
+  const remove = ui.act(path, async () => {
+    const text = `This closes its consumers, and deletes ${several(depth, "message")} and ${count(unacked)} unacked.`;
+    if (!(await ui.confirm({ title: `Delete ${address}?`, action: "Delete", typed: address, text }))) return;
+    await call("DELETE", path, undefined);
+    location.hash = `tenant/${tenant}/queues`;
+    ui.tell(`${address} is deleted.`, undefined);
+  });
+  return html`<span class="buttons end">
+    <button ?disabled=${ui.busy(path)} @click=${pause}>${paused ? "Resume" : "Pause"} queue</button>
+    <button ?disabled=${ui.busy(path)} @click=${purge}>Purge queue…</button>
+    <button ?disabled=${ui.busy(path)} @click=${remove}>Delete queue…</button>
+  </span>`;
+}
+
+/** @param {Queue} queue */
+function figures(queue) {
+  const rare = {
+    Delayed: queue.delayed, Failing: queue.failing, "Dead-lettered": queue.deadLettered, Refilling: queue.refilling,
+    Retained: queue.retained, Dropped: Object.values(queue.dropped ?? {}).reduce((sum, one) => sum + one, 0),
+  };
+  const shown = [
+    [retains(queue) ? "Kept" : "Waiting", count(queue.depth)],
+    ["In", `${count(queue.inPerSecond)}/s`],
+    ["Out", `${count(queue.outPerSecond)}/s`],
+    ["Oldest", queue.depth || queue.unacked ? duration(queue.oldestAgeMs) : "–"],
+    ["Unacked", count(queue.unacked)],
+    ["Consumers", count(queue.consumers)],
+    ["Stored", bytes(queue.bytes)],
+    ...Object.entries(rare).filter(([, value]) => value > 0).map(([text, value]) => [text, count(value)]),
+  ];
+  return html`<dl class="figures">${shown.map(([text, value]) => html`
+    <div><dt>${text}</dt><dd>${value}</dd></div>`)}</dl>`;
+}
+
+/** @param {Queue[]} past */
+function charts(past) {
+  // After the rendering, when the elements exist. A single point has no time axis.
+  queueMicrotask(() => past.length > 1 && document.querySelectorAll(".charts .chart").forEach((place, i) => {
+    const lines = Object.values(CHARTS[i]).map((line) => past.map(line));
+    chart(place, Object.keys(CHARTS[i]), [past.map(({ at }) => at), ...lines]);
+  }));
+  return html`<div class="charts">${CHARTS.map((lines) => html`<div class="chart" role="img"
+    aria-label="${Object.keys(lines).join(" and ")} since this page was opened"></div>`)}</div>`;
+}
+
+/** @param {string} tenant @param {string} address */
+function consumers(tenant, address) {
+  const find = new URLSearchParams({ find: address });
+  /** @type {{consumers: {queue: string}[]}[]} */
+  const clients = use(`tenants/${tenant}/connections?${find}`, 3_000).data?.connections ?? [];
+  const rows = clients.flatMap((client) =>
+    client.consumers.filter(({ queue }) => queue === address).map((consumer) => ({ ...client, ...consumer })));
+  /** @type {[string, (row: Record<string, any>) => unknown, string][]} */
+  const columns = [
+    ["Client", (row) => html`${row.client || "unnamed"} <span class="faint">${row.address}</span>`, ""],
+    ["Key", (row) => row.key, "wide"],
+    ["Unacked", (row) => `${count(row.unacked)} of ${count(row.prefetch)}`, "number"],
+  ];
+  return html`<h2>Consumers</h2> ${ui.table(columns, rows, "None is listed yet.")}
+    <p><a href="#tenant/${tenant}/connections?${find}">All their connections</a></p>`;
+}

@@ -1,0 +1,135 @@
+// Lists of queues that can be searched and sorted, and the form for a new one.
+
+// @ts-expect-error The node serves this module from a library.
+import { html, nothing } from "../lit-html.js";
+import { all, call, mayManageAny, Problem } from "../api.js";
+import { bytes, count, duration } from "../format.js";
+import { reload, use } from "../store.js";
+import * as ui from "../ui.js";
+import { trial } from "./trial.js";
+import { workbench } from "./workbench.js";
+
+/** @typedef {Record<string, any>} Row a queue with its figures */
+/** @typedef {{tenant: string, groups: {name: string, storage: string, queues: Row[]}[]}} Tenant */
+
+const SHOWN = 200;
+const FORMS = {
+  work: "one consumer gets each message",
+  topic: "each subscription gets it",
+  stream: "kept for replay",
+  state: "the last value of each key",
+};
+
+/** @type {[string, string, (row: Row) => unknown, string][]} figure, heading, cell, class */
+const FIGURES = [
+  ["inPerSecond", "In/s", (row) => count(row.inPerSecond), "wide"],
+  ["outPerSecond", "Out/s", (row) => count(row.outPerSecond), "wide"],
+  ["depth", "Waiting", (row) => html`${count(row.depth)}
+    ${row.growing ? html`<strong class="warn" title=${row.growing}>grows</strong>` : nothing}`, ""],
+  ["oldestAgeMs", "Oldest", (row) => (row.depth ? duration(row.oldestAgeMs) : "–"), "wide"],
+  ["unacked", "Unacked", (row) => count(row.unacked), "wide"],
+  ["consumers", "Consumers", consumers, ""],
+  ["bytes", "Stored", (row) => bytes(row.bytes), "wide"],
+  ["deadLettered", "Dead-lettered", (row) => count(row.deadLettered), "wide"],
+];
+
+/** Whether the queue keeps messages that were consumed. @param {Row} queue */
+export const retains = ({ form }) => form === "stream" || form === "state";
+
+/** Clients that pull, as those of Amazon SQS, do not count as consumers. @param {Row} queue */
+export const isUnattended = (queue) =>
+  !retains(queue) && queue.depth > 0 && queue.consumers === 0 && !queue.unacked && !queue.outPerSecond;
+
+/** @param {Row} queue */
+function consumers(queue) {
+  if (queue.status !== "ready") return queue.status;
+  if (queue.stopped) return html`<strong class="bad">stopped after an error, see History</strong>`;
+  return isUnattended(queue) ? html`<strong class="warn">none</strong>` : count(queue.consumers);
+}
+
+/** @param {URLSearchParams} query */
+const wish = (query) => ({
+  find: query.get("find") ?? "",
+  sort: FIGURES.find(([figure]) => figure === query.get("sort"))?.[0] ?? "queue",
+});
+
+/** Of all tenants. @param {{query: URLSearchParams}} at */
+export function allQueues({ query }) {
+  const list = use(`queues?limit=${SHOWN}&${new URLSearchParams(wish(query))}`, 5_000);
+  return html`<div class="title"><h1>Queues</h1></div>
+    ${ui.filter("queues", query, "Find a tenant, group or queue")}
+    ${ui.loaded(list, (/** @type {{queues: Row[], count: number, complete: boolean}} */ found) => html`
+      ${found.complete ? nothing : html`<p class="warn">Only the first 10,000 are compared. Filter to see others.</p>`}
+      ${sortable("queues", query, found.queues, found.count)}`)}`;
+}
+
+/** Of one tenant. @param {Tenant} data @param {URLSearchParams} query */
+export function queues(data, query) {
+  const { tenant, groups } = data;
+  const { find, sort } = wish(query);
+  const page = `tenant/${tenant}/queues`;
+  const storage = new Map(groups.map((group) => [group.name, group.storage]));
+  const list = use(`tenants/${tenant}/queues`, 3_000, () => all(`tenants/${tenant}/queues`, "queues"));
+  return html`${mayManageAny() ? create(data) : nothing}
+    ${ui.filter(page, query, "Find a queue")}
+    ${ui.loaded(list, (/** @type {Row[]} */ rows) => {
+      const found = rows.filter(({ queue }) => queue.toLowerCase().includes(find.toLowerCase()))
+        .sort((a, b) => (sort === "queue" ? 0 : (b[sort] ?? 0) - (a[sort] ?? 0)))
+        .map((row) => ({ ...row, tenant, storage: storage.get(row.queue.split("/")[0]) }));
+      const names = rows.map(({ queue }) => queue);
+      return html`${sortable(page, query, found.slice(0, SHOWN), found.length)}
+        ${names.length === 0 ? nothing : html`${trial(names, { tenant })} ${workbench(names, tenant)}`}`;
+    })}`;
+}
+
+/** @param {string} page @param {URLSearchParams} query @param {Row[]} rows @param {number} total */
+function sortable(page, query, rows, total) {
+  const { find, sort } = wish(query);
+  const heading = (/** @type {string} */ by, /** @type {string} */ text) => html`
+    <a href="#${page}?${new URLSearchParams({ find, sort: by })}" title="Sort by this"
+      aria-current=${by === sort ? "true" : nothing}>${text}</a>`;
+  const columns = [
+    [heading("queue", "Queue"), (/** @type {Row} */ { tenant, queue }) => html`
+      <a class="name" href="#tenant/${tenant}/queues/${queue}">${page === "queues" ? `${tenant}/` : ""}${queue}</a>`],
+    ["Form", (/** @type {Row} */ row) => row.form + (row.storage === "memory" ? ", in memory" : ""), "wide"],
+    ...FIGURES.map(([figure, text, cell, kind]) => [heading(figure, text), cell, "number", kind]),
+  ];
+  return html`${ui.table(columns, rows, find ? `No queue matches “${find}”.` : "There is no queue yet.")}
+    ${total > rows.length
+      ? html`<p class="faint">${count(rows.length)} of ${count(total)}. Filter or sort to see others.</p>`
+      : nothing}`;
+}
+
+/** @param {Tenant} data */
+function create({ tenant, groups }) {
+  const submit = ui.act("new queue", async (/** @type {Record<string, string>} */ { group, name, form, storage }) => {
+    /** @type {Tenant} */
+    const now = await call("GET", `tenants/${tenant}`, undefined);
+    const known = now.groups.find((one) => one.name === group);
+    // The same requests would change a queue or a storage that exists.
+    if (known?.queues.some((one) => one.name === name)) {
+      throw new Problem(409, { detail: `${group}/${name} exists already. Choose another name.` });
+    } else if (known && storage && known.storage !== storage) {
+      throw new Problem(409, { detail: `Group ${group} is on disk. Name a new group for a queue in memory.` });
+    }
+    const path = `tenants/${tenant}/groups/${group}`;
+    if (known) await call("PUT", `${path}/queues/${name}`, { form });
+    else await call("PUT", path, { storage, queues: [{ name, form }] });
+    await reload(`tenants/${tenant}`);
+    location.hash = `tenant/${tenant}/queues/${group}/${name}`;
+  });
+  return html`<details class="aside"><summary>New queue…</summary>
+    <form class="row" @submit=${submit}>
+      <label>Group <input name="group" list="groups" value=${groups[0]?.name ?? ""} required
+        pattern=${ui.NAME_PATTERN} title=${ui.NAME_HINT} autocomplete="off"></label>
+      <datalist id="groups">${groups.map(({ name }) => html`<option value=${name}></option>`)}</datalist>
+      <label>Name
+        <input name="name" required pattern=${ui.NAME_PATTERN} title=${ui.NAME_HINT} autocomplete="off"></label>
+      <label>Form <select name="form">
+        ${Object.entries(FORMS).map(([form, text]) => html`<option value=${form}>${form}: ${text}</option>`)}
+      </select></label>
+      <label class="choice"><input type="checkbox" name="storage" value="memory"> transient: in memory only</label>
+      <button class="primary" ?disabled=${ui.busy("new queue")}>Create queue</button>
+    </form>${ui.trouble("new queue")}
+  </details>`;
+}

@@ -1,0 +1,74 @@
+// Takes one message as a worker would: by a selector, to ack it, give it back, or commit it with a result.
+
+// @ts-expect-error The node serves this module from a library.
+import { html, nothing } from "../lit-html.js";
+import * as api from "../api.js";
+import * as ui from "../ui.js";
+import { keyField } from "./trial.js";
+
+const LEASE_MS = 300_000;
+
+/**
+ * @typedef {object} Taken
+ * @property {unknown} by only this sign-in sees it
+ * @property {{tenant: string, key?: string}} login
+ * @property {string} queue
+ * @property {{receipt: string, body?: string, bodyBase64?: string, headers?: Record<string, string>}} message
+ */
+
+/** @type {Taken | undefined} */
+let taken;
+
+/** @param {string} name @param {string[]} queues */
+const choice = (name, queues) => html`
+  <select name=${name}>${queues.map((one) => html`<option>${one}</option>`)}</select>`;
+
+/** @param {string[]} queues their addresses @param {string} tenant */
+export function workbench(queues, tenant) {
+  const take = ui.act("workbench", async (/** @type {Record<string, string>} */ fields) => {
+    const { from: queue, subscription, where, secret } = fields;
+    const login = { tenant, key: secret?.trim() };
+    const { messages } = await api.callAsClient(login, "receive", { queue, subscription, where, leaseMs: LEASE_MS });
+    if (messages.length === 0) throw new api.Problem(404, { detail: `No such message waits in ${queue}.` });
+    taken = { by: api.me, login, queue, message: messages[0] };
+  });
+  const own = taken && taken.by === api.me && taken.login.tenant === tenant ? taken : undefined;
+  return html`<h2>Take a message</h2>
+    ${own ? decide(own, queues) : html`<form class="row" @submit=${take}>
+      <label>Queue ${choice("from", queues)}</label> ${keyField({ tenant })}
+      <label>Subscription <input name="subscription" placeholder="none in a work queue"></label>
+      <label class="grow">Selector <input name="where" placeholder="total > 100"></label>
+      <button ?disabled=${ui.busy("workbench")}>Take</button>
+    </form>`}
+    ${ui.trouble("workbench")}`;
+}
+
+/** @param {Taken} held @param {string[]} queues */
+function decide({ login, queue, message }, queues) {
+  const receipts = [message.receipt];
+  const settle = (/** @type {string} */ action) => ui.act("workbench", async () => {
+    const { states } = await api.callAsClient(login, "settle", { action, receipts });
+    taken = undefined;
+    if (states[0] !== "done") throw new api.Problem(409, { detail: "The message was no longer yours." });
+  });
+  const commit = ui.act("workbench", async (/** @type {Record<string, string>} */ { to, resultKey, result }) => {
+    const publish = [{ queue: to, key: resultKey, body: result }];
+    await api.callAsClient(login, "transaction", { group: queue.split("/")[0], ack: receipts, publish });
+    taken = undefined;
+    ui.tell(`Acked in ${queue} and published to ${to}.`, undefined);
+  });
+  return html`<p class="faint">From ${queue}. It returns there as failed after 5 minutes.</p>
+    ${message.headers
+      ? html`<dl class="pairs">${Object.entries(message.headers).map(([name, value]) => html`
+          <dt>${name}</dt><dd>${value}</dd>`)}</dl>`
+      : nothing}
+    <pre tabindex="0">${message.body ?? `In Base64: ${message.bodyBase64}`}</pre>
+    <form class="row" @submit=${commit}>
+      <label>Result for ${choice("to", queues)}</label>
+      <label>Message key <input name="resultKey" placeholder="none"></label>
+      <label class="grow">Body <input name="result" required></label>
+      <button ?disabled=${ui.busy("workbench")}>Ack and publish</button>
+      <button type="button" @click=${settle("ack")}>Ack only</button>
+      <button type="button" @click=${settle("release")}>Give back</button>
+    </form>`;
+}

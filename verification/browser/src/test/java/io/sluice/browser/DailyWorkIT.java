@@ -1,0 +1,109 @@
+package io.sluice.browser;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.client.ConsumerOptions;
+import io.sluice.local.LocalCluster;
+import io.sluice.protocol.Message;
+import io.sluice.testkit.SluiceExtension;
+import io.sluice.testkit.Tenant;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** A tenant runs its queues in the console. */
+@ExtendWith(SluiceExtension.class)
+class DailyWorkIT {
+    @AutoClose
+    private static final Browser browser = new Browser();
+
+    @BeforeEach
+    void signIn(LocalCluster cluster, Tenant shop) throws Exception {
+        shop.createQueue("orders/created");
+        shop.createQueue("orders/done");
+        JsonObject key =
+                JsonObject.of("name", "team", "permissions", List.of("manage:*/*", "consume:*/*", "publish:*/*"));
+        String made = cluster.node(0).admin("POST", "/v1/tenants/" + shop.name() + "/keys", key.encode());
+        browser.reset();
+        browser.open(cluster.node(0).http() + "/console/");
+        browser.type("tenant", shop.name());
+        browser.type("secret", new JsonObject(made).getString("key"));
+        browser.enter();
+        browser.click("Queues");
+        browser.sees("Take a message");
+    }
+
+    private static void confirm(String button, String name) {
+        browser.click(button);
+        browser.sees("Type " + name + " to go on");
+        browser.press(name);
+        browser.agree();
+    }
+
+    @Test
+    void aTopicAndItsSubscriptionAreMadeChangedPausedAndDeleted(LocalCluster cluster, Tenant shop) throws Exception {
+        browser.click("New queue");
+        browser.type("group", "live");
+        browser.type("name", "news");
+        browser.first("option[value=topic]").click();
+        browser.click("transient");
+        browser.click("Create queue");
+        browser.sees("None has a name");
+        browser.click("New subscription");
+        browser.type("name", "large");
+        browser.type("where", "total > 100");
+        browser.enter();
+        browser.sees("# where total > 100");
+        browser.click("Pause it");
+        browser.sees("large paused");
+        browser.click("Pause queue");
+        browser.sees("Resume queue");
+        browser.click("Settings");
+        assertThat(browser.barriers()).isEmpty();
+        browser.type("maxMessages", "77");
+        browser.enter();
+        browser.sees("Change the settings of live/news?");
+        browser.agree();
+        confirm("Delete…", "large");
+        browser.sees("None has a name");
+        assertThat(cluster.node(0).admin("GET", "/v1/tenants/" + shop.name() + "/groups/live", ""))
+                .contains("\"maxMessages\":77", "\"paused\":true", "memory")
+                .doesNotContain("large");
+        confirm("Purge queue", "live/news");
+        browser.sees("live/news is purged");
+        confirm("Delete queue", "live/news");
+        browser.sees("Take a message");
+        browser.type("find", "news");
+        browser.sees("No queue matches");
+    }
+
+    @Test
+    void aMessageIsSelectedAndCommittedAndARequestIsAnswered(Tenant shop) {
+        browser.type("headers", "total=120");
+        browser.enter();
+        browser.sees("Confirmed in orders/created");
+        browser.type("where", "total < 100");
+        browser.enter();
+        browser.sees("No such message waits");
+        browser.type("where", "total > 100");
+        browser.enter();
+        browser.type("result", "its bill");
+        browser.first("[name=to] option:last-child").click();
+        browser.click("Ack and publish");
+        try (var client = shop.connect()) {
+            assertThat(client.receiver("orders/done").receive(1, 60_000).get(0).body())
+                    .asString()
+                    .isEqualTo("its bill");
+            client.consumer(
+                    "orders/created",
+                    ConsumerOptions.DEFAULT.withAutoAck(true),
+                    asked -> asked.reply(Message.of("high noon")));
+            browser.click("wait for a reply");
+            browser.click("Send");
+            browser.sees("high noon");
+        }
+    }
+}
