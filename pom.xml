@@ -41,6 +41,7 @@
     <module>connectors/connect</module>
     <module>connectors/jet</module>
     <module>connectors/spring</module>
+    <module>connectors/spring-example</module>
     <module>verification/benchmark</module>
     <module>verification/simulation</module>
     <module>verification/sqs</module>
@@ -95,6 +96,7 @@
     <nimbus.version>10.10</nimbus.version>
     <debezium.version>3.7.1.Final</debezium.version>
     <kafka.version>4.3.1</kafka.version>
+    <maven-artifact.version>3.9.15</maven-artifact.version>
     <postgresql.version>42.7.15</postgresql.version>
     <mariadb.version>3.5.11</mariadb.version>
     <h2.version>2.5.252</h2.version>
@@ -434,6 +436,17 @@
         <groupId>org.mariadb.jdbc</groupId>
         <artifactId>mariadb-java-client</artifactId>
         <version>${mariadb.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.maven</groupId>
+        <artifactId>maven-artifact</artifactId>
+        <version>${maven-artifact.version}</version>
         <exclusions>
           <exclusion>
             <groupId>*</groupId>

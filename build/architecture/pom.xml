@@ -122,6 +122,39 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.sluice</groupId>
+      <artifactId>sluice-connect</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
+      <artifactId>sluice-jet</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
+      <artifactId>sluice-spring-boot-starter</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
       <scope>test</scope>
@@ -168,6 +201,9 @@
                     <include>io.sluice:sluice-cli:*:*:test</include>
                     <include>io.sluice:sluice-app:*:*:test</include>
                     <include>io.sluice:sluice-benchmark:*:*:test</include>
+                    <include>io.sluice:sluice-connect:*:*:test</include>
+                    <include>io.sluice:sluice-jet:*:*:test</include>
+                    <include>io.sluice:sluice-spring-boot-starter:*:*:test</include>
                   </includes>
                 </bannedDependencies>
               </rules>

@@ -102,7 +102,12 @@ final class HouseRulesTest {
     void onlyMainsExit() {
         Ours.obey(noClasses()
                 .that()
-                .resideOutsideOfPackages("io.sluice.app..", "io.sluice.cli..", "io.sluice.benchmark..")
+                .resideOutsideOfPackages(
+                        "io.sluice.app..",
+                        "io.sluice.cli..",
+                        "io.sluice.benchmark..",
+                        "io.sluice.connect",
+                        "io.sluice.connect.bench")
                 .should()
                 .callMethod(System.class, "exit", int.class)
                 .orShould()

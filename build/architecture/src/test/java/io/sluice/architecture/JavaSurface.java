@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** The public types and members of the libraries that applications compile against. */
 final class JavaSurface {
-    private static final String LIBRARIES = "io\\.sluice\\.(client|protocol|local|testkit)\\..*";
+    private static final String LIBRARIES = "io\\.sluice\\.(client|protocol|local|testkit|jet|spring)\\..*";
 
     private JavaSurface() {}
 

@@ -84,10 +84,10 @@ final class LayeringTest {
     }
 
     @Test
-    void onlyAppNamesHazelcast() {
+    void onlyAppAndJetNameHazelcast() {
         Ours.obey(noClasses()
                 .that()
-                .resideOutsideOfPackage("io.sluice.app..")
+                .resideOutsideOfPackages("io.sluice.app..", "io.sluice.jet")
                 .should()
                 .dependOnClassesThat(resideInAnyPackage(
                         "com.hazelcast..", "io.vertx.spi.cluster.hazelcast..", "io.github.bucket4j.grid.hazelcast..")));

@@ -27,6 +27,9 @@ enum Module {
     LOCAL("local", Shows.ALL),
     CLIENT("client", Shows.ALL, PROTOCOL, LOCAL, VERTX_ACCESS),
     TESTKIT("testkit", Shows.ALL, CLIENT, LOCAL),
+    CONNECT("connect", Shows.NOTHING, CLIENT, LOCAL, PROTOCOL, CONFIG),
+    JET("jet", Shows.NOTHING, CLIENT, PROTOCOL),
+    SPRING("spring", Shows.NOTHING, CLIENT, PROTOCOL),
     CLI("cli", Shows.NOTHING, CLIENT, LOCAL, PROTOCOL, CONFIG),
     APP(
             "app",

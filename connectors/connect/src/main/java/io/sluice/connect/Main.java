@@ -1,0 +1,100 @@
+package io.sluice.connect;
+
+import io.sluice.client.SluiceUrl;
+import io.sluice.config.TextFiles;
+import io.sluice.connect.run.ConnectorRunner;
+import io.sluice.connect.run.ConnectorStatus;
+import io.sluice.connect.settings.ConnectorProblem;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code sluice connect}. Exit codes: 0 done, 1 a mistake in the file or a failed check, 2 usage. */
+@Command(
+        name = "sluice connect",
+        mixinStandardHelpOptions = true,
+        version = "sluice 0.1.0",
+        description = "Copy rows of databases to queues, and messages to tables (docs/CONNECTORS.md).")
+public final class Main implements Callable<Integer> {
+    private static final long REPORT_MS = 2_000;
+
+    @Parameters(paramLabel = "FILE", description = "the connectors, in YAML")
+    private Path file;
+
+    @Option(names = "--check", description = "try the settings, change nothing, and end")
+    private boolean check;
+
+    @Option(names = "--http", paramLabel = "[HOST:]PORT", description = "serve /health and /metrics there")
+    private @Nullable String http;
+
+    @CommandLine.Spec
+    private CommandLine.Model.CommandSpec spec;
+
+    public static void main(String[] args) {
+        System.setProperty(
+                "logback.configurationFile", System.getProperty("logback.configurationFile", "connect-logback.xml"));
+        // PostgreSQL's driver logs a malformed URL there, with its password.
+        java.util.logging.LogManager.getLogManager().reset();
+        System.exit(new CommandLine(new Main())
+                .setExecutionExceptionHandler(
+                        (failure, line, parsed) -> refuse(line, failure, CommandLine.ExitCode.SOFTWARE))
+                .setParameterExceptionHandler(
+                        (mistake, words) -> refuse(mistake.getCommandLine(), mistake, CommandLine.ExitCode.USAGE))
+                .execute(args));
+    }
+
+    private static int refuse(CommandLine line, Exception failure, int exitCode) {
+        line.getErr().println("sluice: " + SluiceUrl.redact(String.valueOf(failure.getMessage())));
+        return exitCode;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        ConnectorSet connectors = read();
+        if (check) {
+            return check(connectors);
+        }
+        if (http != null) {
+            String address = new StatusPages(connectors.statuses()).listen(http);
+            spec.commandLine().getOut().println("health and metrics: " + address + "/health, /metrics");
+        }
+        Runtime.getRuntime().addShutdownHook(new Thread(connectors::close, "stop"));
+        connectors.start();
+        while (true) {
+            Thread.sleep(REPORT_MS);
+            connectors.statuses().forEach(ConnectorStatus::report);
+        }
+    }
+
+    private ConnectorSet read() {
+        try {
+            return ConnectorSet.parse(TextFiles.read(file), System.getenv());
+        } catch (NoSuchFileException e) {
+            throw new ConnectorProblem(file + ": there is no such file");
+        } catch (IOException e) {
+            throw new ConnectorProblem(file + " cannot be read: " + e.getMessage());
+        } catch (ConnectorProblem e) {
+            throw new ConnectorProblem(file + ": " + e.getMessage());
+        }
+    }
+
+    private int check(ConnectorSet connectors) {
+        int exitCode = CommandLine.ExitCode.OK;
+        for (ConnectorRunner runner : connectors.runners()) {
+            String problem = runner.check();
+            if (problem == null) {
+                spec.commandLine().getOut().println(runner.status().name() + ": ok");
+            } else {
+                spec.commandLine().getErr().println("sluice: " + runner.status().name() + ": " + problem);
+                exitCode = CommandLine.ExitCode.SOFTWARE;
+            }
+        }
+        return exitCode;
+    }
+}

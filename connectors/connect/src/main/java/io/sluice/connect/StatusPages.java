@@ -1,0 +1,86 @@
+package io.sluice.connect;
+
+import io.sluice.connect.run.ConnectorStatus;
+import io.sluice.connect.run.ConnectorStatus.Phase;
+import io.sluice.connect.settings.ConnectorProblem;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.net.HostAndPort;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+
+/** Serves {@code /health} and {@code /metrics} until the process ends. */
+record StatusPages(List<ConnectorStatus> statuses) {
+    private static final int IDLE_SECONDS = 60;
+
+    /** Returns the address that it listens on. @param address {@code PORT} for loopback, or {@code HOST:PORT} */
+    String listen(String address) throws InterruptedException {
+        HostAndPort at = HostAndPort.parseAuthority(address.contains(":") ? address : "127.0.0.1:" + address, -1);
+        if (at == null || at.port() < 0 || at.host().isEmpty()) {
+            throw new ConnectorProblem("--http: '" + address + "' is not PORT or HOST:PORT");
+        }
+        try {
+            int port = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1))
+                    .createHttpServer(
+                            new HttpServerOptions().setIdleTimeout(IDLE_SECONDS).setHttp2ClearTextEnabled(false))
+                    .requestHandler(this::answer)
+                    .listen(at.port(), at.host())
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .get()
+                    .actualPort();
+            return "http://" + at.host() + ":" + port;
+        } catch (ExecutionException e) {
+            throw new ConnectorProblem("--http: cannot listen on " + address + ": " + e.getMessage());
+        }
+    }
+
+    private void answer(HttpServerRequest request) {
+        HttpServerResponse response =
+                request.response().putHeader("Content-Type", "text/plain; version=0.0.4; charset=utf-8");
+        switch (String.valueOf(request.path())) {
+            case "/metrics" -> response.end(metrics());
+            // Without the reasons, which may quote rows.
+            case "/health" ->
+                response.setStatusCode(
+                                statuses.stream()
+                                                .allMatch(
+                                                        status -> status.phase().isHealthy())
+                                        ? 200
+                                        : 503)
+                        .end(statuses.stream()
+                                .map(status ->
+                                        status.name() + ": " + status.phase().label() + "\n")
+                                .collect(Collectors.joining()));
+            default -> response.setStatusCode(404).end("there are /health and /metrics\n");
+        }
+    }
+
+    private String metrics() {
+        StringBuilder text = new StringBuilder();
+        counter(text, "messages", "Messages that were published or written.", ConnectorStatus::messageCount);
+        counter(text, "dead_letters", "Messages that did not fit their table.", ConnectorStatus::deadLetterCount);
+        counter(text, "failures", "Attempts that ended with an error.", ConnectorStatus::failureCount);
+        text.append("# HELP sluice_connect_state 1 for the current state.\n# TYPE sluice_connect_state gauge\n");
+        for (ConnectorStatus status : statuses) {
+            Phase current = status.phase();
+            for (Phase phase : Phase.values()) {
+                text.append("sluice_connect_state{connector=\"%s\",state=\"%s\"} %s\n"
+                        .formatted(status.name(), phase.label(), phase == current ? 1 : 0));
+            }
+        }
+        return text.toString();
+    }
+
+    private void counter(StringBuilder text, String what, String help, ToLongFunction<ConnectorStatus> value) {
+        String name = "sluice_connect_" + what + "_total";
+        text.append("# HELP %s %s\n# TYPE %s counter\n".formatted(name, help, name));
+        statuses.forEach(status ->
+                text.append("%s{connector=\"%s\"} %s\n".formatted(name, status.name(), value.applyAsLong(status))));
+    }
+}

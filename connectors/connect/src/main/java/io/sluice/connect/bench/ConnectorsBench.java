@@ -1,0 +1,177 @@
+package io.sluice.connect.bench;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sluice.connect.ConnectorSet;
+import io.sluice.connect.jdbc.JdbcDatabase;
+import io.sluice.connect.jdbc.SqlSession;
+import io.sluice.connect.run.ConnectorStatus;
+import io.sluice.local.LocalCluster;
+import io.sluice.local.LocalNode;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code ./sluice bench connectors}. It is in this module, so that the other benchmarks need no database drivers. */
+@Command(
+        name = "sluice bench connectors",
+        mixinStandardHelpOptions = true,
+        description = "Measures the outbox source and the sink in turn with plain JDBC, on a node of its own.")
+public final class ConnectorsBench implements Callable<Integer> {
+    private static final long POLL_MS = 5;
+    private static final String FILE = """
+            connectors:
+              ${NAME}:
+                database: {url: '${JDBC}'}
+                table: sluice_bench
+                queue: bench/rows
+            """;
+    private static final String OUTBOX = FILE + "    type: outbox";
+    private static final String SINK =
+            FILE + "    type: sink\n    mode: insert\n    columns: {id: $.id, message_key: $.customer, body: body}";
+
+    @Option(names = "--jdbc", paramLabel = "URL", description = "a scratch database, with credentials; default: H2")
+    private @Nullable String jdbc;
+
+    @Option(names = "--rows", description = "rows of about 256 bytes in each step (default: ${DEFAULT-VALUE})")
+    private int rowCount = 300_000;
+
+    @Option(names = "--rounds", description = "rounds after one to warm up (default: ${DEFAULT-VALUE})")
+    private int roundCount = 3;
+
+    @CommandLine.Spec
+    private CommandLine.Model.CommandSpec spec;
+
+    private record Rates(double insert, double sink, double drain, double outbox) {}
+
+    public static void main(String[] args) {
+        System.setProperty("logback.configurationFile", "connect-logback.xml");
+        System.exit(new CommandLine(new ConnectorsBench()).execute(args));
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        if (rowCount < 10_000 || rowCount > 5_000_000 || roundCount < 1) {
+            throw new CommandLine.ParameterException(
+                    spec.commandLine(), "--rows is 10000 to 5000000, --rounds 1 or more");
+        }
+        Path folder = Files.createTempDirectory("sluice-bench-");
+        JdbcDatabase database = new JdbcDatabase(jdbc == null ? "jdbc:h2:" + folder.resolve("h2") : jdbc, "", "");
+        try (SqlSession session = database.open();
+                LocalCluster nodes = LocalCluster.start(
+                        LocalCluster.Spec.of(folder.resolve("node"), "512m", 1), Duration.ofMinutes(2))) {
+            PlainJdbc plain = new PlainJdbc(session, rowCount);
+            plain.create();
+            try {
+                measure(nodes.node(0), database, plain);
+            } finally {
+                session.rollback();
+                plain.execute("DROP");
+            }
+        } finally {
+            try (Stream<Path> files = Files.walk(folder)) {
+                files.sorted(Comparator.reverseOrder())
+                        .forEach(file -> file.toFile().delete());
+            }
+        }
+        return 0;
+    }
+
+    private void measure(LocalNode node, JdbcDatabase database, PlainJdbc plain) throws Exception {
+        PrintWriter out = spec.commandLine().getOut();
+        out.printf(
+                Locale.ROOT,
+                "%s, %,d rows, heap %d MB; rows a second%n",
+                database.dialect(),
+                rowCount,
+                Runtime.getRuntime().maxMemory() >> 20);
+        List<Rates> all = new ArrayList<>();
+        for (int round = 0; round <= roundCount; round++) {
+            Rates rates = round(tenant(node, "round-" + round), database, plain);
+            out.printf(
+                    Locale.ROOT,
+                    "%-8s inserts %,.0f, sink %,.0f; reads and deletes %,.0f, outbox %,.0f%n",
+                    round == 0 ? "warm-up" : "round " + round,
+                    rates.insert(),
+                    rates.sink(),
+                    rates.drain(),
+                    rates.outbox());
+            all.add(rates);
+        }
+        out.printf(
+                Locale.ROOT,
+                "median: the sink reaches %.0f %% of plain JDBC, the outbox %.0f %%%n",
+                percent(all, rates -> rates.sink() / rates.insert()),
+                percent(all, rates -> rates.outbox() / rates.drain()));
+    }
+
+    private double percent(List<Rates> all, Function<Rates, Double> ratio) {
+        return 100 * all.stream().skip(1).map(ratio).sorted().toList().get((roundCount - 1) / 2);
+    }
+
+    private Rates round(String url, JdbcDatabase database, PlainJdbc plain) throws Exception {
+        long startNs = System.nanoTime();
+        plain.insert();
+        double insert = rate(rowCount, startNs);
+        startNs = System.nanoTime();
+        plain.readAndDelete();
+        double drain = rate(rowCount, startNs);
+        plain.expect(0);
+        plain.insert();
+        double outbox = run(OUTBOX, url, database);
+        plain.expect(0);
+        double sink = run(SINK, url, database);
+        plain.expect(rowCount);
+        return new Rates(insert, sink, drain, outbox);
+    }
+
+    /** From the first row that is copied to the last. */
+    private double run(String yaml, String url, JdbcDatabase database) throws InterruptedException {
+        Map<String, String> variables =
+                Map.of("SLUICE_URL", url, "JDBC", database.url(), "NAME", "bench-" + System.currentTimeMillis());
+        try (ConnectorSet connectors = ConnectorSet.parse(yaml, variables).start()) {
+            ConnectorStatus status = connectors.statuses().get(0);
+            await(status, 1);
+            long startNs = System.nanoTime();
+            long leftCount = rowCount - status.messageCount();
+            await(status, rowCount);
+            return rate(leftCount, startNs);
+        }
+    }
+
+    private static void await(ConnectorStatus status, long count) throws InterruptedException {
+        while (status.messageCount() < count) {
+            if (status.failureCount() + status.deadLetterCount() > 0) {
+                throw new IllegalStateException("a failure spoils the run: " + status);
+            }
+            Thread.sleep(POLL_MS);
+        }
+    }
+
+    private static double rate(long count, long startNs) {
+        return count * 1e9 / (System.nanoTime() - startNs);
+    }
+
+    private static String tenant(LocalNode node, String name) throws IOException {
+        String answer = node.admin("PUT", "/v1/tenants/" + name, """
+                {"plan": "unlimited", "keys": [{"name": "bench", "permissions": ["publish:*/*", "consume:*/*"]}]}""");
+        node.admin("PUT", "/v1/tenants/" + name + "/groups/bench", """
+                {"queues": [{"name": "rows", "form": "stream"}, {"name": "positions", "form": "state"},
+                            {"name": "dead"}]}""");
+        return "sluice://" + name + ":"
+                + new ObjectMapper().readTree(answer).at("/keys/0/key").asText() + "@" + node.tcp();
+    }
+}

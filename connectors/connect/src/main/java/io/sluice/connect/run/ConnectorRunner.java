@@ -1,0 +1,205 @@
+package io.sluice.connect.run;
+
+import io.sluice.client.Checkpoint;
+import io.sluice.client.ClientOptions;
+import io.sluice.client.ClientState;
+import io.sluice.client.Consumer;
+import io.sluice.client.Delivery;
+import io.sluice.client.SluiceClient;
+import io.sluice.client.SluiceException;
+import io.sluice.connect.jdbc.PositionRow;
+import io.sluice.connect.jdbc.SqlSession;
+import io.sluice.connect.run.ConnectorStatus.Phase;
+import io.sluice.connect.settings.ConnectorProblem;
+import io.sluice.protocol.ErrorCode;
+import java.sql.SQLException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs one connector on a thread of its own. It stands by until it has the lease, fences its predecessor, and starts
+ * over after any failure. The lease only chooses the instance: safety rests on the fences of {@link Tenure}.
+ */
+public final class ConnectorRunner implements AutoCloseable {
+    private static final long MIN_PAUSE_MS = 250;
+    private static final long MAX_PAUSE_MS = 5_000;
+    private static final long STANDBY_MS = 1_000;
+    private static final long STOP_WAIT_MS = 10_000;
+
+    /** The server gives a frozen instance up after two and a half of these, and its grace period. */
+    private static final int HEARTBEAT_MS = 3_000;
+
+    private final TableConnector connector;
+    private final ConnectorSpec spec;
+    private final Supplier<ClientOptions.Builder> sluice;
+    private final ConnectorStatus status;
+    private final CountDownLatch stopping = new CountDownLatch(1);
+    private final Thread thread;
+
+    public ConnectorRunner(TableConnector connector, Supplier<ClientOptions.Builder> sluice) {
+        this.connector = connector;
+        this.spec = connector.spec();
+        this.sluice = sluice;
+        this.status = new ConnectorStatus(spec.name());
+        this.thread = new Thread(this::loop, "connector-" + spec.name());
+        thread.setDaemon(true);
+        thread.setUncaughtExceptionHandler(
+                (dead, error) -> status.failed(Phase.FAILING, "restart the process: " + describe(error)));
+    }
+
+    public ConnectorStatus status() {
+        return status;
+    }
+
+    /** Tries the settings once, and returns the first problem, or null. */
+    public @Nullable String check() {
+        try (SqlSession database = spec.database().open();
+                SluiceClient client = SluiceClient.connect(sluice.get().build())) {
+            QueueProbes.requirePositions(client, spec.positions());
+            var unused = spec.row(database).checkpointId();
+            connector.check(database, client);
+            return null;
+        } catch (SQLException | RuntimeException e) {
+            return describe(e);
+        }
+    }
+
+    public void start() {
+        thread.start();
+    }
+
+    private void loop() {
+        long pauseMs = 0;
+        while (pause(pauseMs)) {
+            long copiedBefore = status.messageCount();
+            ClientOptions options = sluice.get()
+                    .name("connect-" + spec.name())
+                    .heartbeatMs(HEARTBEAT_MS)
+                    .backoffMs(50, 1_000)
+                    .listener(status)
+                    .build();
+            try (SluiceClient client = SluiceClient.connect(options)) {
+                status.onStateChange(ClientState.CONNECTED);
+                attempt(client);
+            } catch (RuntimeException e) {
+                report(e);
+            }
+            pauseMs = status.messageCount() > copiedBefore
+                    ? MIN_PAUSE_MS
+                    : Math.min(MAX_PAUSE_MS, 2 * pauseMs + MIN_PAUSE_MS);
+        }
+    }
+
+    /** Reports a failure at once, since closing a client whose node is away takes long. */
+    private void attempt(SluiceClient client) {
+        try {
+            QueueProbes.requirePositions(client, spec.positions());
+            Consumer lease = awaitLease(client);
+            if (lease != null) {
+                serve(client, lease.ended());
+            }
+        } catch (Exception e) {
+            report(e);
+        }
+    }
+
+    private @Nullable Consumer awaitLease(SluiceClient client) {
+        do {
+            try {
+                return client.consumer(
+                        spec.positions(), QueueProbes.idle(spec.name()).withExclusive(true), Delivery::ack);
+            } catch (SluiceException e) {
+                if (e.code() != ErrorCode.ALREADY_EXISTS) {
+                    throw e;
+                }
+                status.enter(Phase.STANDBY, "another instance is active");
+            }
+        } while (pause(STANDBY_MS));
+        return null;
+    }
+
+    private void serve(SluiceClient client, CompletableFuture<Void> leaseLost) throws Exception {
+        try (SqlSession database = spec.database().open()) {
+            PositionRow position = spec.row(database);
+            String id = position.checkpointId();
+            connector.check(database, client);
+            database.rollback();
+            if (id == null) {
+                position.prepare();
+                id = Checkpoint.create(client, spec.positions(), spec.name());
+                position.create(id);
+            }
+            // It ends with the client.
+            Checkpoint checkpoint = Checkpoint.open(client, spec.positions(), id);
+            position.claim(id);
+            connector.run(new Tenure(
+                    client,
+                    checkpoint,
+                    database,
+                    position,
+                    status,
+                    () -> stopping.getCount() > 0 && !leaseLost.isDone()));
+        }
+    }
+
+    private void report(Exception failure) {
+        if (stopping.getCount() > 0) {
+            status.failed(passes(failure) ? Phase.WAITING : Phase.FAILING, describe(failure));
+        }
+    }
+
+    private static boolean passes(Throwable failure) {
+        if (failure instanceof SluiceException refusal) {
+            return refusal.code().retryable()
+                    || refusal.code() == ErrorCode.CONFLICT
+                    || refusal.code() == ErrorCode.ALREADY_EXISTS;
+        }
+        // Connection, rollback, resources, object in use, shutdown, killed session, and H2's locked file.
+        return (failure instanceof SQLException sql
+                        && String.valueOf(sql.getSQLState()).matches("(08|40|53|57|70).*|55006|90020"))
+                || (failure.getCause() != null && passes(failure.getCause()));
+    }
+
+    private String describe(Throwable failure) {
+        String text;
+        if (failure instanceof SluiceException) {
+            text = "Sluice: " + failure.getMessage();
+        } else if (failure instanceof SQLException) {
+            text = "database " + spec.database() + ": " + failure.getMessage();
+        } else if (failure.getCause() != null) {
+            return describe(failure.getCause());
+        } else {
+            text = failure instanceof ConnectorProblem ? String.valueOf(failure.getMessage()) : failure.toString();
+        }
+        return spec.database().redact(text).lines().findFirst().orElse("");
+    }
+
+    /** Returns whether to go on. */
+    private boolean pause(long ms) {
+        try {
+            return !stopping.await(ms, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    /** Asks it to stop after the current batch. */
+    public void stop() {
+        stopping.countDown();
+    }
+
+    /** Stops, and waits a while until the lease is handed back. */
+    @Override
+    public void close() {
+        stop();
+        try {
+            thread.join(STOP_WAIT_MS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

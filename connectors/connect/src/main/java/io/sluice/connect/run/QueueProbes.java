@@ -1,0 +1,75 @@
+package io.sluice.connect.run;
+
+import io.sluice.client.ConsumerOptions;
+import io.sluice.client.Delivery;
+import io.sluice.client.Publisher;
+import io.sluice.client.SluiceClient;
+import io.sluice.client.SluiceException;
+import io.sluice.connect.settings.ConnectorProblem;
+import io.sluice.protocol.Durability;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.StartPosition;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** Finds mistakes in queues and permissions, without taking or storing a message. */
+public final class QueueProbes {
+    private QueueProbes() {}
+
+    /** A subscription that ends with its consumer, and whose filter matches no key in use. */
+    static ConsumerOptions idle(String name) {
+        return ConsumerOptions.DEFAULT
+                .withPrefetch(1, 1_024)
+                .withSubscription(name)
+                .withFilter("sluice-connect.nothing");
+    }
+
+    private static ConsumerOptions probe() {
+        return idle("check-" + UUID.randomUUID());
+    }
+
+    /** A key that may only publish cannot find out, and passes. */
+    public static void requireQueue(SluiceClient client, String queue) {
+        SluiceException refusal = refusal(client, queue, probe());
+        if (refusal != null && refusal.code() == ErrorCode.NOT_FOUND) {
+            throw new ConnectorProblem("there is no queue " + queue + ": make it with `sluice queue put`");
+        }
+    }
+
+    /** Only a stream can seek. */
+    public static void requireStream(SluiceClient client, String queue) {
+        SluiceException refusal = refusal(client, queue, probe().withSeek(StartPosition.LATEST));
+        if (refusal != null) {
+            throw new ConnectorProblem(queue + " cannot be read as a stream; if it is none, set the sink's form ("
+                    + refusal.getMessage() + ")");
+        }
+    }
+
+    /** Only a state queue takes a subscription, but none with a selector. */
+    static void requirePositions(SluiceClient client, String queue) {
+        SluiceException refusal = refusal(client, queue, probe());
+        if (refusal != null || refusal(client, queue, probe().withWhere("nothing = 1")) == null) {
+            throw new ConnectorProblem("positions need a state queue that the key may consume: `sluice queue put "
+                    + queue + " --set form=state`" + (refusal == null ? "" : " (" + refusal.getMessage() + ")"));
+        }
+        String group = QueueAddress.of(queue).group();
+        try (Publisher unused = client.publisher(group)) {
+            if (client.durability(group) == Durability.MEMORY) {
+                throw new ConnectorProblem("group " + group + " is in memory and can lose positions: use one on disk");
+            }
+        }
+    }
+
+    private static @Nullable SluiceException refusal(SluiceClient client, String queue, ConsumerOptions options) {
+        try {
+            client.consumer(queue, options, Delivery::ack).close();
+            return null;
+        } catch (SluiceException e) {
+            if (e.code().retryable() || e.code() == ErrorCode.QUOTA_EXCEEDED) {
+                throw e;
+            }
+            return e;
+        }
+    }
+}

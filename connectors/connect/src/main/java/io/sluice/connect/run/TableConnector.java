@@ -1,0 +1,16 @@
+package io.sluice.connect.run;
+
+import io.sluice.client.SluiceClient;
+import io.sluice.connect.jdbc.SqlSession;
+import java.sql.SQLException;
+
+/** Copies between one table and one queue. It keeps nothing from one run to the next. */
+public interface TableConnector {
+    ConnectorSpec spec();
+
+    /** Tries the settings, changes nothing, and throws the first problem. */
+    void check(SqlSession database, SluiceClient client) throws SQLException;
+
+    /** Copies while {@link Tenure#lasts}. After any exception it is run again, from the stored positions. */
+    void run(Tenure tenure) throws Exception;
+}

@@ -1,0 +1,43 @@
+package io.sluice.connect.sink;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sluice.client.Delivery;
+import org.jspecify.annotations.Nullable;
+import org.w3c.dom.Document;
+
+/** A delivery whose body is parsed once, when a column needs it. <em>Confined to:</em> one thread. */
+final class MessageContent {
+    private final Delivery delivery;
+    private final byte[] body;
+    private final BodyParser parser;
+    private @Nullable JsonNode json;
+    private @Nullable Document xml;
+
+    MessageContent(Delivery delivery, byte[] body, BodyParser parser) {
+        this.delivery = delivery;
+        this.body = body;
+        this.parser = parser;
+    }
+
+    Delivery delivery() {
+        return delivery;
+    }
+
+    byte[] body() {
+        return body;
+    }
+
+    JsonNode json() throws Misfit {
+        if (json == null) {
+            json = BodyParser.json(body);
+        }
+        return json;
+    }
+
+    Document xml() throws Misfit {
+        if (xml == null) {
+            xml = parser.xml(body);
+        }
+        return xml;
+    }
+}

@@ -1,0 +1,40 @@
+package io.sluice.connect;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class ConnectorSetTest {
+    private static final String FILE = """
+            url: sluice://acme:secret@127.0.0.1
+            connectors:
+              copy:
+                type: sink
+                database:
+                  url: jdbc:h2:mem:x
+                  password: secret
+                table: t
+                queue: g/q
+                columns: {id: $.id}
+            """;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            @127.0.0.1       | @                  | line 1: url: expected sluice://
+            type: sink       | type: drain        | line 4: type: 'drain' is none of
+            jdbc:h2:mem:x    | jdbc:x:secret      | line 6: url: must begin with
+            password: secret | password: *secret  | line 7: is not valid YAML
+            password: secret | password: ${UNSET} | line 7: the environment variable UNSET is not set
+            table: t         | tabel: t           | line 8: tabel: is not known here
+            table: t         | queue: g/r         | line 9: queue: is given twice
+            $.id             | $..id              | line 10: id: '$..id' is no path
+            $.id             | xpath:/a/(         | line 10: id: '/a/(' is no XPath
+            """)
+    void namesTheLineOfAMistakeButNoSecret(String right, String wrong, String expected) {
+        assertThatThrownBy(() -> ConnectorSet.parse(FILE.replace(right, wrong), Map.of()))
+                .hasMessageStartingWith(expected)
+                .hasMessageNotContaining("secret");
+    }
+}

@@ -1,0 +1,160 @@
+package io.sluice.jet;
+
+import com.hazelcast.jet.JetException;
+import com.hazelcast.jet.Traverser;
+import com.hazelcast.jet.Traversers;
+import com.hazelcast.jet.config.ProcessingGuarantee;
+import com.hazelcast.jet.core.AbstractProcessor;
+import com.hazelcast.jet.core.BroadcastKey;
+import com.hazelcast.jet.core.EventTimeMapper;
+import com.hazelcast.jet.core.EventTimePolicy;
+import io.sluice.client.Consumer;
+import io.sluice.client.ConsumerOptions;
+import io.sluice.client.Delivery;
+import io.sluice.protocol.StartPosition;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+
+/** Emits the messages of a stream, whose offset it saves, or of a work queue, which it acks after a snapshot. */
+final class ReadingProcessor extends AbstractProcessor {
+    private static final int PREFETCH_COUNT = 10_000;
+    private static final int PREFETCH_BYTES = 4 << 20;
+    private static final int TURN_COUNT = 1_024;
+
+    private final MemberClient client;
+    private final String queue;
+    private final EventTimeMapper<SluiceRecord> times;
+    private final Queue<Delivery> unacked = new ArrayDeque<>();
+
+    /** Null for a work queue. */
+    private final @Nullable String start;
+
+    private Queue<Delivery> arrivals = new ConcurrentLinkedQueue<>();
+    private Traverser<Object> emitting = Traversers.empty();
+    private CompletableFuture<Void> ended = new CompletableFuture<>();
+    private ProcessingGuarantee guarantee = ProcessingGuarantee.NONE;
+    private @Nullable Consumer consumer;
+    private long lastOffset;
+    private int coveredCount;
+    private long bytesSinceSnapshot;
+
+    ReadingProcessor(
+            MemberClient client, String queue, @Nullable String start, EventTimePolicy<? super SluiceRecord> policy) {
+        this.client = client;
+        this.queue = queue;
+        this.start = start;
+        this.times = new EventTimeMapper<>(policy);
+        times.addPartitions(1);
+    }
+
+    @Override
+    protected void init(Context context) {
+        guarantee = context.processingGuarantee();
+    }
+
+    @Override
+    public boolean isCooperative() {
+        return false;
+    }
+
+    @Override
+    public boolean complete() {
+        if (consumer == null) {
+            MemberClient.restartable(this::subscribe);
+        } else if (ended.isDone()) {
+            ended.join();
+        }
+        for (int i = 0; i < TURN_COUNT && emitFromTraverser(emitting) && !isAhead(); i++) {
+            Delivery next = arrivals.poll();
+            if (next == null) {
+                emitting = times.flatMapIdle();
+                break;
+            } else if (start != null && next.offset() > 0 && next.offset() <= lastOffset) {
+                // After an outage the client has subscribed again at the old start.
+                MemberClient.restartable(this::subscribe);
+            } else {
+                take(next);
+            }
+        }
+        return false;
+    }
+
+    /** A sink holds its records until the next snapshot, and cannot push back: the barrier comes behind them. */
+    private boolean isAhead() {
+        return guarantee == ProcessingGuarantee.EXACTLY_ONCE
+                && bytesSinceSnapshot > PublishingProcessor.MAX_HELD_BYTES / 4;
+    }
+
+    private void subscribe() {
+        if (consumer != null) {
+            consumer.close();
+        }
+        ConsumerOptions options = ConsumerOptions.DEFAULT
+                .withPrefetch(PREFETCH_COUNT, PREFETCH_BYTES)
+                .withCallbacksOnEventLoop(true);
+        if (start != null) {
+            options = options.withStart(
+                    lastOffset == 0 ? StartPosition.parse(start) : StartPosition.offset(lastOffset + 1));
+        }
+        arrivals = new ConcurrentLinkedQueue<>();
+        consumer = client.get().consumer(queue, options, arrivals::add);
+        ended = consumer.ended();
+    }
+
+    private void take(Delivery next) {
+        if (start != null && next.offset() == 0) {
+            throw new JetException(queue + " is no stream: change its form, or use SluiceJet.queue for a work queue");
+        } else if (start != null && lastOffset > 0 && next.offset() > lastOffset + 1) {
+            throw new JetException(queue + " no longer has the messages " + (lastOffset + 1) + " to "
+                    + (next.offset() - 1) + ": raise its retention, and submit a new job");
+        }
+        SluiceRecord record =
+                new SluiceRecord(next.key(), next.body(), next.headers(), next.timestampMs(), next.offset());
+        emitting = times.flatMapEvent(record, 0, record.timestampMs());
+        bytesSinceSnapshot += record.heapBytes();
+        lastOffset = next.offset();
+        if (start == null && guarantee != ProcessingGuarantee.NONE) {
+            unacked.add(next);
+        } else {
+            next.ack();
+        }
+    }
+
+    @Override
+    public boolean saveToSnapshot() {
+        return emitFromTraverser(emitting)
+                && (start == null
+                        || tryEmitToSnapshot(
+                                BroadcastKey.broadcastKey(queue), new long[] {lastOffset, times.getWatermark(0)}));
+    }
+
+    @Override
+    public boolean snapshotCommitPrepare() {
+        coveredCount = unacked.size();
+        bytesSinceSnapshot = 0;
+        return true;
+    }
+
+    @Override
+    public boolean snapshotCommitFinish(boolean success) {
+        for (; success && coveredCount > 0; coveredCount--) {
+            unacked.remove().ack();
+        }
+        return true;
+    }
+
+    @Override
+    protected void restoreFromSnapshot(Object key, Object value) {
+        long[] saved = (long[]) value;
+        lastOffset = saved[0];
+        times.restoreWatermark(0, saved[1]);
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}
