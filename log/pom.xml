@@ -28,6 +28,10 @@
       <artifactId>sluice-metrics</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.sluice</groupId>
+      <artifactId>sluice-vertx-access</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-core</artifactId>
     </dependency>
@@ -92,6 +96,7 @@
                   <includes>
                     <include>io.sluice:sluice-config</include>
                     <include>io.sluice:sluice-metrics</include>
+                    <include>io.sluice:sluice-vertx-access</include>
                     <include>io.sluice:sluice-local:*:jar:test</include>
                   </includes>
                 </bannedDependencies>

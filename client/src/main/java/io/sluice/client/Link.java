@@ -12,8 +12,6 @@ import io.sluice.protocol.frame.FrameType.Sender;
 import io.sluice.protocol.frame.Heartbeat;
 import io.sluice.vertxaccess.VertxSockets;
 import io.vertx.core.Context;
-import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
 import java.util.function.Consumer;
 
@@ -49,7 +47,7 @@ final class Link {
         this.socket = socket;
         this.loop = loop;
         this.decoder = new FrameDecoder(Sender.SERVER, maxFrameBytes);
-        socket.handler(this::received);
+        VertxSockets.readBorrowed(socket, this::received);
         socket.exceptionHandler(failure -> end("connection failed: " + failure.getMessage()));
         socket.closeHandler(nothing -> end(
                 heard
@@ -86,7 +84,9 @@ final class Link {
         flush();
         ByteBuf head = Unpooled.buffer(256);
         FrameEncoder.encodeHead(frame, head);
-        write(Unpooled.wrappedBuffer(head, body.retainedDuplicate()));
+        // Netty would merge a composite buffer on the heap, before it copies that for the system call.
+        var unused = VertxSockets.handlerContext(socket).write(head);
+        write(body.retainedSlice());
     }
 
     void flush() {
@@ -100,8 +100,11 @@ final class Link {
     private void write(ByteBuf bytes) {
         sentSinceTick = true;
         sentSinceHeard = true;
-        Future<Void> written = VertxSockets.write(socket, bytes);
-        written.onFailure(failure -> end("write failed: " + failure.getMessage()));
+        VertxSockets.handlerContext(socket).writeAndFlush(bytes).addListener(written -> {
+            if (!written.isSuccess()) {
+                loop.runOnContext(now -> end("write failed: " + written.cause().getMessage()));
+            }
+        });
     }
 
     /**
@@ -155,14 +158,14 @@ final class Link {
         }
     }
 
-    private void received(Buffer buffer) {
+    private void received(ByteBuf bytes) {
         silentTicks = 0;
         sentSinceHeard = false;
         unansweredProbes = 0;
-        ByteBuf bytes = VertxSockets.unwrap(buffer);
         String mistake = heard ? null : WrongPort.mistake(bytes);
         heard = true;
-        BadFrame bad = closed || mistake != null ? null : decoder.decode(bytes, this::dispatch);
+        BadFrame bad = closed || mistake != null ? null : decoder.decodeCopies(bytes, this::dispatch);
+        decoder.expectWhole();
         if (mistake != null) {
             end(mistake);
         } else if (bad != null) {

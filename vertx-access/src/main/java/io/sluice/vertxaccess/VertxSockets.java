@@ -3,7 +3,6 @@ package io.sluice.vertxaccess;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpConnection;
@@ -47,9 +46,16 @@ public final class VertxSockets {
         ((NetSocketInternal) socket).messageHandler(handler);
     }
 
-    /** Writes the buffer, which then belongs to the socket. */
-    public static Future<Void> write(NetSocket socket, ByteBuf bytes) {
-        return ((NetSocketInternal) socket).writeMessage(bytes);
+    /** Passes Netty's own buffers to the handler, and releases each when that returns. Never pause such a socket. */
+    public static void readBorrowed(NetSocket socket, Handler<ByteBuf> handler) {
+        readUncopied(socket, message -> {
+            ByteBuf bytes = (ByteBuf) message;
+            try {
+                handler.handle(bytes);
+            } finally {
+                bytes.release();
+            }
+        });
     }
 
     public static ByteBuf unwrap(Buffer buffer) {

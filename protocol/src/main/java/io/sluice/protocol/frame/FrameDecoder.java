@@ -132,7 +132,7 @@ public final class FrameDecoder {
                 decodeWhole(frame, frame.readerIndex(), length, frames);
                 in.skipBytes(Math.min(LENGTH_BYTES + length, in.readableBytes()));
             } else if (broken == null) {
-                partial = Unpooled.buffer(Math.max(LENGTH_BYTES, in.readableBytes()));
+                partial = Unpooled.buffer(LENGTH_BYTES);
             }
         }
         if (broken != null) {
@@ -182,7 +182,10 @@ public final class FrameDecoder {
     private void makeRoom(ByteBuf frame, int bytes, int wanted) {
         int needed = frame.readableBytes() + bytes;
         if (needed > frame.capacity()) {
-            frame.capacity(expectsWhole ? wanted : Math.min(wanted, Math.max(FIRST_PART_BYTES, 2 * needed)));
+            boolean first = frame.readableBytes() == LENGTH_BYTES;
+            // A first part that is less than half will be copied anyway, so spare room would be cleared in vain.
+            int partBytes = first ? needed : Math.min(wanted, Math.max(FIRST_PART_BYTES, 2 * needed));
+            frame.capacity(expectsWhole || wanted <= 2L * needed ? wanted : partBytes);
         }
     }
 

@@ -1,0 +1,59 @@
+package io.sluice.log.rpc;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.sluice.log.rpc.RpcRefusals.Reason;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Cuts the bytes of a peer into frames, and copies each once. Length and cluster are checked before a byte more is kept:
+ * who doesn't know the cluster costs no memory. <em>Confined to:</em> the socket's event loop.
+ */
+final class RpcFrameReader {
+    private final long clusterId;
+    private final int maxFrameBytes;
+    private final Consumer<RpcFrame> frames;
+    private final ByteBuf header = room(RpcFrame.HEADER_BYTES);
+    private @Nullable ByteBuf rest;
+
+    RpcFrameReader(long clusterId, int maxFrameBytes, Consumer<RpcFrame> frames) {
+        this.clusterId = clusterId;
+        this.maxFrameBytes = maxFrameBytes;
+        this.frames = frames;
+    }
+
+    /** Keeps no reference to the bytes. After an exception, nothing more may be read. */
+    void read(ByteBuf in) {
+        while (in.isReadable()) {
+            ByteBuf part = rest == null ? header : rest;
+            part.writeBytes(in, Math.min(in.readableBytes(), part.writableBytes()));
+            if (part.isWritable()) {
+                return;
+            } else if (rest == null) {
+                rest = room(checkedRestBytes());
+            } else {
+                rest = null;
+                header.clear();
+                frames.accept(RpcFrame.decode(clusterId, part.array()));
+            }
+        }
+    }
+
+    private int checkedRestBytes() {
+        int length = header.getInt(0);
+        if (header.getLong(Integer.BYTES) != clusterId) {
+            throw new RefusedPeerException(Reason.FRAME, "the peer belongs to another cluster; check cluster.name");
+        }
+        if (length < RpcFrame.FIXED_BYTES || length > maxFrameBytes) {
+            throw new RefusedPeerException(
+                    Reason.FRAME,
+                    "frame of " + length + " bytes; allowed are " + RpcFrame.FIXED_BYTES + " to " + maxFrameBytes);
+        }
+        return length - Long.BYTES;
+    }
+
+    private static ByteBuf room(int bytes) {
+        return Unpooled.wrappedBuffer(new byte[bytes]).clear();
+    }
+}
