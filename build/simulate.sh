@@ -9,7 +9,7 @@ SEEDS=50
 # The machine and the cluster take longer, and run only the first of them.
 SLOW_SEEDS=5
 TESTS=RaftLogCrashTest,SegmentStoreCrashTest,SnapshotLinksTest,MachineSimulationTest,MachineFuzzTest
-TESTS+=,ControlMachineSeedTest,ClusterSimulationTest,StateSimulationTest,RoutingSimulationTest
+TESTS+=,ControlMachineSeedTest,ClusterSimulationTest,StateSimulationTest,PresenceSimulationTest,RoutingSimulationTest
 NUMBER='^(0|[1-9][0-9]{0,17})$'
 LOG=target/simulate.log
 

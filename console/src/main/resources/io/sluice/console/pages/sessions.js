@@ -1,5 +1,6 @@
 // The presences and local queues of one of a tenant's queue groups.
 
+// @ts-expect-error The node serves this module from a library.
 import { html, nothing } from "../lit-html.js";
 import { call, mayWith } from "../api.js";
 import { count, duration, several, time } from "../format.js";
@@ -115,5 +116,7 @@ function remove({ path, group }, queue, route, name, text) {
     await call("DELETE", `${path}/${route}`);
     await reload(path);
   });
-  return mayWith("manage", `${group}/${queue}`) ? html`<button class="quiet" @click=${ask}>Delete…</button>` : nothing;
+  const button =
+    html`<button class="quiet" @click=${ask}>${queue === "*" ? "Delete session…" : "Delete queue…"}</button>`;
+  return mayWith("manage", `${group}/${queue}`) ? button : nothing;
 }

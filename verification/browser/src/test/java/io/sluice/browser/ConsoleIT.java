@@ -2,13 +2,24 @@ package io.sluice.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.sluice.client.ConsumerOptions;
 import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
+import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.Message;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.frame.Claim;
+import io.sluice.protocol.frame.Connect;
+import io.sluice.protocol.frame.Declare;
+import io.sluice.protocol.frame.FrameEncoder;
 import io.sluice.testkit.SluiceExtension;
 import io.sluice.testkit.Tenant;
 import io.vertx.core.json.JsonObject;
+import java.net.Socket;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -308,6 +319,29 @@ class ConsoleIT {
         }
         signIn(node, shop.name(), shop.key());
         browser.sees("orders/created is full and drops its oldest messages");
+    }
+
+    @Test
+    void theOperatorSeesAndDeletesASessionWithItsQueue(LocalCluster cluster, Tenant shop) throws Exception {
+        shop.createQueue("orders/created");
+        ByteBuf frames = Unpooled.buffer();
+        List.of(
+                        new Connect(1, 1, 0, 60_000, shop.name(), shop.key(), "", new byte[0]),
+                        new Claim(1, "orders", "<b>till 7", Claim.Mode.RESUME, Claim.FOREVER, null),
+                        Declare.make(2, "orders/replies", new LocalQueueSpec(true, false, 0, QueueOptions.DEFAULT, "")))
+                .forEach(frame -> FrameEncoder.encode(frame, frames));
+        URI node = URI.create("tcp://" + cluster.tcp().get(0));
+        try (Socket client = new Socket(node.getHost(), node.getPort())) {
+            client.getOutputStream().write(ByteBufUtil.getBytes(frames));
+            signInAsOperator(cluster.node(0));
+            browser.go("tenant/" + shop.name() + "/sessions");
+            browser.sees("<b>till 7");
+            browser.sees("replies");
+            assertThat(browser.barriers()).isEmpty();
+            browser.click("Delete session…");
+            browser.agree();
+            browser.sees("0 in this group");
+        }
     }
 
     @Test

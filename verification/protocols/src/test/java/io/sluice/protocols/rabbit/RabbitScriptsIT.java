@@ -1,0 +1,66 @@
+package io.sluice.protocols.rabbit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.protocols.Account;
+import io.sluice.protocols.ClientScript;
+import io.sluice.protocols.InCluster;
+import io.sluice.protocols.SharedNodes;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** amqplib, pika and Celery. The scripts hold the assertions. */
+@ExtendWith(SharedNodes.class)
+class RabbitScriptsIT {
+    private static ClientScript start(Account account, String client, String... arguments) throws IOException {
+        return client.equals("amqplib")
+                ? ClientScript.node(account, "rabbit/amqplib.mjs", arguments)
+                : ClientScript.python(account, client, "rabbit/with_" + client + ".py", arguments);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"amqplib", "pika", "celery"})
+    void worksWithItsDefaults(String client, Account account) throws Exception {
+        account.admin("PATCH", "", JsonObject.of("plan", "standard").encode());
+        assertThat(start(account, client, "features").finish()).contains("passed");
+        Account.eventually(
+                () -> account.admin("GET", "/groups/amqp/presences", "").getInteger("total") == 0);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"amqplib, 3", "pika, 3", "celery, 10"})
+    void waitsForRatesAndIsToldOfQuotas(String client, int queues, Account account) throws Exception {
+        JsonObject limits = JsonObject.of(
+                "publish.messagesPerSecond", 100, "operations.perSecond", 30, "queues", queues, "messageBytes", 10_000);
+        account.admin(
+                "PATCH", "", JsonObject.of("plan", "free", "limits", limits).encode());
+        assertThat(start(account, client, "limits").finish()).contains("passed");
+    }
+
+    @Test
+    @InCluster
+    void allContinueWhenTheirNodeAndLeaderIsKilled(Account account) throws Exception {
+        Account.eventually(() -> account.admin("PUT", "/groups/amqp", "{}"));
+        String leader = Integer.toString(account.leaderOf("amqp"));
+        try (ClientScript amqplib = start(account, "amqplib", "failover");
+                ClientScript pika = start(account, "pika", "failover", leader);
+                ClientScript celery = start(account, "celery", "failover", leader)) {
+            List<ClientScript> clients = List.of(amqplib, pika, celery);
+            for (ClientScript client : clients) {
+                client.await("running");
+            }
+            account.killLeaderOf("amqp");
+            for (ClientScript client : clients) {
+                assertThat(client.finish()).contains("passed");
+            }
+        }
+    }
+}
