@@ -19,10 +19,12 @@ export function messages(data, group, queue, query) {
   const path = `tenants/${tenant}/groups/${group}/queues/${queue}/messages?state=${state}&limit=${PAGE}&after=${after}`;
   const here = `#tenant/${tenant}/queues/${group}/${queue}`;
   const first = `${here}?${new URLSearchParams({ state, find: query.get("find") ?? "" })}`;
+  const definition = data.groups.find(({ name }) => name === group)?.queues.find(({ name }) => name === queue);
+  const states = definition?.keySyntax === "mqtt" ? [...STATES, ["retained", "Retained"]] : STATES;
   const dead = deadLetters(data, group, queue);
   return html`
     <nav class="tabs" aria-label="Messages">
-      ${STATES.map(([key, text]) => html`
+      ${states.map(([key, text]) => html`
         <a href="${here}?state=${key}" aria-current=${key === state ? "page" : nothing}>${text}</a>`)}
     </nav>
     ${state === "ready" ? dead.sendBack() : nothing}

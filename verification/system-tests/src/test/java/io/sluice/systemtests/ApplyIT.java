@@ -1,0 +1,75 @@
+package io.sluice.systemtests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.testkit.SluiceExtension;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The life of the manual's example: applied, drifted, exported and pruned. */
+@Tag("long")
+@Timeout(300)
+class ApplyIT {
+    /** Its own node, since it prunes. */
+    @RegisterExtension
+    static final SluiceExtension sluice = SluiceExtension.nodes(1, "--log-shards", "3");
+
+    private static final TestNode node = new TestNode(sluice);
+
+    @TempDir
+    Path dir;
+
+    private String run(int exitCode, String words) throws Exception {
+        Cli.Ended ended = new Cli(dir, node, "acme", "").run(Cli.command(words));
+        assertThat(ended.exitCode()).as(ended.err()).isEqualTo(exitCode);
+        return exitCode == 0 ? ended.out() : ended.err();
+    }
+
+    private String file(String name, String text) throws IOException {
+        return " '" + Files.writeString(dir.resolve(name), text) + "'";
+    }
+
+    @Test
+    void theClusterFollowsItsFiles() throws Exception {
+        String example =
+                Files.readString(Path.of("..", "..", "docs", "APPLY.md")).split("```(yaml)?", -1)[1];
+        String apply = "apply -f" + file("acme.yaml", example);
+        assertThat(run(1, apply + " -f" + file("wrong.yaml", "tenant: zoo\nwieght: 2")))
+                .contains("wrong.yaml: tenant zoo", "wieght");
+        assertThat(run(0, apply))
+                .contains("+ gold: plan gold", "+ acme: queue orders/created", "secret of key app", "access key id");
+        String exported = run(0, "export --definitions");
+        assertThat(exported).contains("total > 100").doesNotContain("slk_");
+
+        node.define(
+                "acme",
+                "orders/created",
+                JsonObject.of("form", "topic", "ttlMs", 5, "paused", true, "labels", JsonObject.of("a", "b")));
+        node.define("acme", "orders/a-dead", new JsonObject());
+        node.define("acme", "orders/extra", JsonObject.of("deadLetterQueue", "a-dead"));
+        node.local()
+                .admin(
+                        "PATCH",
+                        "/v1/tenants/acme",
+                        JsonObject.of("weight", 9, "limits", JsonObject.of("groups", 5))
+                                .encode());
+        node.onboard("stray", new JsonObject(), "jobs/mail");
+        String preview = run(0, apply + " --prune --dry-run");
+        assertThat(preview).contains("~ acme: weight: 9 -> 1", "- acme: queue orders/extra", "- stray: tenant stray");
+        assertThat(run(1, apply + " --prune")).contains("--yes");
+        assertThat(run(0, apply + " --prune --yes")).isEqualTo(preview);
+        assertThat(node.queue("acme", "orders/created").getBoolean("paused")).isTrue();
+        assertThat(run(0, "apply --prune -f" + file("all.yaml", exported))).isEmpty();
+
+        String shown = file("shown.json", node.local().admin("GET", "/v1/tenants/acme", ""));
+        assertThat(new JsonObject(run(0, "tenant put acme --json --file" + shown)).getJsonArray("changes"))
+                .isEmpty();
+    }
+}
