@@ -1,20 +1,28 @@
 #!/usr/bin/env bash
 # Makes target/sluice-VERSION.tar.gz, which runs with a Java runtime alone, of what package.sh has built.
+# With the argument "connect" it makes target/sluice-connect-VERSION.tar.gz, which has only the connectors.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-jar=$(ls app/target/dist/lib/sluice-app-*.jar)
-name=${jar##*/sluice-app-}
-name=sluice-${name%.jar}
+modules=(app cli)
+[ "${1:-}" != connect ] || modules=(connectors/connect)
+name=$(basename "${modules[0]}/target/dist/lib/sluice-${modules[0]##*/}-"*.jar .jar)
+name=${name/-app-/-}
 folder=target/$name
 archive=$folder.tar.gz
 
 rm -rf "$folder" "$archive"
 mkdir -p "$folder/lib"
-for module in app cli; do cp -p "$module"/target/dist/lib/*.jar "$folder/lib"; done
+for module in "${modules[@]}"; do cp -p "$module"/target/dist/lib/*.jar "$folder/lib"; done
 cp -Rp sluice clients deploy docs README.md CHANGELOG.md LICENSE "$folder"
 rm -rf "$folder"/clients/*/{test,tests,node_modules,__pycache__}
-"$folder/sluice" completion >"$folder/deploy/completion.sh"
+if [ "${1:-}" = connect ]; then
+  rm -r "$folder/clients" "$folder/deploy"
+  mkdir "$folder/connectors"
+  cp -Rp connectors/example "$folder/connectors"
+else
+  "$folder/sluice" completion >"$folder/deploy/completion.sh"
+fi
 chmod -R u+rwX,go+rX,go-w "$folder"
 
 # Owned by root wherever it is unpacked, not by the user whose number is that of the packer.

@@ -29,7 +29,7 @@ breaks LayeringTest.gatewaySpiHoldsNoImplementation gateway io.sluice.gateway.sp
 breaks LayeringTest.onlyOnePackageNamesPrivateInterfacesOfVertx gateway io.sluice.gateway.Pries \
   'io.vertx.core.internal.ContextInternal f;'
 dependency gateway com.hazelcast:hazelcast
-breaks LayeringTest.onlyAppNamesHazelcast gateway io.sluice.gateway.NamesHazelcast \
+breaks LayeringTest.onlyAppAndJetNameHazelcast gateway io.sluice.gateway.NamesHazelcast \
   'com.hazelcast.core.HazelcastInstance f;'
 breaks LayeringTest.onlyLogNamesTheConsensusLibrary queue-groups io.sluice.queuegroups.NamesRaft \
   'com.alipay.sofa.jraft.Status f;'

@@ -40,6 +40,7 @@ final class CompletionCommand implements Runnable {
         line.addSubcommand("config", command().addSubcommand("print", command("--config")));
         line.addSubcommand("log", command().addSubcommand("verify", command()));
         line.addSubcommand("migrate", command("--release"));
+        line.addSubcommand("connect", command("--check", "--http"));
         line.addSubcommand("jvm-options", command());
         return AutoComplete.bash("sluice", line);
     }
@@ -48,7 +49,7 @@ final class CompletionCommand implements Runnable {
         CommandSpec command = CommandSpec.create();
         for (String option : List.of(options)) {
             Class<?> type = List.of("--data", "--config", "--release").contains(option) ? Path.class : String.class;
-            boolean isFlag = option.equals("--replace") || option.equals("--new-secret");
+            boolean isFlag = List.of("--replace", "--new-secret", "--check").contains(option);
             command.addOption(OptionSpec.builder(option)
                     .arity(isFlag ? "0" : "1")
                     .type(isFlag ? boolean.class : type)

@@ -85,7 +85,7 @@ final class ConnectorsIT {
             // Fails the commit that follows the dead letter.
             sql(jdbc, "ALTER TABLE sluice_positions ADD CONSTRAINT stuck CHECK (reached LIKE '1 %')");
             rig.publish("g/rows", Message.of("too long"), Message.of("b"));
-            awaitStatus(first, "failing");
+            eventually(() -> assertThat(first.statuses().get(0).failureCount()).isPositive());
             first.close();
             sql(jdbc, "ALTER TABLE sluice_positions DROP CONSTRAINT stuck");
             awaitValues("a", "b");
