@@ -2,7 +2,6 @@ package io.sluice.gatewaymqtt;
 
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.Timers;
-import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Frame;
 import java.util.HashMap;
@@ -35,14 +34,14 @@ final class CoreRequests {
         }
     }
 
-    /** As {@link #ask}, but tries again while the tenant is over its rate of operations. Clients would not. */
+    /** As {@link #ask}, but tries again over the rate of operations and during an election. Clients would not. */
     void askPatiently(IntFunction<Frame> request, Consumer<Frame> then) {
         attempt(request, then, 1);
     }
 
     private void attempt(IntFunction<Frame> request, Consumer<Frame> then, int tries) {
         ask(request, answer -> {
-            if (answer instanceof Failure failure && failure.code() == ErrorCode.THROTTLED && tries < MOST_TRIES) {
+            if (answer instanceof Failure failure && failure.code().retryable() && tries < MOST_TRIES) {
                 timers.after(
                         Math.max(LEAST_PAUSE_MS * tries, failure.retryAfterMs()),
                         () -> attempt(request, then, tries + 1));

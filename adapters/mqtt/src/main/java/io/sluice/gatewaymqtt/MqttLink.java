@@ -88,6 +88,11 @@ final class MqttLink implements ClientLink, FrameInput.Framing {
     }
 
     @Override
+    public boolean closesOnGoAway() {
+        return true;
+    }
+
+    @Override
     public int frameBytes(ByteBuf bytes) {
         try {
             PacketRefused.unless(

@@ -47,7 +47,6 @@ final class MqttLoop implements LoopProtocol {
         clientCounts.merge(key, more, (count, change) -> count + change == 0 ? null : count + change);
     }
 
-    /** Clients without a password showed certificates, so they have no key in common. */
     boolean isFleet(String key) {
         return clientCounts.getOrDefault(key, 0) >= FLEET_CLIENTS;
     }

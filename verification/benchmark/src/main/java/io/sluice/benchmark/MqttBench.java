@@ -77,7 +77,12 @@ final class MqttBench implements Callable<Integer> {
             MqttLoad.run(sluice, count, each, 4 * options.seconds());
             for (int run = 0; run < options.runs(); run++) {
                 double peer = Math.max(peerRate(count, each, MOSQUITTO_DEFAULT_IN_FLIGHT), peerRate(count, each, each));
+                long cpuNs = server.cpuNs();
                 double own = MqttLoad.run(sluice, count, each, options.seconds());
+                medians.add(
+                        name + "CPU of Sluice a message",
+                        (server.cpuNs() - cpuNs) / (own * options.seconds()),
+                        Medians::micros);
                 medians.add(name + "Sluice", own, Medians::rate);
                 medians.add(name + "Mosquitto", peer, Medians::rate);
                 medians.add(name + "ratio", own / peer, Medians::plain);

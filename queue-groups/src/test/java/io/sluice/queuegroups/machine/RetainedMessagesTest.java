@@ -1,0 +1,148 @@
+package io.sluice.queuegroups.machine;
+
+import static io.sluice.queuegroups.machine.Harness.GROUP;
+import static io.sluice.queuegroups.machine.Harness.ORIGIN;
+import static io.sluice.queuegroups.machine.Harness.TENANT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.sluice.protocol.Message;
+import io.sluice.protocol.MessageFormat;
+import io.sluice.protocol.MessageWriter;
+import io.sluice.protocol.OriginSection;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.Retain;
+import io.sluice.protocol.StartPosition;
+import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.queuegroups.api.command.MessageRange;
+import io.sluice.queuegroups.api.command.PublishCommand;
+import io.sluice.queuegroups.api.command.PurgeQueueCommand;
+import io.sluice.queuegroups.api.command.RaiseVersionCommand;
+import io.sluice.queuegroups.api.command.RelocateCommand;
+import io.sluice.queuegroups.machine.Clients.Taker;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Topics with {@code keySyntax: mqtt}. */
+final class RetainedMessagesTest {
+    private static final long QUEUE = 10;
+    private static final long PRODUCER = 2_000;
+
+    private final Harness h = new Harness();
+    private final Clients clients = new Clients(h);
+    private final int epoch = h.openProducer(PRODUCER);
+    /** Each message has its sequence as its body. */
+    private long sequence = 1;
+
+    @BeforeEach
+    void define() {
+        h.apply(new RaiseVersionCommand(3).forShard());
+        h.queue(QUEUE, QueueOptions.DEFAULT.with(Map.of("form", "topic", "keySyntax", "mqtt", "ttlMs", 10_000)));
+    }
+
+    private void retain(long ttlMs, String... keys) {
+        ByteBuf bytes = Unpooled.buffer();
+        long first = sequence;
+        for (String key : keys) {
+            MessageWriter.write(
+                    Message.of(ByteBuffer.allocate(8).putLong(sequence++).array())
+                            .withKey(key)
+                            .withTtlMs(ttlMs)
+                            .withOrigin(new OriginSection(OriginSection.MQTT, new byte[] {Retain.FLAG})),
+                    bytes);
+        }
+        var section = new PublishCommand.Section(
+                QUEUE, keys.length, bytes.readableBytes(), MessageFormat.flags(bytes.nioBuffer(), 0));
+        clients.apply(new PublishCommand(epoch, first, false, List.of(section), bytes.nioBuffer())
+                .from(TENANT, GROUP, ORIGIN, PRODUCER));
+        clients.fanOut();
+    }
+
+    private void retainMany(int count) {
+        retain(
+                0,
+                IntStream.rangeClosed(1, count).mapToObj(i -> "k/" + (1000 + i)).toArray(String[]::new));
+    }
+
+    private Taker subscribe(String filter, int prefetch) {
+        Taker taker = clients.subscribe(
+                QUEUE, prefetch, SubscriptionSpec.NONE.withFilter(filter).withStart(StartPosition.EARLIEST));
+        clients.fanOut();
+        return taker;
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {
+                "'#';[1, 2, 3, 4, 5, 7]",
+                "a/#;[1, 2, 3]",
+                "a/+;[2, 3]",
+                "+/b;[3, 5, 7]",
+                "a;[1]",
+                "$a/#;[6]",
+                "+;[1, 4]",
+                "é/#;[7]"
+            })
+    void retainedAndLiveMessagesMatchAlike(String filter, String ids) {
+        Taker live = subscribe(filter, 10);
+        retain(0, "a", "a/", "a/b", "a.b", "/b", "$a/b", "é/b");
+        assertThat(live.ids()).hasToString(ids);
+        assertThat(subscribe(filter, 10).ids()).containsExactlyInAnyOrderElementsOf(live.ids());
+    }
+
+    @Test
+    void aScanGoesOnAfterRestartsAndRelocationAndLeavesReplacedValuesOut() {
+        retainMany(60);
+        Taker taker = subscribe("k/+", 7);
+        retain(0, "k/1060");
+        long last = h.index;
+        List<MessageRange> moves = Harness.found(h.machine.liveRuns(0, last, Long.MAX_VALUE)).stream()
+                .map(run -> new MessageRange(run.index(), run.firstOrdinal(), run.count()))
+                .toList();
+        clients.apply(new RelocateCommand(QUEUE, moves, Messages.read(h.log, moves)).forGroup(TENANT, GROUP));
+        h.log.headMap(last, true).clear();
+        List<Long> got = new ArrayList<>();
+        while (!taker.ids().isEmpty()) {
+            got.addAll(taker.ids());
+            h.restart();
+            taker.ackAll();
+            clients.fanOut();
+        }
+        assertThat(got).hasSize(60).isSorted().doesNotHaveDuplicates().endsWith(59L, 61L);
+    }
+
+    @Test
+    void aLongSearchTakesSeveralCommands() {
+        retainMany(8999);
+        Taker taker = clients.subscribe(
+                QUEUE, 1, SubscriptionSpec.NONE.withFilter("+/9999").withStart(StartPosition.EARLIEST));
+        assertThat(taker.ids()).isEmpty();
+        h.restart();
+        clients.fanOut();
+        assertThat(taker.ids()).containsExactly(8999L);
+    }
+
+    @Test
+    void onlyItsOwnTtlOrAPurgeEndsOne() {
+        retain(0, "stays");
+        retain(30_000, "ends");
+        h.restart();
+        clients.pass(30_000);
+        Taker taker = subscribe("#", 10);
+        assertThat(taker.ids()).containsExactly(1L);
+        taker.unsubscribe();
+        clients.apply(new PurgeQueueCommand(h.nextControlIndex(), QUEUE, false).forGroup(TENANT, GROUP));
+        clients.pass(1);
+        assertThat(subscribe("#", 10).ids()).isEmpty();
+        assertThat(h.machine.usage(TENANT).storageBytes()).isZero();
+    }
+}
