@@ -27,17 +27,20 @@ from_npm() {
   cp "$2/package-lock.json" "$into/installed"
 }
 
+# from_conda_forge NAME PACKAGE… installs them in an environment of their own.
 from_conda_forge() {
-  local into=$TOOLS/conda
-  [ "$(cat "$into/installed" 2>/dev/null)" != "${CONDA_PACKAGES[*]}" ] || return 0
-  need micromamba "it (it fetches ${CONDA_PACKAGES[*]} from conda-forge)"
-  echo "installing ${CONDA_PACKAGES[*]}"
+  local into=$TOOLS/$1
+  shift
+  [ "$(cat "$into/installed" 2>/dev/null)" != "$*" ] || return 0
+  need micromamba "it (it fetches $* from conda-forge)"
+  echo "installing $*"
   rm -rf "$into"
-  micromamba create --quiet --yes --prefix "$into" --override-channels --channel conda-forge "${CONDA_PACKAGES[@]}"
-  echo "${CONDA_PACKAGES[*]}" >"$into/installed"
+  micromamba create --quiet --yes --prefix "$into" --override-channels --channel conda-forge "$@"
+  echo "$*" >"$into/installed"
 }
 
 from_npm sqs verification/sqs/src/test/clients
 from_npm protocols verification/protocols/src/test/clients
 from_npm lint build/lint
-from_conda_forge
+from_conda_forge conda "${CONDA_PACKAGES[@]}"
+from_conda_forge rabbitmq rabbitmq-server=4.2.5

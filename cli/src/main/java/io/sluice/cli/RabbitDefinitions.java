@@ -196,6 +196,7 @@ final class RabbitDefinitions {
         body.put(
                 QueueOption.FORM.label(),
                 arguments.options().get(QueueOption.FORM).label());
+        body.putObject("labels").put(RabbitArguments.LABEL, arguments.note(flag(item, "durable", true), false));
         steps.add(new Step(group, "queue", name, body));
     }
 

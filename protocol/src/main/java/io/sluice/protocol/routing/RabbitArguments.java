@@ -6,6 +6,7 @@ import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.TextMap;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -29,6 +30,9 @@ public record RabbitArguments(
         QueueOptions options, long expiresMs, SortedMap<String, String> known, List<String> ignored) {
     public static final String QUEUE_TYPE = "x-queue-type";
 
+    /** The label of a defined queue that holds its {@link #note}. */
+    public static final String LABEL = "amqp091";
+
     /** The {@code maxDeliveries} of a classic queue. */
     public static final long NO_DELIVERY_LIMIT = 1_000_000;
 
@@ -44,6 +48,14 @@ public record RabbitArguments(
      */
     public static RabbitArguments of(Map<String, ? extends @Nullable Object> arguments) {
         return new Translation(arguments).run();
+    }
+
+    /** The flags and arguments that a later declaration must repeat, one on each line. */
+    public String note(boolean durable, boolean autoDelete) {
+        TreeMap<String, String> note = new TreeMap<>(known);
+        note.put("durable", Boolean.toString(durable));
+        note.put("auto_delete", Boolean.toString(autoDelete));
+        return new TextMap(note).toString();
     }
 
     private static final class Translation {

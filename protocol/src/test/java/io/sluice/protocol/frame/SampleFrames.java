@@ -13,6 +13,7 @@ import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.routing.BindingSpec;
+import io.sluice.protocol.routing.Routing;
 import io.sluice.protocol.routing.RoutingChange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -188,6 +189,12 @@ final class SampleFrames {
         return List.of(
                 new Subscribe(1, 2, 3, "g/q", spec.withExclusive(true)),
                 new Receive(1, 2, 3, 4, 5, "g/q", spec),
+                new Publish(
+                        1,
+                        0,
+                        2,
+                        List.of(new Publish.Section("", 1, 10, new Routing("x", List.of("cc"), true))),
+                        ByteBuffer.allocate(10).putInt(0, 6)),
                 new Unsubscribe(1, true));
     }
 

@@ -8,6 +8,8 @@ import io.sluice.protocol.DeadLetterReason;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueBounds;
 import io.sluice.protocol.RedriveState;
+import io.sluice.protocol.routing.BindingSpec;
+import io.sluice.protocol.routing.RoutingChange;
 import io.sluice.queuegroups.Golden;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ConsumerAsk;
@@ -24,6 +26,7 @@ import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.RedriveStatus;
+import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.Sharing;
@@ -102,6 +105,30 @@ class WireTest {
                         new ShardEvent.Failed(1, CommandType.SUBSCRIBE, ErrorCode.UNAVAILABLE, "retry")));
 
         assertThat(roundTrip(new EventWire(), sent)).isEqualTo(sent);
+    }
+
+    @Test
+    void eventsOfExchangesArriveAsTheyWereSent() {
+        EventBatch sent = new EventBatch(
+                ORIGIN,
+                3,
+                1,
+                3,
+                new Sharing(true, 5),
+                List.of(new ShardEvent.RoutingApplied(1), new ShardEvent.Returned(1, 2, 3, 4)));
+        assertThat(roundTrip(new EventWire(), sent)).isEqualTo(sent);
+    }
+
+    @Test
+    void aRequestForBindingsArrivesAsItWasSent() {
+        ShardAsk sent = new ShardAsk.Routings(new RoutingPage.Wanted(1, true, 2, 3));
+        assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
+    }
+
+    @Test
+    void bindingsArriveAsTheyWereSent() {
+        RoutingPage sent = RoutingPage.of(Map.of(1L, new RoutingChange.Bind(BindingSpec.of("x", "q", "k"))));
+        assertThat(roundTrip("RoutingWire", RecordWire.ROUTING, sent)).isEqualTo(sent);
     }
 
     @Test

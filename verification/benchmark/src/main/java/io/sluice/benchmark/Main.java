@@ -23,6 +23,7 @@ import picocli.CommandLine.Spec;
             IdleBench.class,
             ConsoleBench.class,
             SqsBench.class,
+            RabbitBench.class,
             MqttBench.class,
             WorkBench.class,
             TransactionBench.class,

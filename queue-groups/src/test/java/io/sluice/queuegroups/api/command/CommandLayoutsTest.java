@@ -16,6 +16,11 @@ import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.Claim;
 import io.sluice.protocol.frame.Declare;
+import io.sluice.protocol.routing.BindingSpec;
+import io.sluice.protocol.routing.ExchangeSpec;
+import io.sluice.protocol.routing.ExchangeType;
+import io.sluice.protocol.routing.Routing;
+import io.sluice.protocol.routing.RoutingChange;
 import io.sluice.queuegroups.Golden;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
@@ -117,6 +122,7 @@ class CommandLayoutsTest {
                 1, 2, true, List.of(new PublishCommand.Section(3, 1, 9, 0)), List.of(), bytes(9), parts));
         samples.add(new ForwardCommand(1, 2, 3, 4, bytes(5)));
         samples.add(new ForwardedCommand(1, 2));
+        ofExchanges().forEach(samples::add);
         samples.add(new ClaimCommand("id", "key", Claim.Mode.REPLACE, 1, 2, 3, bytes(4)));
         samples.add(new ChangePresenceCommand(1, 2, true, false, -1, Map.of("a", "b")));
         samples.add(new EndPresenceCommand(1));
@@ -126,6 +132,22 @@ class CommandLayoutsTest {
         samples.add(new RelocateCommand(1, List.of(new MessageRange(2, 3, 4)), bytes(5), List.of(6L)));
         samples.add(new ScreenCommand(1, 2, 3, 4, 9, List.of(new ScreenCommand.Match(5, 7))));
         return samples.build();
+    }
+
+    private static Stream<Payload> ofExchanges() {
+        BindingSpec binding = new BindingSpec("x", "y", true, "k", Map.of("a", "b"));
+        Routing routing = new Routing("x", List.of("cc"), true);
+        return Stream.concat(
+                Stream.of(new PublishCommand(
+                        1, 2, false, List.of(new PublishCommand.Section(0, 1, 9, 1, routing)), bytes(9))),
+                Stream.of(
+                                new RoutingChange.DeclareExchange(
+                                        new ExchangeSpec("x", ExchangeType.TOPIC, true, false, true, "y")),
+                                new RoutingChange.FindExchange("x"),
+                                new RoutingChange.DeleteExchange("x", true),
+                                new RoutingChange.Bind(binding),
+                                new RoutingChange.Unbind(binding))
+                        .map(ChangeRoutingCommand::new));
     }
 
     @ParameterizedTest

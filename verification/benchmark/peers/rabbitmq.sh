@@ -1,0 +1,31 @@
+#!/usr/bin/env bash
+# Runs the RabbitMQ of build/tools.sh on loopback, for tests and benchmarks, until its standard input ends:
+#   rabbitmq.sh FOLDER AMQP_PORT EPMD_PORT DISTRIBUTION_PORT
+# With further arguments, it runs rabbitmqctl for that node. The user is test:test, the vhosts are t0 to t7.
+set -euo pipefail
+prefix=$(cd "$(dirname "$0")/../../../target/tools/rabbitmq" && pwd)
+cd "$1"
+export HOME=$PWD PATH=$prefix/lib/rabbitmq/sbin:$prefix/bin:$PATH LC_ALL=C.UTF-8
+export ERL_EPMD_ADDRESS=127.0.0.1 ERL_EPMD_PORT=$3 RABBITMQ_DIST_PORT=$4
+export ERL_FLAGS='-start_epmd false -kernel inet_dist_use_interface {127,0,0,1}'
+export RABBITMQ_NODENAME=peer@localhost RABBITMQ_MNESIA_BASE=$PWD/data RABBITMQ_LOG_BASE=$PWD/log
+export RABBITMQ_CONFIG_FILE=$PWD/rabbitmq.conf RABBITMQ_ENABLED_PLUGINS_FILE=$PWD/plugins
+[ $# -eq 4 ] || exec rabbitmqctl "${@:5}"
+
+echo '[].' >plugins
+printf '%s\n' "listeners.tcp.1 = 127.0.0.1:$2" 'distribution.listener.interface = 127.0.0.1' \
+  "load_definitions = $PWD/definitions.json" >rabbitmq.conf
+vhosts=$(printf ',{"name":"%s"}' t{0..7})
+grants=$(printf ',{"user":"test","vhost":"%s","configure":".*","write":".*","read":".*"}' t{0..7})
+printf '{"users":[{"name":"test","password":"test","tags":[]}],"vhosts":[%s],"permissions":[%s]}' \
+  "${vhosts#,}" "${grants#,}" >definitions.json
+
+# Each of the two gets a process group of its own.
+set -m
+epmd -address 127.0.0.1 -port "$3" </dev/null &
+epmd=$!
+rabbitmq-server </dev/null &
+server=$!
+set +m
+trap 'kill -KILL -- "-$server" "-$epmd"; wait' EXIT
+cat >/dev/null

@@ -1,0 +1,171 @@
+package io.sluice.benchmark;
+
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleFunction;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** One node and one RabbitMQ in turn, with RabbitMQ's own clients. */
+@Command(
+        name = "rabbitmq",
+        description = {
+            "Compares AMQP 0-9-1 with RabbitMQ: the rate, the latency beside four floods, and short-lived queues.",
+            "Needs build/tools.sh, and ./mvnw -f verification/benchmark/peers/perf-test.xml."
+        },
+        mixinStandardHelpOptions = true)
+final class RabbitBench implements Callable<Integer> {
+    private static final int FLOODS = 4;
+    private static final int QUIET_PER_SECOND = 200;
+
+    /** The first seconds of each PerfTest do not count. */
+    private static final int STARTING_SECONDS = 2;
+
+    @Mixin
+    private Options options;
+
+    @Option(
+            names = "--perf-test",
+            defaultValue = "target/perf-test",
+            description = "its jars (default: ${DEFAULT-VALUE})")
+    private Path jars;
+
+    @Option(
+            names = "--warmup-seconds",
+            defaultValue = "15",
+            description = "of load on each broker (default: ${DEFAULT-VALUE})")
+    private int warmupSeconds;
+
+    private final Medians medians = new Medians("256 B, persistent, confirmed and acked");
+    private final List<String> ours = new ArrayList<>();
+    private final List<String> theirs = new ArrayList<>();
+
+    private interface Measurement {
+        /** @param urls one for each tenant */
+        double of(String broker, List<String> urls) throws Exception;
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        if (!Files.isDirectory(jars)) {
+            throw new IOException(jars + " is no folder: run ./mvnw -f verification/benchmark/peers/perf-test.xml");
+        }
+        try (RabbitBroker rabbit = new RabbitBroker(options);
+                Server server = Server.start(options, List.of("--amqp-port=0"))) {
+            for (int i = 0; i <= FLOODS; i++) {
+                ours.add(onboard(server, "t" + i));
+                theirs.add(rabbit.url(i));
+            }
+            RabbitBroker.connect(theirs.get(0)).close();
+            for (String url : List.of(ours.get(0), theirs.get(0))) {
+                load(url, 0, warmupSeconds);
+            }
+            for (int run = 1; run <= options.runs(); run++) {
+                compare("one queue", Medians::rate, (broker, urls) -> rate(load(urls.get(0), 0, options.seconds())));
+                compare("p99 beside four floods", Medians::millis, this::besideFloods);
+                compare("queues declared, bound and deleted", Medians::rate, (broker, urls) -> cycles(urls.get(0)));
+            }
+        }
+        Report.print(medians, "RabbitMQ's queues under load are quorum queues; the p99 is that of the median second");
+        return 0;
+    }
+
+    private static String onboard(Server server, String tenant) throws IOException {
+        JsonObject key =
+                JsonObject.of("name", "bench", "permissions", JsonArray.of("publish:*/*", "consume:*/*", "manage:*/*"));
+        String answer = server.node()
+                .admin(
+                        "PUT",
+                        "/v1/tenants/" + tenant,
+                        JsonObject.of("plan", "unlimited", "keys", JsonArray.of(key))
+                                .encode());
+        return "amqp://" + tenant + ":"
+                + new JsonObject(answer).getJsonArray("keys").getJsonObject(0).getString("key") + "@"
+                + server.node().address("amqp");
+    }
+
+    private void compare(String figure, DoubleFunction<String> format, Measurement measurement) throws Exception {
+        double sluice = measurement.of("Sluice", ours);
+        double rabbit = measurement.of("RabbitMQ", theirs);
+        medians.add(figure + ": Sluice", sluice, format);
+        medians.add(figure + ": RabbitMQ", rabbit, format);
+        medians.add(figure + ": Sluice ÷ RabbitMQ", sluice / rabbit, Medians::plain);
+        Report.progress(figure + ": " + format.apply(sluice) + " and " + format.apply(rabbit));
+    }
+
+    private List<PerfTestRun.Second> load(String url, int perSecond, int seconds) throws Exception {
+        try (PerfTestRun run = new PerfTestRun(jars, options.folder(), url, perSecond)) {
+            return run.await(STARTING_SECONDS + seconds).subList(STARTING_SECONDS, STARTING_SECONDS + seconds);
+        } finally {
+            deleteQueue(url);
+        }
+    }
+
+    private static void deleteQueue(String url) throws Exception {
+        try (Connection connection = RabbitBroker.connect(url)) {
+            connection.createChannel().queueDelete(PerfTestRun.QUEUE);
+        }
+    }
+
+    private static double rate(List<PerfTestRun.Second> seconds) {
+        return seconds.stream()
+                .mapToDouble(PerfTestRun.Second::receivedCount)
+                .average()
+                .orElseThrow();
+    }
+
+    private double besideFloods(String broker, List<String> urls) throws Exception {
+        List<PerfTestRun> floods = new ArrayList<>();
+        try {
+            for (String url : urls.subList(1, urls.size())) {
+                floods.add(new PerfTestRun(jars, options.folder(), url, 0));
+            }
+            for (PerfTestRun flood : floods) {
+                flood.await(1);
+            }
+            List<PerfTestRun.Second> quiet = load(urls.get(0), QUIET_PER_SECOND, options.seconds());
+            double flooded = 0;
+            for (PerfTestRun flood : floods) {
+                flooded += rate(flood.await(1));
+            }
+            medians.add("four floods together: " + broker, flooded, Medians::rate);
+            return quiet.stream()
+                    .map(PerfTestRun.Second::p99Ns)
+                    .sorted()
+                    .toList()
+                    .get(quiet.size() / 2);
+        } finally {
+            for (PerfTestRun flood : floods) {
+                flood.close();
+            }
+            for (String url : urls.subList(1, urls.size())) {
+                deleteQueue(url);
+            }
+        }
+    }
+
+    /** One client, with exclusive queues. */
+    private double cycles(String url) throws Exception {
+        try (Connection connection = RabbitBroker.connect(url)) {
+            Channel channel = connection.createChannel();
+            long startNs = System.nanoTime();
+            long count = 0;
+            for (; System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(options.seconds()); count++) {
+                String queue = channel.queueDeclare().getQueue();
+                channel.queueBind(queue, "amq.topic", "orders." + count);
+                channel.queueDelete(queue);
+            }
+            return count * 1e9 / (System.nanoTime() - startNs);
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package io.sluice.protocols.routing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.GetResponse;
+import io.sluice.local.LocalNode;
+import io.sluice.protocols.Account;
+import io.sluice.protocols.InCluster;
+import io.sluice.protocols.SharedNodes;
+import io.vertx.core.json.JsonObject;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.function.ThrowingConsumer;
+
+/** Exchanges on real nodes: permissions, the admin API, and dead letters while a leader dies. */
+@ExtendWith(SharedNodes.class)
+class RoutingIT {
+    private static final long PATIENCE_MS = 60_000;
+
+    private static Connection connect(Account account) throws Exception {
+        return SameAsRabbitIT.connect(account.url("amqp"));
+    }
+
+    private static void publish(Channel channel, String exchange, String key, int count) throws Exception {
+        channel.confirmSelect();
+        for (int i = 0; i < count; i++) {
+            channel.basicPublish(
+                    exchange, key, null, ByteBuffer.allocate(4).putInt(i).array());
+        }
+        channel.waitForConfirmsOrDie(PATIENCE_MS);
+    }
+
+    @Test
+    void noRouteLeadsAKeyBeyondItsPermissions(Account account) throws Exception {
+        String key = account.newKey("narrow", "publish:amqp/mine*", "consume:amqp/mine*", "manage:amqp/mine*");
+        account.admin("PUT", "/groups/amqp", "{\"queues\":[{\"name\":\"other\"}]}");
+        try (Connection narrow = SameAsRabbitIT.connect(account.url("amqp").replace(account.key(), key))) {
+            Channel allowed = narrow.createChannel();
+            allowed.exchangeDeclare("mine", "fanout");
+            allowed.queueBind(
+                    allowed.queueDeclare("mine", true, false, false, Map.of("x-dead-letter-exchange", "mine"))
+                            .getQueue(),
+                    "mine",
+                    "");
+            publish(allowed, "mine", "other", 1);
+            Map<String, Object> toOther = Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "other");
+            List<ThrowingConsumer<Channel>> refused = List.of(
+                    channel -> publish(channel, "", "other", 1),
+                    channel -> publish(channel, "amq.direct", "mine", 1),
+                    channel -> channel.queueBind("other", "mine", ""),
+                    channel -> channel.queueBind("mine", "amq.topic", "#"),
+                    channel -> channel.exchangeDelete("other"),
+                    channel -> channel.exchangeDeclare(
+                            "mine2", "direct", true, false, Map.of("alternate-exchange", "amq.default")),
+                    channel -> channel.queueDeclare("mine2", true, false, false, toOther),
+                    channel -> channel.queueDeclare("mine3", false, true, false, toOther));
+            for (ThrowingConsumer<Channel> request : refused) {
+                assertThatThrownBy(() -> request.accept(narrow.createChannel()))
+                        .hasStackTraceContaining("reply-code=403");
+            }
+        }
+    }
+
+    @Test
+    void aBurstToManyQueuesArrivesInEach(Account account) throws Exception {
+        try (Connection connection = connect(account)) {
+            Channel channel = connection.createChannel();
+            for (int i = 0; i < 150; i++) {
+                channel.queueBind(
+                        channel.queueDeclare("q" + i, false, true, false, null).getQueue(), "amq.fanout", "");
+            }
+            publish(channel, "amq.fanout", "", 3_000);
+            assertThat(List.of(channel.messageCount("q0"), channel.messageCount("q149")))
+                    .containsOnly(3_000L);
+            JsonObject page = account.admin("GET", "/groups/amqp/bindings", "");
+            assertThat(account.admin("GET", "/groups/amqp/bindings?after=" + page.getLong("next"), "")
+                            .getJsonArray("bindings"))
+                    .hasSize(50);
+        }
+        Account.eventually(() -> account.admin("GET", "/groups/amqp/bindings", "")
+                .getJsonArray("bindings")
+                .isEmpty());
+    }
+
+    @Test
+    @InCluster
+    void deadLettersPassAChainOnceAndInOrderWhileTheLeaderDies(Account account) throws Exception {
+        int count = 200;
+        int hops = 6;
+        try (Connection connection = connect(account)) {
+            Channel channel = connection.createChannel();
+            for (int i = 0; i <= hops; i++) {
+                channel.queueDeclare(
+                        "q" + i,
+                        true,
+                        false,
+                        false,
+                        i == hops
+                                ? null
+                                : Map.of(
+                                        "x-message-ttl",
+                                        200,
+                                        "x-dead-letter-exchange",
+                                        "amq.direct",
+                                        "x-dead-letter-routing-key",
+                                        "to" + (i + 1)));
+                channel.queueBind("q" + i, "amq.direct", "to" + i);
+            }
+            publish(channel, "amq.direct", "to0", count);
+        }
+        account.killLeaderOf("amqp");
+        Account.eventually(() -> {
+            try (Connection connection = connect(account)) {
+                return connection.createChannel().messageCount("q" + hops) >= count;
+            }
+        });
+        for (LocalNode node : account.cluster().nodes()) {
+            Account.eventually(() -> !node.alive()
+                    || node.admin("GET", "/v1/tenants/" + account.name() + "/groups/amqp/bindings", "")
+                            .contains("to6"));
+        }
+        try (Connection connection = connect(account)) {
+            Channel channel = connection.createChannel();
+            for (int i = 0; i < count; i++) {
+                GetResponse got = Account.eventually(() -> channel.basicGet("q" + hops, true));
+                assertThat(ByteBuffer.wrap(got.getBody()).getInt()).isEqualTo(i);
+                assertThat((List<?>) got.getProps().getHeaders().get("x-death")).hasSize(hops);
+            }
+            assertThat(channel.messageCount("q" + hops)).isZero();
+        }
+    }
+}
