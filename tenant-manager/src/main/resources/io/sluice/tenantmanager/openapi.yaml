@@ -1483,7 +1483,6 @@ components:
       description: The `id` of a presence.
       schema:
         type: string
-        pattern: "^[0-9]{1,18}$"
     AfterPresence:
       name: after
       in: query

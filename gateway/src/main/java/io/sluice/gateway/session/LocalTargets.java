@@ -1,7 +1,9 @@
 package io.sluice.gateway.session;
 
 import io.sluice.gateway.shards.QueueRef;
+import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -21,6 +23,9 @@ import java.util.TreeMap;
 final class LocalTargets {
     private static final int MAX_NAMES = 64;
 
+    /** Stands for an atomic publish with different such names. */
+    private static final String SEVERAL = "*";
+
     /** By the sequence from which on each was used. */
     private final TreeMap<Long, String> names = new TreeMap<>();
 
@@ -36,11 +41,14 @@ final class LocalTargets {
 
     void sent(Publish publish, List<PublishCommand.Section> sections) {
         long sequence = publish.firstSequence();
+        String suspects = "";
         for (int i = 0; i < sections.size(); i++) {
-            if (LocalQueueIds.isLocal(sections.get(i).queueId()) && !publish.isTransaction()) {
-                note(sequence, publish.sections().get(i).queue());
+            if (LocalQueueIds.isLocal(sections.get(i).queueId())) {
+                String name = publish.sections().get(i).queue();
+                suspects = publish.atomic() && !suspects.isEmpty() && !suspects.equals(name) ? SEVERAL : name;
+                note(sequence, suspects);
             }
-            sequence += sections.get(i).count();
+            sequence += publish.atomic() ? 0 : sections.get(i).count();
         }
     }
 
@@ -57,13 +65,22 @@ final class LocalTargets {
     /** The rejection, with the name of the missing queue where that is known. */
     ShardEvent.Rejected explain(ShardEvent.Rejected rejected, String group) {
         Map.Entry<Long, String> named = names.floorEntry(rejected.lastSequence());
-        return named == null || !rejected.message().equals(QueueRef.MISSING)
+        boolean missing = rejected.code() == ErrorCode.NOT_FOUND
+                && (rejected.message().equals(QueueRef.MISSING)
+                        || rejected.message().startsWith("the queue of section"));
+        return named == null || !missing || named.getValue().equals(SEVERAL)
                 ? rejected
                 : new ShardEvent.Rejected(
                         rejected.sender(),
                         rejected.firstSequence(),
                         rejected.lastSequence(),
                         rejected.code(),
-                        "queue group " + group + " has no queue " + named.getValue());
+                        noQueue(group, named.getValue()));
+    }
+
+    /** @param name in a transaction, it may have its own group */
+    private static String noQueue(String group, String name) {
+        QueueAddress queue = QueueAddress.of(name.contains("/") ? name : group + "/" + name);
+        return "queue group " + queue.group() + " has no queue " + queue.queue();
     }
 }

@@ -113,11 +113,15 @@ record LocalsHandlers(ControlState state, ChangeResponder changes, DataShards sh
 
     void deletePresence(Request request) {
         String id = request.path("presence");
+        if (!id.matches("[0-9]{1,18}")) {
+            throw new RequestReader.InvalidRequest(
+                    "presence", "must be the number that the list shows as id, not a client id");
+        }
         delete(
                 request,
                 "presence",
                 id,
-                (tenantId, groupId) -> new EndPresenceCommand(Long.parseLong(id.strip())).forGroup(tenantId, groupId));
+                (tenantId, groupId) -> new EndPresenceCommand(Long.parseLong(id)).forGroup(tenantId, groupId));
     }
 
     void deleteQueue(Request request) {

@@ -105,6 +105,13 @@ class PresencesIT {
             other.ask(publish(handle, 1, "mine"), Confirm.class);
             assertThat(other.ask(publish(handle, 2, "typo"), Reject.class).message())
                     .isEqualTo("queue group g has no queue typo");
+            Publish transaction = new Publish(
+                    handle,
+                    Publish.TRANSACTION,
+                    3,
+                    publish(handle, 3, "g/other").sections(),
+                    MESSAGE);
+            assertThat(other.ask(transaction, Reject.class).message()).isEqualTo("queue group g has no queue other");
             assertThat(other.ask(new Subscribe(2, 1, 0, "g/typo"), Failure.class)
                             .message())
                     .isEqualTo("there is no queue g/typo");
@@ -163,6 +170,8 @@ class PresencesIT {
             assertThat(owner.next(ConsumerClosed.class).code()).isEqualTo(ErrorCode.NOT_FOUND);
             assertThatThrownBy(() -> account.admin("DELETE", "/groups/g/local-queues/wills", ""))
                     .hasMessageContaining("has no local queue 'wills'");
+            assertThatThrownBy(() -> account.admin("DELETE", "/groups/g/presences/till", ""))
+                    .hasMessageContaining("not a client id");
         }
     }
 }
