@@ -28,7 +28,10 @@ final class RabbitDefinitions {
 
     private final Map<String, String> chosen;
     private final Map<String, TenantItem> groups = new LinkedHashMap<>();
-    private final Set<List<String>> leftOut = new HashSet<>();
+
+    /** Vhost, kind and name of what a binding can lead from or to. */
+    private final Set<List<String>> ends = new HashSet<>();
+
     private final List<Step> steps = new ArrayList<>();
     private final List<Gap> gaps = new ArrayList<>();
 
@@ -48,7 +51,7 @@ final class RabbitDefinitions {
             throw new CliException(
                     "it has no vhosts, queues, exchanges or bindings: `rabbitmqctl export_definitions` writes such a file");
         }
-        each(export, "vhosts", vhost -> place(text(vhost, "name")));
+        each(export, "vhosts", this::addVhost);
         each(export, "queues", this::queue);
         each(export, "exchanges", this::exchange);
         each(export, "bindings", this::binding);
@@ -149,6 +152,7 @@ final class RabbitDefinitions {
                             + "=TENANT[/GROUP]'");
         }
         groups.put(vhost, group);
+        ExchangeSpec.BUILT_IN.forEach(spec -> ends.add(List.of(vhost, "exchange", spec.name())));
         steps.add(new Step(group, "vhost", vhost, AdminApi.JSON.createObjectNode()));
         return group;
     }
@@ -161,9 +165,13 @@ final class RabbitDefinitions {
                 reason));
     }
 
-    private void leaveOut(String kind, JsonNode item, String reason) {
-        leftOut.add(List.of(vhost(item), kind, text(item, "name")));
-        gap(kind, item, reason);
+    private void addVhost(JsonNode item) {
+        String name = text(item, "name");
+        place(name);
+        if (!item.path("limits").isEmpty()) {
+            gaps.add(new Gap(
+                    "limits", name, item.path("limits").toString(), "set those of the tenant: `sluice limits`"));
+        }
     }
 
     private void queue(JsonNode item) {
@@ -178,14 +186,14 @@ final class RabbitDefinitions {
         try {
             arguments = RabbitArguments.of(values);
         } catch (IllegalArgumentException e) {
-            leaveOut("queue", item, String.valueOf(e.getMessage()));
+            gap("queue", item, String.valueOf(e.getMessage()));
             return;
         }
         if (flag(item, "auto_delete", false)
                 || arguments.expiresMs() > 0
                 || name.isEmpty()
                 || name.startsWith("amq.")) {
-            leaveOut("queue", item, "it is temporary, so its clients declare it");
+            gap("queue", item, "it is temporary, so its clients declare it");
             return;
         }
         arguments.ignored().forEach(argument -> gap("argument of queue", item, argument + " has no effect"));
@@ -197,6 +205,7 @@ final class RabbitDefinitions {
                 QueueOption.FORM.label(),
                 arguments.options().get(QueueOption.FORM).label());
         body.putObject("labels").put(RabbitArguments.LABEL, arguments.note(flag(item, "durable", true), false));
+        ends.add(List.of(vhost(item), "queue", name));
         steps.add(new Step(group, "queue", name, body));
     }
 
@@ -209,7 +218,7 @@ final class RabbitDefinitions {
             return;
         }
         if (ExchangeType.find(type) == null || ExchangeSpec.isReserved(name)) {
-            leaveOut(
+            gap(
                     "exchange",
                     item,
                     ExchangeSpec.isReserved(name) ? "it belongs to RabbitMQ itself" : "there is no type " + type);
@@ -218,6 +227,7 @@ final class RabbitDefinitions {
         Map<String, JsonNode> arguments = arguments(item);
         String alternate = arguments.remove(ALTERNATE) == null ? "" : text(item.path("arguments"), ALTERNATE);
         arguments.keySet().forEach(argument -> gap("argument of exchange", item, argument + " has no effect"));
+        ends.add(List.of(vhost(item), "exchange", name));
         steps.add(new Step(
                 group,
                 "exchange",
@@ -242,10 +252,11 @@ final class RabbitDefinitions {
         String key = text(item, "routing_key");
         String name = source + " -> " + destination + (key.isEmpty() ? "" : " (" + key + ")");
         String vhost = vhost(item);
-        if (leftOut.contains(List.of(vhost, "exchange", source))
-                || leftOut.contains(List.of(vhost, kind, destination))
-                || source.startsWith("amq.rabbitmq.")) {
-            gaps.add(new Gap("binding", vhost, name, "one of its ends is left out"));
+        TenantItem group = place(vhost);
+        if (!source.isEmpty()
+                && !ends.containsAll(List.of(List.of(vhost, "exchange", source), List.of(vhost, kind, destination)))) {
+            gaps.add(new Gap(
+                    "binding", vhost, name, "an end is left out, or is not in the file, as internal exchanges are"));
         } else if (arguments(item).values().stream().anyMatch(JsonNode::isContainerNode)) {
             gaps.add(new Gap("binding", vhost, name, "lists and tables cannot be matched"));
         } else if (!source.isEmpty()) {
@@ -259,7 +270,7 @@ final class RabbitDefinitions {
             arguments(item)
                     .forEach((argument, value) ->
                             texts.put(argument, value.isNull() ? BindingSpec.PRESENT : value.asText()));
-            steps.add(new Step(place(vhost), "binding", name, body));
+            steps.add(new Step(group, "binding", name, body));
         }
     }
 }

@@ -1,0 +1,37 @@
+package io.sluice.browser;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.local.LocalCluster;
+import io.sluice.local.LocalNode;
+import io.sluice.testkit.SluiceExtension;
+import io.sluice.testkit.Tenant;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** The console lists exchanges and bindings as text, and removes them. */
+@ExtendWith(SluiceExtension.class)
+class ExchangesPageIT {
+    @AutoClose
+    private static final Browser browser = new Browser();
+
+    @Test
+    void anOperatorRemovesABinding(LocalCluster cluster, Tenant shop) throws Exception {
+        LocalNode node = cluster.node(0);
+        String group = "/v1/tenants/" + shop.name() + "/groups/amqp";
+        shop.createQueue("amqp/mail");
+        node.admin("POST", group + "/exchanges", "{\"name\":\"<b>a/b\",\"type\":\"topic\",\"autoDelete\":true}");
+        node.admin("POST", group + "/bindings", "{\"source\":\"<b>a/b\",\"destination\":\"mail\",\"key\":\"order.#\"}");
+        browser.open(node.http() + "/console/#token=" + node.adminToken());
+        browser.sees("Sign out");
+        browser.go("tenant/" + shop.name() + "/exchanges");
+        browser.sees("<b>a/b");
+        browser.sees("order.#");
+        browser.click("Unbind…");
+        browser.sees("Unbind mail?");
+        browser.agree();
+        browser.sees("No exchanges were declared");
+        assertThat(browser.complaints()).isEmpty();
+    }
+}
