@@ -32,8 +32,11 @@ public final class DescribedAnswers {
             "const",
             "pattern",
             "format",
+            "minItems",
             "minLength",
             "maxLength",
+            "minimum",
+            "maximum",
             "maxItems",
             "maxProperties");
 
@@ -120,10 +123,14 @@ public final class DescribedAnswers {
             }
         }
         boolean fits = hasType(schema.getValue("type"), value)
+                && (!(value instanceof Number number)
+                        || number.doubleValue() >= schema.getDouble("minimum", -Double.MAX_VALUE)
+                                && number.doubleValue() <= schema.getDouble("maximum", Double.MAX_VALUE))
                 && (!(value instanceof JsonObject map)
                         || map.size() <= schema.getInteger("maxProperties", Integer.MAX_VALUE))
                 && (!(value instanceof JsonArray list)
-                        || list.size() <= schema.getInteger("maxItems", Integer.MAX_VALUE))
+                        || list.size() >= schema.getInteger("minItems", 0)
+                                && list.size() <= schema.getInteger("maxItems", Integer.MAX_VALUE))
                 && (!(value instanceof String text)
                         || text.length() >= schema.getInteger("minLength", 0)
                                 && text.length() <= schema.getInteger("maxLength", Integer.MAX_VALUE))

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ApplyIT {
     /** Its own node, since it prunes. */
     @RegisterExtension
-    static final SluiceExtension sluice = SluiceExtension.nodes(1, "--log-shards", "3");
+    static final SluiceExtension sluice = SluiceExtension.nodes(1);
 
     private static final TestNode node = new TestNode(sluice);
 
