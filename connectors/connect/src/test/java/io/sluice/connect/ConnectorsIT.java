@@ -124,7 +124,7 @@ final class ConnectorsIT {
         rig.publish(
                 "g/work",
                 Message.of("<!DOCTYPE o [<!ENTITY e 'x'>]><o id='3'><v>&e;</v></o>"),
-                Message.of("<o id='1'><v>a</v></o>"),
+                Message.of("<o id='1' xmlns='urn:a' xmlns:b='urn:b'><b:v>a</b:v></o>"),
                 Message.of("<o id='2'/>"));
         try (ConnectorSet unused = rig.start(sink)) {
             awaitValues("a", "null");
@@ -146,6 +146,8 @@ final class ConnectorsIT {
         assertThat(check("g/rows", "g/none")).contains("no queue g/none");
         assertThat(check("g/rows", "g/topic")).contains("cannot be read as a stream");
         assertThat(check("mode:", "positions: topic, mode:")).contains("--set form=state");
+        assertThat(check("mode: insert, columns: {", "form: work, columns: {id: key, "))
+                .contains("is no work queue");
         assertThat(sql(jdbc, "SHOW TABLES")).hasSize(1);
     }
 

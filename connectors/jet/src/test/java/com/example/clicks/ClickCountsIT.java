@@ -69,7 +69,8 @@ final class ClickCountsIT {
         HazelcastInstance survivor = member();
         assertThat(survivor.getCluster().getMembers()).hasSize(2);
         ClickCounts.submit(survivor, SluiceJet.of(tenant.url()));
-        while (depth(nodes, tenant, "counts") == 0) {
+        while (depth(nodes, tenant, "counts") == 0
+                || !master.getPartitionService().isClusterSafe()) {
             Thread.sleep(50);
         }
 

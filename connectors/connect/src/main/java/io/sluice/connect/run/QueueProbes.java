@@ -46,6 +46,13 @@ public final class QueueProbes {
         }
     }
 
+    /** In another form, a consumer without a subscription would miss all that comes while it is away. */
+    public static void requireWork(SluiceClient client, String queue) {
+        if (refusal(client, queue, probe()) == null) {
+            throw new ConnectorProblem(queue + " is no work queue: correct the sink's form");
+        }
+    }
+
     /** Only a state queue takes a subscription, but none with a selector. */
     static void requirePositions(SluiceClient client, String queue) {
         SluiceException refusal = refusal(client, queue, probe());

@@ -58,6 +58,8 @@ public final class JdbcSink implements TableConnector {
         QueueProbes.requireQueue(client, deadLetters);
         if (reading.isStream()) {
             QueueProbes.requireStream(client, spec.queue());
+        } else if (reading.form().equals("work")) {
+            QueueProbes.requireWork(client, spec.queue());
         }
     }
 
