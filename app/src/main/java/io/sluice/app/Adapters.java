@@ -6,6 +6,7 @@ import io.sluice.config.SluiceConfig;
 import io.sluice.format0.wire.Format0Dialect;
 import io.sluice.gateway.Gateway;
 import io.sluice.gateway.spi.GatewayProtocol;
+import io.sluice.gatewayamqp.AmqpProtocol;
 import io.sluice.gatewayamqp091.RabbitProtocol;
 import io.sluice.gatewaymqtt.MqttProtocol;
 import io.sluice.gatewaysqs.SqsProtocol;
@@ -28,6 +29,7 @@ record Adapters(
                 clock::nowMs,
                 config.sqs().publicUrl()));
         all.add(new RabbitProtocol(ports.amqp091(), tenants.directory(), tenants.queueAdmin(), clock::nowMs));
+        all.add(new AmqpProtocol(ports.amqp1(), tenants.directory(), tenants.queueAdmin(), clock::nowMs));
         all.add(new MqttProtocol(ports.mqtt(), tenants.directory(), tenants.queueAdmin(), clock::nowMs));
         config.format0()
                 .portNumber()

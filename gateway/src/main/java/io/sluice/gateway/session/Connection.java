@@ -4,6 +4,7 @@ import io.sluice.gateway.flow.Refusal;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientLink;
 import io.sluice.gateway.spi.Login;
+import io.sluice.gateway.spi.SubscriptionPlace;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.Closed;
@@ -16,8 +17,10 @@ import io.sluice.tenantmanager.api.AuthResult;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.spi.NodeClients;
+import io.vertx.core.Future;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -444,5 +447,12 @@ final class Connection implements ClientConnection {
         if (session != null && state == State.OPEN) {
             session.memoryLost(twin);
         }
+    }
+
+    @Override
+    public Future<Optional<SubscriptionPlace>> findSubscription(String name, String likelyQueue) {
+        return session == null
+                ? Future.succeededFuture(Optional.empty())
+                : session.search(name).start(likelyQueue);
     }
 }

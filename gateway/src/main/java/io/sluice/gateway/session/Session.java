@@ -136,7 +136,9 @@ final class Session {
     private boolean mayProduce(String group, String producerName) {
         Permissions permissions = scope.principal.permissions();
         return permissions.mayPublishIn(group)
-                || producerName.startsWith(OpenProducer.TRANSACTION_PREFIX) && permissions.mayConsumeIn(group);
+                || (producerName.startsWith(OpenProducer.TRANSACTION_PREFIX)
+                                || producerName.isEmpty() && scope.link.commitsAnonymously())
+                        && permissions.mayConsumeIn(group);
     }
 
     private void publish(Publish publish) {
@@ -293,6 +295,10 @@ final class Session {
         if (consumer != null && scope.supports(0, unsubscribe)) {
             consumer.unsubscribe(unsubscribe.delete());
         }
+    }
+
+    SubscriptionSearch search(String name) {
+        return new SubscriptionSearch(scope, name);
     }
 
     private void browse(Browse browse) {

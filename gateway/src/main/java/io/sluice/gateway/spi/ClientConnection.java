@@ -2,6 +2,8 @@ package io.sluice.gateway.spi;
 
 import io.sluice.protocol.frame.Frame;
 import io.sluice.tenantmanager.api.Principal;
+import io.vertx.core.Future;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,5 +54,15 @@ public interface ClientConnection {
     /** The identity of the client; null before its login. */
     default @Nullable Principal principal() {
         return null;
+    }
+
+    /**
+     * Finds a durable subscription by its name, in the topics that the client may consume. Each topic that is searched
+     * costs an operation. Fails with a {@code GatewayRefusal}.
+     *
+     * @param likelyQueue {@code group/queue} that is searched first, or empty
+     */
+    default Future<Optional<SubscriptionPlace>> findSubscription(String name, String likelyQueue) {
+        return Future.succeededFuture(Optional.empty());
     }
 }

@@ -60,4 +60,9 @@ public interface ClientLink {
 
     /** Closes at once; what gathered is lost. */
     void abort();
+
+    /** Whether its anonymous producers also commit acks, so that a key which only consumes may open one. */
+    default boolean commitsAnonymously() {
+        return false;
+    }
 }

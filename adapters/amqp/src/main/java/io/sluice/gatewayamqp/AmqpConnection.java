@@ -1,0 +1,376 @@
+package io.sluice.gatewayamqp;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.sluice.gateway.api.GatewayRefusal;
+import io.sluice.gateway.api.GatewayRequests;
+import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.ClientLink;
+import io.sluice.gateway.spi.FrameInput;
+import io.sluice.gateway.spi.FrameOutput;
+import io.sluice.gateway.spi.LinkMeters;
+import io.sluice.gateway.spi.Login;
+import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.Wire;
+import io.sluice.gatewayamqp.wire.AmqpFault;
+import io.sluice.gatewayamqp.wire.AmqpWriter;
+import io.sluice.gatewayamqp.wire.TypeCodec;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.frame.Connected;
+import io.sluice.protocol.frame.Failure;
+import io.sluice.protocol.frame.Frame;
+import io.sluice.protocol.frame.GoAway;
+import io.sluice.protocol.frame.PresenceLost;
+import io.vertx.core.Future;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.qpid.protonj2.types.Symbol;
+import org.apache.qpid.protonj2.types.security.SaslCode;
+import org.apache.qpid.protonj2.types.transport.Close;
+import org.apache.qpid.protonj2.types.transport.ErrorCondition;
+import org.apache.qpid.protonj2.types.transport.Open;
+import org.apache.qpid.protonj2.types.transport.Performative;
+import org.jspecify.annotations.Nullable;
+
+/** One client from its protocol header to the end of its socket. Between open and close it has a {@link Container}. */
+final class AmqpConnection implements ClientLink, FrameInput.Framing {
+    static final int IDLE_TIMEOUT_MS = 30_000;
+
+    private static final int SINCE_VERSION = 3;
+    private static final int LEAST_HEARTBEAT_MS = 50;
+
+    /** Time for the client to read why its connection ends. */
+    private static final int LINGER_MS = 300;
+
+    /** Time for publishes to get their outcomes when the connection ends without the client's close. */
+    private static final int FINISH_MS = 3_000;
+
+    private enum Phase {
+        SASL_HEADER,
+        SASL,
+        AMQP_HEADER,
+        OPENING,
+        OPEN,
+        CLOSED
+    }
+
+    final AmqpProtocol node;
+    final LoopServices services;
+    final Wire wire;
+    final ClientConnection core;
+    final FrameInput input;
+    final TypeCodec codec = TypeCodec.amqp();
+    final AmqpWriter writer;
+    final GatewayRequests requests;
+
+    private final FrameOutput output;
+    private final SaslLogin sasl;
+    private Phase phase = Phase.SASL_HEADER;
+    private @Nullable Connected connected;
+    private @Nullable Container container;
+    private @Nullable AmqpFault dismissal;
+
+    AmqpConnection(AmqpProtocol node, LoopServices services, Wire wire, LinkMeters meters) {
+        this.node = node;
+        this.services = services;
+        this.wire = wire;
+        this.output = services.output(wire, meters);
+        this.writer = new AmqpWriter(output, codec);
+        this.sasl = new SaslLogin(writer);
+        this.core = services.connect(this);
+        this.input = services.input(wire, core, meters, this);
+        this.requests = new GatewayRequests(core, services.timers());
+    }
+
+    void start() {
+        wire.open(core, input);
+        wire.outflow().whenWritable(() -> {
+            if (container != null) {
+                container.writable();
+            }
+            core.writable();
+        });
+    }
+
+    @Override
+    public int frameBytes(ByteBuf bytes) {
+        if (phase == Phase.SASL_HEADER || phase == Phase.AMQP_HEADER) {
+            return Long.BYTES;
+        }
+        if (bytes.readableBytes() < Integer.BYTES) {
+            return 0;
+        }
+        long size = bytes.getUnsignedInt(bytes.readerIndex());
+        if (size < AmqpWriter.HEAD_BYTES || size > AmqpWriter.MAX_FRAME_BYTES) {
+            broken(new AmqpFault(
+                    AmqpFault.FRAMING_ERROR,
+                    "a frame has " + size + " bytes; allowed are 8 to " + AmqpWriter.MAX_FRAME_BYTES));
+            return 0;
+        }
+        return (int) size;
+    }
+
+    @Override
+    public void frame(ByteBuf frame) {
+        try {
+            if (phase == Phase.SASL_HEADER || phase == Phase.AMQP_HEADER) {
+                greet(frame.readLong());
+            } else {
+                serve(ByteBuffer.wrap(ByteBufUtil.getBytes(frame)));
+            }
+        } catch (RuntimeException e) {
+            broken(AmqpFault.of(e));
+        }
+    }
+
+    private void greet(long header) {
+        long expected = phase == Phase.SASL_HEADER ? AmqpWriter.SASL_HEADER : AmqpWriter.AMQP_HEADER;
+        writer.header(expected);
+        if (header != expected) {
+            throw new AmqpFault(AmqpFault.NOT_ALLOWED, "the protocol header is not that of AMQP 1.0 with SASL");
+        }
+        if (phase == Phase.SASL_HEADER) {
+            phase = Phase.SASL;
+            sasl.offer(!wire.certificates().isEmpty());
+        } else {
+            phase = Phase.OPENING;
+        }
+    }
+
+    private void serve(ByteBuffer frame) {
+        int size = frame.getInt();
+        int bodyStart = 4 * Byte.toUnsignedInt(frame.get());
+        int type = frame.get();
+        int channel = Short.toUnsignedInt(frame.getShort());
+        if (bodyStart < AmqpWriter.HEAD_BYTES
+                || bodyStart > size
+                || type != (phase == Phase.SASL ? AmqpWriter.SASL_TYPE : 0)) {
+            throw new AmqpFault(AmqpFault.FRAMING_ERROR, "a frame has a wrong type or data offset");
+        }
+        frame.position(bodyStart);
+        if (phase == Phase.SASL) {
+            logIn(sasl.read(frame));
+        } else if (frame.hasRemaining()) {
+            serve(channel, codec.read(frame), frame);
+        }
+    }
+
+    private void serve(int channel, @Nullable Object body, ByteBuffer payload) {
+        if (container == null && body instanceof Open open) {
+            open(open);
+        } else if (container != null && body instanceof Close) {
+            input.stop();
+            core.leaving();
+            container.close().onComplete(done -> end(null));
+        } else if (container != null && body instanceof Performative performative) {
+            container.serve(channel, performative, payload);
+        } else {
+            throw new AmqpFault(AmqpFault.DECODE_ERROR, "each frame needs a performative, and the first must be open");
+        }
+    }
+
+    private void logIn(@Nullable Login login) {
+        if (node.directory().version() < SINCE_VERSION) {
+            refused(ErrorCode.UNAVAILABLE, "not all nodes know AMQP yet: finish their upgrade");
+        } else if (login != null) {
+            input.pause(true);
+            core.open(login);
+        }
+    }
+
+    private void open(Open open) {
+        writer.limitFrames(open.getMaxFrameSize());
+        container = new Container(
+                this,
+                Objects.requireNonNullElse(open.getContainerId(), ""),
+                Objects.requireNonNull(connected).maxMessageBytes());
+        await(container.claim(open).onComplete(claimed -> {
+            if (claimed.failed()) {
+                end(openError(claimed.cause()));
+            } else if (phase == Phase.OPENING) {
+                phase = Phase.OPEN;
+                writer.write(0, ownOpen().setOfferedCapabilities(Capabilities.ofConnection(claimed.result())));
+                if (open.getIdleTimeout() > 0) {
+                    beat(Math.max(LEAST_HEARTBEAT_MS, Math.min(IDLE_TIMEOUT_MS, open.getIdleTimeout()) / 2));
+                }
+            }
+        }));
+    }
+
+    private static ErrorCondition openError(Throwable cause) {
+        return GatewayRefusal.is(cause, ErrorCode.ALREADY_EXISTS)
+                ? new ErrorCondition(
+                        AmqpFault.INVALID_FIELD,
+                        "another connection of this tenant has the client id: close it, or take another id",
+                        Map.of(Symbol.valueOf("invalid-field"), Symbol.valueOf("container-id")))
+                : AmqpFault.of(cause).error();
+    }
+
+    private static Open ownOpen() {
+        return new Open()
+                .setContainerId("sluice")
+                .setMaxFrameSize(AmqpWriter.MAX_FRAME_BYTES)
+                .setChannelMax(Container.MAX_SESSIONS - 1)
+                .setIdleTimeout(IDLE_TIMEOUT_MS)
+                .setProperties(Map.of(Symbol.valueOf("product"), "Sluice"));
+    }
+
+    private void beat(long everyMs) {
+        services.timers().after(everyMs, () -> {
+            if (phase == Phase.OPEN) {
+                writer.heartbeat();
+                beat(everyMs);
+            }
+        });
+    }
+
+    /** Serves the client's next frames only after this step, so that they never meet a link that is half open. */
+    void await(Future<?> step) {
+        input.pause(true);
+        step.onComplete(done -> {
+            if (done.failed() && phase != Phase.CLOSED) {
+                end(AmqpFault.of(done.cause()).error());
+            }
+            input.pause(false);
+        });
+    }
+
+    /** A message does not tell its size, so the largest one is charged while any is incomplete. */
+    @Override
+    public long announcedBytes() {
+        return gatheredBytes() == 0 ? 0 : Math.max(gatheredBytes(), core.maxMessageBytes());
+    }
+
+    @Override
+    public long gatheredBytes() {
+        return container == null ? 0 : container.gatheredBytes;
+    }
+
+    @Override
+    public Peer peer() {
+        return wire;
+    }
+
+    @Override
+    public String protocol() {
+        return node.name();
+    }
+
+    @Override
+    public boolean closesOnGoAway() {
+        return true;
+    }
+
+    @Override
+    public boolean commitsAnonymously() {
+        return true;
+    }
+
+    @Override
+    public void send(Frame frame) {
+        if (frame instanceof Connected loggedIn && phase == Phase.SASL) {
+            connected = loggedIn;
+            phase = Phase.AMQP_HEADER;
+            sasl.finish(SaslCode.OK);
+            input.pause(false);
+        } else if (frame instanceof Failure failure && failure.requestId() == 0) {
+            refused(failure.code(), failure.message());
+        } else if (frame instanceof GoAway goAway) {
+            dismiss(goAway.message());
+        } else if (frame instanceof PresenceLost lost) {
+            dismiss("the client id and the temporary queues are gone: " + lost.message());
+        } else if (container != null) {
+            container.accept(frame);
+        }
+    }
+
+    private void refused(ErrorCode code, String message) {
+        if (phase == Phase.SASL && (code == ErrorCode.QUOTA_EXCEEDED || code == ErrorCode.TENANT_SUSPENDED)) {
+            // The key was right, and only a close can carry the reason.
+            sasl.finish(SaslCode.OK);
+            writer.header(AmqpWriter.AMQP_HEADER);
+            phase = Phase.OPENING;
+        } else if (phase == Phase.SASL) {
+            sasl.finish(
+                    code == ErrorCode.UNAUTHENTICATED || code == ErrorCode.FORBIDDEN
+                            ? SaslCode.AUTH
+                            : SaslCode.SYS_TEMP);
+        }
+        end(AmqpFault.of(code, message).error());
+    }
+
+    /** Asks the client to connect again, after the outcomes of its publishes. */
+    void dismiss(String reason) {
+        AmqpFault fault = new AmqpFault(AmqpFault.FORCED, reason);
+        dismissal = fault;
+        input.stop();
+        finish(() -> end(fault.error()));
+    }
+
+    /** The last step may run twice. */
+    private void finish(Runnable last) {
+        Future<Void> answered = container == null ? Future.succeededFuture() : container.publishing.answered();
+        if (!answered.isComplete()) {
+            services.timers().after(FINISH_MS, last);
+        }
+        answered.onComplete(done -> services.turn().atEnd(last));
+    }
+
+    private void broken(AmqpFault fault) {
+        if (phase == Phase.SASL) {
+            sasl.finish(SaslCode.AUTH);
+        }
+        end(fault.error());
+        core.broken(String.valueOf(fault.getMessage()));
+    }
+
+    /** Writes the close frame, if the client can read one, and ends the connection. */
+    private void end(@Nullable ErrorCondition error) {
+        if (phase == Phase.CLOSED) {
+            return;
+        }
+        Phase before = phase;
+        abandon();
+        if (before == Phase.OPENING) {
+            writer.write(
+                    0, ownOpen().setProperties(Map.of(Symbol.valueOf("amqp:connection-establishment-failed"), true)));
+        }
+        if (before == Phase.OPENING || before == Phase.OPEN) {
+            writer.write(0, new Close().setError(error));
+        }
+        core.leaving();
+        services.timers().after(LINGER_MS, output::close);
+    }
+
+    private void abandon() {
+        phase = Phase.CLOSED;
+        input.stop();
+        requests.end();
+        if (container != null) {
+            container.abandon();
+            container = null;
+        }
+    }
+
+    @Override
+    public void ended() {
+        finish(() -> {
+            abandon();
+            core.closed();
+        });
+    }
+
+    @Override
+    public void close() {
+        end(dismissal == null ? null : dismissal.error());
+        output.close();
+    }
+
+    @Override
+    public void abort() {
+        abandon();
+        output.abort();
+    }
+}

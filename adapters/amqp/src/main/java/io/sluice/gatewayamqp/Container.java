@@ -1,0 +1,149 @@
+package io.sluice.gatewayamqp;
+
+import io.netty.buffer.ByteBufUtil;
+import io.sluice.gatewayamqp.wire.AmqpFault;
+import io.sluice.protocol.frame.Browsed;
+import io.sluice.protocol.frame.Claim;
+import io.sluice.protocol.frame.Claimed;
+import io.sluice.protocol.frame.ConsumerClosed;
+import io.sluice.protocol.frame.Declared;
+import io.sluice.protocol.frame.Deliver;
+import io.sluice.protocol.frame.Failure;
+import io.sluice.protocol.frame.Frame;
+import io.sluice.protocol.frame.PrefetchSet;
+import io.sluice.protocol.frame.PresenceChanged;
+import io.sluice.protocol.frame.Subscribed;
+import io.vertx.core.Future;
+import it.unimi.dsi.fastutil.ints.Int2ObjectLinkedOpenHashMap;
+import it.unimi.dsi.fastutil.ints.Int2ObjectOpenHashMap;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.apache.qpid.protonj2.types.transport.Begin;
+import org.apache.qpid.protonj2.types.transport.End;
+import org.apache.qpid.protonj2.types.transport.Open;
+import org.apache.qpid.protonj2.types.transport.Performative;
+
+/** An open connection: its sessions, and what they share. It passes the gateway's frames on to them. */
+final class Container {
+    static final int MAX_SESSIONS = 1024;
+    static final int MAX_LINKS = 2048;
+
+    /** Qpid JMS makes such an id for a connection without a client id. A claim of it would only delay a failover. */
+    private static final Pattern GENERATED_ID =
+            Pattern.compile("ID:\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}:\\d+");
+
+    final AmqpConnection connection;
+    final String id;
+    final long idHash;
+    final Destinations destinations;
+    final AmqpPublishing publishing;
+    final LocalTransactions transactions;
+
+    /** By the gateway's handle: what takes the frames of a consumer. */
+    final Int2ObjectOpenHashMap<Consumer<Frame>> consumers = new Int2ObjectOpenHashMap<>();
+
+    /** Of messages whose last transfer has not come. */
+    long gatheredBytes;
+
+    int linkCount;
+
+    private final Int2ObjectLinkedOpenHashMap<AmqpSession> sessions = new Int2ObjectLinkedOpenHashMap<>();
+
+    Container(AmqpConnection connection, String id, int maxTransactionBytes) {
+        if (ByteBufUtil.utf8Bytes(id) > Claim.MAX_CLIENT_ID_BYTES) {
+            throw new AmqpFault(
+                    AmqpFault.INVALID_FIELD, "shorten the container id to " + Claim.MAX_CLIENT_ID_BYTES + " bytes");
+        }
+        this.connection = connection;
+        this.id = id;
+        this.idHash =
+                UUID.nameUUIDFromBytes(id.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits();
+        this.destinations = new Destinations(connection);
+        this.publishing = new AmqpPublishing(connection);
+        this.transactions = new LocalTransactions(connection, publishing, maxTransactionBytes);
+    }
+
+    /** Completes with whether the connection holds its id alone. */
+    Future<Boolean> claim(Open open) {
+        boolean wanted = Capabilities.has(open.getDesiredCapabilities(), Capabilities.SOLE_CONNECTION);
+        return wanted && !GENERATED_ID.matcher(id).matches() ? destinations.claim(id) : Future.succeededFuture(false);
+    }
+
+    void serve(int channel, Performative performative, ByteBuffer payload) {
+        AmqpSession session = sessions.get(channel);
+        if (session == null && channel < MAX_SESSIONS && performative instanceof Begin begin) {
+            sessions.put(channel, new AmqpSession(this, channel, begin));
+        } else if (session == null) {
+            throw new AmqpFault(
+                    AmqpFault.FRAMING_ERROR, "channel " + channel + " has no session; begin one below " + MAX_SESSIONS);
+        } else if (performative instanceof End) {
+            connection.await(session.close().onSuccess(done -> {
+                session.write(new End());
+                sessions.remove(channel).abandon();
+            }));
+        } else {
+            session.serve(performative, payload);
+        }
+    }
+
+    void accept(Frame frame) {
+        if (publishing.accept(frame)) {
+            return;
+        }
+        if (frame instanceof Deliver deliver) {
+            toConsumer(deliver.handle(), frame);
+        } else if (frame instanceof ConsumerClosed closed) {
+            toConsumer(closed.handle(), frame);
+        } else {
+            connection.requests.answered(requestId(frame), frame);
+        }
+    }
+
+    private void toConsumer(int handle, Frame frame) {
+        Consumer<Frame> consumer = consumers.get(handle);
+        if (consumer != null) {
+            consumer.accept(frame);
+        }
+    }
+
+    private static int requestId(Frame frame) {
+        return switch (frame.type()) {
+            case SUBSCRIBED -> ((Subscribed) frame).requestId();
+            case PREFETCH_SET -> ((PrefetchSet) frame).requestId();
+            case BROWSED -> ((Browsed) frame).requestId();
+            case DECLARED -> ((Declared) frame).requestId();
+            case CLAIMED -> ((Claimed) frame).requestId();
+            case PRESENCE_CHANGED -> ((PresenceChanged) frame).requestId();
+            case ERROR -> ((Failure) frame).requestId();
+            default -> 0;
+        };
+    }
+
+    void writable() {
+        if (!sessions.isEmpty()) {
+            // Another one goes first each time, or the first would take all the room.
+            sessions.getAndMoveToLast(sessions.firstIntKey());
+            List.copyOf(sessions.values()).forEach(AmqpSession::pump);
+        }
+    }
+
+    /** Completes when publishes have their outcomes, settlements are applied, and the client id is free. */
+    Future<?> close() {
+        return publishing
+                .answered()
+                .compose(done -> Future.join(
+                        sessions.values().stream().map(AmqpSession::close).toList()))
+                .transform(done -> destinations.leave());
+    }
+
+    /** The connection ends, and the gateway closes its consumers. */
+    void abandon() {
+        sessions.values().forEach(AmqpSession::abandon);
+        transactions.abandon();
+        publishing.abandon();
+    }
+}

@@ -1,0 +1,173 @@
+package io.sluice.gatewayamqp;
+
+import io.sluice.gateway.spi.Turn;
+import io.sluice.gatewayamqp.wire.AmqpFault;
+import io.sluice.protocol.frame.Frame;
+import io.sluice.protocol.frame.PrefetchSet;
+import io.sluice.protocol.frame.SetPrefetch;
+
+/**
+ * Lets a consumer's prefetch follow the credit of its link, with one change under way at a time.
+ *
+ * <p>Credit counts messages that are yet to come, while prefetch counts unsettled ones. Each change is a log entry, so the
+ * prefetch only rises, in large steps. It is <em>withdrawn</em> when messages wait for credit: set to 0, after which they
+ * are released. A drain is complete when an unchanged prefetch has passed the log and no message came meanwhile.
+ */
+final class CreditPrefetch {
+    private static final int HOLD_MS = 200;
+    private static final int EXACT_UP_TO = 16;
+    private static final int FIRST_BYTES = 256 * 1024;
+    private static final int MOST_BYTES = 1 << 30;
+
+    /** Time for the leader to search the backlog for a selector, before a drain finds nothing. */
+    private static final int SCREENING_MS = 100;
+
+    private final ConsumerLink consumer;
+    private final LinkEnd link;
+    private final AmqpConnection connection;
+    private final int handle;
+    private final boolean selects;
+    private final Runnable adjust = this::adjust;
+    private int count;
+    private int bytes = FIRST_BYTES;
+    private int requestId;
+
+    /** Rises with each flow and each delivery. */
+    private long eventCount;
+
+    private long emptyAtEvent = -1;
+    private boolean pulls;
+    private boolean busy;
+    private boolean withdrawing;
+    private boolean scheduled;
+    private boolean watching;
+    private boolean ended;
+
+    CreditPrefetch(ConsumerLink consumer, int handle, boolean selects) {
+        this.consumer = consumer;
+        this.link = consumer.link;
+        this.connection = link.connection;
+        this.handle = handle;
+        this.selects = selects;
+    }
+
+    /** The client has set the credit. One that asks for single messages must not keep the next one from others. */
+    void granted() {
+        pulls = link.credit <= 1 && count <= EXACT_UP_TO;
+        changed();
+    }
+
+    void changed() {
+        eventCount++;
+        review();
+    }
+
+    /** Adjusts after the settlements of this turn have left. */
+    void review() {
+        if (!scheduled) {
+            scheduled = true;
+            Turn turn = connection.services.turn();
+            turn.atEnd(() -> turn.atEnd(adjust));
+        }
+    }
+
+    boolean isWithdrawing() {
+        return withdrawing;
+    }
+
+    void withdraw() {
+        withdrawing |= count > 0;
+        if (withdrawing && !busy) {
+            count = 0;
+            send(() -> {
+                withdrawing = false;
+                consumer.releaseHeld();
+            });
+        }
+    }
+
+    private void adjust() {
+        scheduled = false;
+        if (ended) {
+            return;
+        }
+        if (link.credit == 0 || emptyAtEvent == eventCount && !consumer.holdsAny() && !withdrawing) {
+            link.drained();
+        }
+        if (busy) {
+            return;
+        }
+        if (withdrawing || link.credit == 0 && pulls) {
+            withdraw();
+        } else if (link.credit == 0) {
+            watch();
+        } else if (raise()) {
+            send(() -> {});
+        } else if (link.drain && !consumer.holdsAny() && emptyAtEvent != eventCount) {
+            probe();
+        }
+    }
+
+    private boolean raise() {
+        long needed = Math.min(Integer.MAX_VALUE / 2, (long) consumer.unsettledCount + link.credit);
+        boolean moreMessages = needed > count;
+        boolean moreBytes = bytes < Math.min(MOST_BYTES, 2 * consumer.unsettledBytes);
+        if (moreMessages) {
+            count = (int) (needed <= EXACT_UP_TO ? needed : 2 * needed);
+        }
+        if (moreBytes) {
+            bytes = (int) Math.min(MOST_BYTES, 4 * consumer.unsettledBytes);
+        }
+        return moreMessages || moreBytes;
+    }
+
+    private void probe() {
+        long asOf = eventCount;
+        busy = true;
+        connection.services.timers().after(selects ? SCREENING_MS : 0, () -> send(() -> emptyAtEvent = asOf));
+    }
+
+    private void watch() {
+        if (consumer.holdsAny() && !watching) {
+            watching = true;
+            int sentCount = link.deliveryCount;
+            connection.services.timers().after(HOLD_MS, () -> {
+                watching = false;
+                if (link.deliveryCount == sentCount && link.credit == 0) {
+                    withdraw();
+                }
+                review();
+            });
+        }
+    }
+
+    private void send(Runnable inForce) {
+        if (ended) {
+            return;
+        }
+        busy = true;
+        connection.requests.ask(Frame.class, this::request).onComplete(answer -> {
+            busy = false;
+            if (ended) {
+                return;
+            }
+            if (answer.failed()) {
+                link.fail(AmqpFault.of(answer.cause()));
+            } else {
+                inForce.run();
+                review();
+            }
+        });
+    }
+
+    private Frame request(int id) {
+        requestId = id;
+        return new SetPrefetch(handle, count, bytes, id, count > EXACT_UP_TO ? SetPrefetch.GROW : 0);
+    }
+
+    /** The gateway does not answer for a consumer that has ended. */
+    void end() {
+        ended = true;
+        connection.requests.answered(requestId, new PrefetchSet(requestId, handle, 0));
+    }
+}

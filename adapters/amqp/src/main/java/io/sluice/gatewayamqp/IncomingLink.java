@@ -1,0 +1,186 @@
+package io.sluice.gatewayamqp;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.sluice.gateway.api.GatewayRefusal;
+import io.sluice.gatewayamqp.message.ArrivedMessage;
+import io.sluice.gatewayamqp.wire.AmqpFault;
+import io.sluice.protocol.ErrorCode;
+import io.vertx.core.Future;
+import java.nio.ByteBuffer;
+import java.util.function.BiConsumer;
+import org.apache.qpid.protonj2.types.Binary;
+import org.apache.qpid.protonj2.types.messaging.Accepted;
+import org.apache.qpid.protonj2.types.messaging.Released;
+import org.apache.qpid.protonj2.types.transactions.TransactionalState;
+import org.apache.qpid.protonj2.types.transport.DeliveryState;
+import org.apache.qpid.protonj2.types.transport.Transfer;
+import org.jspecify.annotations.Nullable;
+
+/** A link on which the client sends: joins transfers into messages, and grants credit as they get their outcomes. */
+final class IncomingLink implements LinkRole {
+    private static final int MOST_CREDIT = 2000;
+    private static final int LEAST_CREDIT = 4;
+    private static final int CREDIT_BYTES = 1 << 20;
+
+    /** Of the largest size, on all links of a connection. */
+    private static final int MOST_INCOMPLETE_MESSAGES = 4;
+
+    private final LinkEnd link;
+    private final BiConsumer<Arrival, ArrivedMessage> target;
+    private @Nullable Arrival current;
+    private @Nullable ByteBuf gathered;
+    private int openCount;
+    private int averageBytes = 1024;
+
+    /** One delivery of the client, until its outcome. */
+    final class Arrival implements AmqpPublishing.Listener {
+        /** Null outside a transaction. */
+        @Nullable
+        Binary transactionId;
+
+        private final int id;
+        private boolean settled;
+        private @Nullable AmqpFault fault;
+
+        private Arrival(int id) {
+            this.id = id;
+        }
+
+        LinkEnd link() {
+            return link;
+        }
+
+        @Override
+        public void answered(@Nullable GatewayRefusal refusal) {
+            if (refusal == null) {
+                settle(Accepted.getInstance());
+            } else if (refusal.code.retryable() && !settled) {
+                settle(Released.getInstance());
+            } else {
+                reject(AmqpFault.of(refusal));
+            }
+        }
+
+        void settle(DeliveryState outcome) {
+            if (!settled) {
+                link.session.settleArrived(id, outcome);
+            }
+            openCount--;
+            pump();
+        }
+
+        /** A client that waits for no outcome learns of the loss by the end of its link. */
+        void reject(AmqpFault reason) {
+            if (transactionId == null) {
+                settle(reason.rejected());
+            } else {
+                link.container.transactions.spoil(transactionId, reason);
+                settle(new TransactionalState().setTxnId(transactionId).setOutcome(reason.rejected()));
+            }
+            if (settled) {
+                link.fail(reason);
+            }
+        }
+    }
+
+    /** @param target gives each message its outcome, or throws an {@link AmqpFault} */
+    IncomingLink(LinkEnd link, BiConsumer<Arrival, ArrivedMessage> target) {
+        this.link = link;
+        this.target = target;
+    }
+
+    void transfer(Transfer transfer, ByteBuffer payload) {
+        Arrival arrival = current == null ? begin(transfer) : current;
+        arrival.settled |= transfer.getSettled() || transfer.getAborted();
+        if (transfer.getState() instanceof TransactionalState state) {
+            arrival.transactionId = state.getTxnId();
+        }
+        boolean more = transfer.getMore() && !transfer.getAborted();
+        if ((more || gathered != null) && arrival.fault == null) {
+            gather(arrival, payload);
+        }
+        current = more ? arrival : null;
+        if (more) {
+            return;
+        }
+        ByteBuffer message = gathered == null ? payload : gathered.nioBuffer();
+        abandon();
+        link.credit--;
+        link.deliveryCount++;
+        openCount++;
+        if (transfer.getAborted()) {
+            arrival.settle(Released.getInstance());
+        } else if (arrival.fault != null) {
+            arrival.reject(arrival.fault);
+        } else {
+            pass(arrival, message);
+        }
+    }
+
+    private Arrival begin(Transfer transfer) {
+        if (!transfer.hasDeliveryId()) {
+            throw new AmqpFault(AmqpFault.INVALID_FIELD, "the first transfer of a delivery needs a delivery-id");
+        }
+        if (link.credit <= 0) {
+            throw new AmqpFault("amqp:link:transfer-limit-exceeded", "the link has no credit: wait for a flow");
+        }
+        Arrival arrival = new Arrival((int) transfer.getDeliveryId());
+        if (transfer.getResume() || transfer.getMessageFormat() != 0) {
+            arrival.fault = new AmqpFault(
+                    AmqpFault.NOT_IMPLEMENTED, "send a new delivery, without resume and with message-format 0");
+        }
+        return arrival;
+    }
+
+    private void gather(Arrival arrival, ByteBuffer part) {
+        int most = link.connection.core.maxMessageBytes();
+        link.container.gatheredBytes += part.remaining();
+        gathered = (gathered == null ? Unpooled.buffer(part.remaining()) : gathered).writeBytes(part);
+        if (gathered.readableBytes() > most) {
+            arrival.fault = AmqpFault.of(
+                    ErrorCode.TOO_LARGE, "the message has more than " + most + " bytes: split or compress it");
+            abandon();
+        } else if (link.container.gatheredBytes > (long) MOST_INCOMPLETE_MESSAGES * most) {
+            arrival.fault = new AmqpFault(
+                    AmqpFault.LIMIT_EXCEEDED, "too many large messages are incomplete: send one after the other");
+            abandon();
+        }
+    }
+
+    private void pass(Arrival arrival, ByteBuffer message) {
+        averageBytes += (message.remaining() - averageBytes) / 8;
+        try {
+            target.accept(
+                    arrival,
+                    new ArrivedMessage(message, link.connection.node.nowMs().getAsLong()));
+        } catch (AmqpFault fault) {
+            arrival.reject(fault);
+        }
+    }
+
+    @Override
+    public void pump() {
+        int window = Math.max(LEAST_CREDIT, Math.min(MOST_CREDIT, CREDIT_BYTES / Math.max(1, averageBytes)));
+        int free = window - openCount;
+        // A throttled sender gets credit in small steps, so that no send blocks for long.
+        if (link.role != null && free - link.credit >= Math.max(1, window / (link.credit == 0 ? 32 : 4))) {
+            link.credit = free;
+            link.writeFlow();
+        }
+    }
+
+    @Override
+    public Future<Void> close(boolean forGood) {
+        link.container.transactions.rollBackAllOf(link);
+        return Future.succeededFuture();
+    }
+
+    @Override
+    public void abandon() {
+        if (gathered != null) {
+            link.container.gatheredBytes -= gathered.readableBytes();
+            gathered = null;
+        }
+    }
+}

@@ -1,0 +1,167 @@
+package io.sluice.gatewayamqp;
+
+import io.sluice.gatewayamqp.message.LeavingMessage;
+import io.sluice.gatewayamqp.wire.AmqpFault;
+import io.sluice.protocol.QueueAddress;
+import io.vertx.core.Future;
+import org.apache.qpid.protonj2.types.Symbol;
+import org.apache.qpid.protonj2.types.messaging.Source;
+import org.apache.qpid.protonj2.types.messaging.Target;
+import org.apache.qpid.protonj2.types.transport.Attach;
+import org.apache.qpid.protonj2.types.transport.Detach;
+import org.apache.qpid.protonj2.types.transport.Flow;
+import org.apache.qpid.protonj2.types.transport.Role;
+import org.jspecify.annotations.Nullable;
+
+/** This side of a link: its credit and its life from attach to detach. It uses the client's handle as its own. */
+final class LinkEnd {
+    final AmqpSession session;
+    final Container container;
+    final AmqpConnection connection;
+    final int handle;
+
+    int deliveryCount;
+    int credit;
+    boolean drain;
+
+    /** Null before the link is attached, and after it has ended. */
+    @Nullable
+    LinkRole role;
+
+    private final boolean sends;
+    private @Nullable QueueAddress temporary;
+    private boolean detached;
+
+    LinkEnd(AmqpSession session, Attach attach) {
+        this.session = session;
+        this.container = session.container;
+        this.connection = container.connection;
+        this.handle = (int) attach.getHandle();
+        this.sends = attach.getRole() == Role.RECEIVER;
+        this.deliveryCount = sends ? 0 : (int) attach.getInitialDeliveryCount();
+    }
+
+    /** Answers the client's attach. A refusal is an attach without this side's terminus, and a detach. */
+    Future<Void> attach(Attach asked) {
+        Attach answer = new Attach()
+                .setName(asked.getName())
+                .setHandle(handle)
+                .setRole(sends ? Role.SENDER : Role.RECEIVER)
+                .setSenderSettleMode(asked.getSenderSettleMode());
+        if (sends) {
+            answer.setInitialDeliveryCount(0).setReceiverSettleMode(asked.getReceiverSettleMode());
+            answer.setTarget(
+                    new Target().setAddress(asked.getTarget() instanceof Target target ? target.getAddress() : null));
+        } else {
+            answer.setSource(new Source()
+                    .setAddress(
+                            asked.getSource() == null ? null : asked.getSource().getAddress()));
+        }
+        return Future.succeededFuture()
+                .compose(start ->
+                        sends ? new SourceSetup(this, asked).open(answer) : TargetSetup.open(this, asked, answer))
+                .transform(opened -> {
+                    session.write(answer);
+                    if (opened.failed()) {
+                        fail(AmqpFault.of(opened.cause()));
+                    } else {
+                        role = opened.result();
+                        role.pump();
+                    }
+                    return Future.succeededFuture();
+                });
+    }
+
+    /** Makes a queue that ends with this link. */
+    Future<NodeAddress> makeTemporary(Symbol @Nullable [] capabilities) {
+        return container
+                .destinations
+                .makeTemporary(Capabilities.form(capabilities))
+                .onSuccess(made -> temporary = made.queue());
+    }
+
+    void flow(Flow flow) {
+        if (role != null && sends && flow.hasLinkCredit()) {
+            int underWay = deliveryCount - (int) flow.getDeliveryCount();
+            credit = (int) Math.max(0, Math.min(Integer.MAX_VALUE, flow.getLinkCredit() - underWay));
+            drain = flow.getDrain();
+            role.flowed();
+        }
+        if (role != null && flow.getEcho()) {
+            writeFlow();
+        }
+    }
+
+    void writeFlow() {
+        session.write(session.state()
+                .setHandle(handle)
+                .setDeliveryCount(deliveryCount)
+                .setLinkCredit(credit)
+                .setDrain(drain));
+    }
+
+    boolean canSend() {
+        return credit > 0 && role != null && session.canSend();
+    }
+
+    /** @param unsettled null to send it settled */
+    void send(LeavingMessage message, @Nullable SentDelivery unsettled) {
+        credit--;
+        deliveryCount++;
+        session.send(
+                this, message.encode(connection.codec, connection.node.nowMs().getAsLong()), unsettled);
+    }
+
+    /** There is nothing to send: uses up the credit if the client has asked for that. */
+    void drained() {
+        if (drain && role != null && !session.isSending(this)) {
+            deliveryCount += credit;
+            credit = 0;
+            writeFlow();
+            drain = false;
+        }
+    }
+
+    /** Ends the link from this side. */
+    void fail(AmqpFault fault) {
+        writeDetach(true, fault);
+        close(false);
+    }
+
+    Future<Void> detach(boolean closed) {
+        return close(closed).transform(done -> {
+            writeDetach(closed, done.failed() ? AmqpFault.of(done.cause()) : null);
+            return Future.succeededFuture();
+        });
+    }
+
+    private void writeDetach(boolean closed, @Nullable AmqpFault fault) {
+        if (!detached) {
+            detached = true;
+            session.write(
+                    new Detach().setHandle(handle).setClosed(closed).setError(fault == null ? null : fault.error()));
+        }
+    }
+
+    Future<Void> close(boolean forGood) {
+        LinkRole ending = abandon();
+        QueueAddress owned = temporary;
+        temporary = null;
+        if (sends) {
+            session.forget(this);
+        }
+        Future<Void> closed = ending == null ? Future.succeededFuture() : ending.close(forGood);
+        return owned == null ? closed : closed.transform(done -> container.destinations.deleteTemporary(owned));
+    }
+
+    /** Returns the role that it had. */
+    @Nullable
+    LinkRole abandon() {
+        LinkRole ending = role;
+        role = null;
+        if (ending != null) {
+            ending.abandon();
+        }
+        return ending;
+    }
+}

@@ -1,0 +1,99 @@
+package io.sluice.gatewayamqp;
+
+import io.sluice.protocol.frame.Nack;
+import org.apache.qpid.protonj2.types.messaging.Accepted;
+import org.apache.qpid.protonj2.types.messaging.Modified;
+import org.apache.qpid.protonj2.types.messaging.Outcome;
+import org.apache.qpid.protonj2.types.messaging.Rejected;
+import org.apache.qpid.protonj2.types.messaging.Released;
+import org.apache.qpid.protonj2.types.transactions.TransactionalState;
+import org.apache.qpid.protonj2.types.transport.DeliveryState;
+import org.jspecify.annotations.Nullable;
+
+/** A message that the client was sent, until its outcome is passed to the gateway. */
+final class SentDelivery {
+    final ConsumerLink consumer;
+
+    /** Of the gateway's consumer. After the link has subscribed again, the gateway ignores the old one. */
+    final int handle;
+
+    final long tag;
+    final int bytes;
+
+    /** In its session. */
+    int id;
+
+    private DeliveryState outcome = Released.getInstance();
+    private boolean enlisted;
+    private boolean settledByClient;
+
+    SentDelivery(ConsumerLink consumer, int handle, long tag, int bytes) {
+        this.consumer = consumer;
+        this.handle = handle;
+        this.tag = tag;
+        this.bytes = bytes;
+    }
+
+    void update(@Nullable DeliveryState state, boolean settled) {
+        settledByClient = settled;
+        if (enlisted) {
+            return;
+        }
+        if (state instanceof TransactionalState pending && pending.getOutcome() instanceof DeliveryState wanted) {
+            consumer.link.container.transactions.find(pending.getTxnId()).enlist(this);
+            outcome = plain(wanted);
+            enlisted = true;
+            consumer.enlisted(1);
+        } else if (state instanceof Outcome || settled) {
+            outcome = state instanceof Outcome ? plain(state) : consumer.defaultOutcome;
+            consumer.settle(handle, tag, nack());
+            finish();
+        }
+    }
+
+    /** The outcome without the client's annotations, which may be large. Unknown outcomes release. */
+    static DeliveryState plain(DeliveryState state) {
+        if (state instanceof Modified modified) {
+            return new Modified(modified.isDeliveryFailed(), modified.isUndeliverableHere());
+        }
+        if (state instanceof Rejected) {
+            return new Rejected();
+        }
+        return state instanceof Accepted ? state : Released.getInstance();
+    }
+
+    /** Null for an ack. */
+    Nack.@Nullable Outcome nack() {
+        if (outcome instanceof Accepted) {
+            return null;
+        }
+        if (outcome instanceof Rejected || outcome instanceof Modified modified && modified.isUndeliverableHere()) {
+            return Nack.Outcome.DISCARD;
+        }
+        return outcome instanceof Modified modified && modified.isDeliveryFailed()
+                ? Nack.Outcome.REQUEUE
+                : Nack.Outcome.RELEASE;
+    }
+
+    void committed() {
+        finish();
+        consumer.enlisted(-1);
+    }
+
+    /** A delivery that the client has not settled stays with the client. */
+    void rolledBack() {
+        enlisted = false;
+        if (settledByClient) {
+            consumer.settle(handle, tag, Nack.Outcome.REQUEUE);
+            finish();
+        }
+        consumer.enlisted(-1);
+    }
+
+    private void finish() {
+        consumer.finished(this);
+        if (!settledByClient) {
+            consumer.link.session.settleSent(id, outcome);
+        }
+    }
+}

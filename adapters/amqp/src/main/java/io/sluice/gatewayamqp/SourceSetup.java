@@ -1,0 +1,191 @@
+package io.sluice.gatewayamqp;
+
+import io.sluice.gateway.spi.SubscriptionPlace;
+import io.sluice.gatewayamqp.message.JmsSelector;
+import io.sluice.gatewayamqp.wire.AmqpFault;
+import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.MappedNames;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.Selector;
+import io.sluice.protocol.SubscriptionSpec;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Objects;
+import org.apache.qpid.protonj2.types.DescribedType;
+import org.apache.qpid.protonj2.types.Symbol;
+import org.apache.qpid.protonj2.types.UnsignedLong;
+import org.apache.qpid.protonj2.types.messaging.Accepted;
+import org.apache.qpid.protonj2.types.messaging.Modified;
+import org.apache.qpid.protonj2.types.messaging.Outcome;
+import org.apache.qpid.protonj2.types.messaging.Rejected;
+import org.apache.qpid.protonj2.types.messaging.Released;
+import org.apache.qpid.protonj2.types.messaging.Source;
+import org.apache.qpid.protonj2.types.messaging.TerminusDurability;
+import org.apache.qpid.protonj2.types.messaging.TerminusExpiryPolicy;
+import org.apache.qpid.protonj2.types.transport.Attach;
+import org.apache.qpid.protonj2.types.transport.DeliveryState;
+import org.apache.qpid.protonj2.types.transport.SenderSettleMode;
+import org.jspecify.annotations.Nullable;
+
+/** Attaches a link on which the client receives: reads its source, and chooses queue and subscription. */
+final class SourceSetup {
+    private static final Symbol COPY = Symbol.valueOf("copy");
+    private static final List<Object> SELECTOR =
+            List.of(UnsignedLong.valueOf(0x468C00000004L), Symbol.valueOf("apache.org:selector-filter:string"));
+    private static final List<Object> NO_LOCAL =
+            List.of(UnsignedLong.valueOf(0x468C00000003L), Symbol.valueOf("apache.org:no-local-filter:list"));
+
+    private final LinkEnd link;
+    private final Attach asked;
+    private final Source wanted;
+    private final Source granted = new Source();
+    private String where = "";
+    private boolean noLocal;
+
+    SourceSetup(LinkEnd link, Attach asked) {
+        this.link = link;
+        this.asked = asked;
+        this.wanted = asked.getSource() != null
+                ? asked.getSource()
+                : new Source()
+                        .setDurable(TerminusDurability.CONFIGURATION)
+                        .setCapabilities(asked.getDesiredCapabilities());
+    }
+
+    /** Sets the source of the answer, unless it fails. */
+    Future<LinkRole> open(Attach answer) {
+        if (wanted.getFilter() != null) {
+            wanted.getFilter().forEach(this::readFilter);
+        }
+        granted.setAddress(wanted.getAddress())
+                .setDynamic(wanted.isDynamic())
+                .setFilter(wanted.getFilter())
+                .setCapabilities(Capabilities.granted(wanted.getCapabilities()))
+                .setDefaultOutcome((Outcome) defaultOutcome())
+                .setOutcomes(
+                        Accepted.DESCRIPTOR_SYMBOL,
+                        Rejected.DESCRIPTOR_SYMBOL,
+                        Released.DESCRIPTOR_SYMBOL,
+                        Modified.DESCRIPTOR_SYMBOL);
+        return (asked.getSource() == null ? reattach() : find().compose(this::serve)).onSuccess(role -> {
+            answer.setSource(granted);
+            if (role instanceof BrowserLink) {
+                answer.setSenderSettleMode(SenderSettleMode.SETTLED);
+            }
+        });
+    }
+
+    private DeliveryState defaultOutcome() {
+        return wanted.getDefaultOutcome() instanceof DeliveryState state
+                ? SentDelivery.plain(state)
+                : new Modified(true, false);
+    }
+
+    /** Qpid JMS would not notice that a filter was left out, so an unknown one is refused. */
+    private void readFilter(Symbol name, @Nullable Object value) {
+        Object descriptor =
+                value instanceof DescribedType filter ? Objects.requireNonNullElse(filter.getDescriptor(), "") : "";
+        if (SELECTOR.contains(descriptor)
+                && where.isEmpty()
+                && value instanceof DescribedType filter
+                && filter.getDescribed() instanceof String text) {
+            where = JmsSelector.translate(text);
+        } else if (NO_LOCAL.contains(descriptor)) {
+            noLocal = true;
+        } else if (value != null) {
+            throw new AmqpFault(
+                    AmqpFault.NOT_IMPLEMENTED,
+                    "a source may have one selector and no-local, but not the filter " + name);
+        }
+    }
+
+    private Future<NodeAddress> find() {
+        return wanted.isDynamic()
+                ? link.makeTemporary(wanted.getCapabilities())
+                        .onSuccess(made -> granted.setAddress(made.queue().queue()))
+                : link.container.destinations.find(
+                        NodeAddress.parse(wanted.getAddress(), Capabilities.form(wanted.getCapabilities())), false);
+    }
+
+    private Future<LinkRole> serve(NodeAddress address) {
+        SubscriptionSpec plain = SubscriptionSpec.NONE.withWhere(where);
+        if (address.form() == GroupForm.WORK) {
+            noLocal = false;
+            if (COPY.equals(wanted.getDistributionMode())) {
+                granted.setDistributionMode(COPY);
+                return Future.succeededFuture(new BrowserLink(link, address.queue(), where));
+            }
+            return consume(address.queue(), plain, false);
+        }
+        if (!address.subscription().isEmpty()) {
+            if (COPY.equals(wanted.getDistributionMode())) {
+                throw new AmqpFault(
+                        AmqpFault.NOT_IMPLEMENTED, "a subscription cannot be browsed: consume it as a queue");
+            }
+            return consume(
+                    address.queue(), plain.withName(address.subscription()).withDurable(true), false);
+        }
+        granted.setDistributionMode(COPY);
+        if (!isDurable()) {
+            return consume(address.queue(), isShared() ? plain.withName(name()) : plain, false);
+        }
+        return link.connection
+                .core
+                .findSubscription(name(), address.queue().toString())
+                .compose(found ->
+                        found.map(old -> deleteIfChanged(old, address.queue())).orElseGet(Future::succeededFuture))
+                .compose(done -> consume(address.queue(), durable().withWhere(where), true));
+    }
+
+    private boolean isDurable() {
+        return wanted.getDurable() != TerminusDurability.NONE;
+    }
+
+    private boolean isShared() {
+        return Capabilities.has(wanted.getCapabilities(), "shared");
+    }
+
+    /** Durable and other subscriptions have names of their own, and so has each client id. */
+    private String name() {
+        String owner = Capabilities.has(wanted.getCapabilities(), "global") ? "" : "|" + link.container.id;
+        return MappedNames.subscription(asked.getName().split("\\|", 2)[0] + (isDurable() ? "|" : "|volatile") + owner);
+    }
+
+    private SubscriptionSpec durable() {
+        return new SubscriptionSpec(name(), "", true).withExclusive(!isShared());
+    }
+
+    /** In JMS, another topic or selector replaces a durable subscription that nobody uses. */
+    private Future<Void> deleteIfChanged(SubscriptionPlace old, QueueAddress topic) {
+        if (old.topic().equals(topic) && Selector.parse(old.where()).equals(Selector.parse(where))) {
+            return Future.succeededFuture();
+        }
+        if (old.consumerCount() > 0) {
+            throw new AmqpFault(
+                    AmqpFault.LOCKED,
+                    "the subscription is in use on " + old.topic()
+                            + " with another topic or selector: close its consumers first");
+        }
+        return consume(old.topic(), durable().withExclusive(true), true).compose(consumer -> consumer.close(true));
+    }
+
+    /** An attach without a source asks for the durable subscription of that name, mostly to delete it. */
+    private Future<LinkRole> reattach() {
+        return link.connection.core.findSubscription(name(), "").compose(found -> {
+            SubscriptionPlace place = found.orElseThrow(
+                    () -> new AmqpFault(AmqpFault.NOT_FOUND, "there is no durable subscription " + asked.getName()));
+            granted.setAddress(place.topic().toString());
+            return consume(place.topic(), durable(), true);
+        });
+    }
+
+    private Future<LinkRole> consume(QueueAddress queue, SubscriptionSpec spec, boolean ownsSubscription) {
+        if (ownsSubscription) {
+            granted.setDurable(TerminusDurability.CONFIGURATION).setExpiryPolicy(TerminusExpiryPolicy.NEVER);
+        }
+        ConsumerLink.Terms terms = new ConsumerLink.Terms(
+                spec, ownsSubscription, noLocal, asked.getSenderSettleMode() == SenderSettleMode.SETTLED);
+        ConsumerLink consumer = new ConsumerLink(link, queue, terms, defaultOutcome());
+        return consumer.subscribe().map(consumer);
+    }
+}

@@ -1,0 +1,126 @@
+package io.sluice.gatewayamqp.message;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.sluice.gatewayamqp.wire.AmqpWriter;
+import io.sluice.gatewayamqp.wire.TypeCodec;
+import io.sluice.protocol.Interchange;
+import io.sluice.protocol.MessageFormat;
+import io.sluice.protocol.MessageReader;
+import io.sluice.protocol.OriginSection;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.apache.qpid.protonj2.codec.EncodingCodes;
+import org.apache.qpid.protonj2.types.Symbol;
+import org.apache.qpid.protonj2.types.messaging.ApplicationProperties;
+import org.apache.qpid.protonj2.types.messaging.MessageAnnotations;
+import org.apache.qpid.protonj2.types.messaging.Properties;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A stored message on its way to a client. {@link ArrivedMessage} describes the stored form.
+ *
+ * @param at its position in the buffer
+ * @param first whether it was never given out before
+ */
+public record LeavingMessage(ByteBuffer buffer, int at, long publishedMs, boolean first, int failureCount) {
+    private static final int HEADER_BYTES = 20;
+    private static final int HEADER_FIELDS = 5;
+    private static final long MAX_TTL_MS = 0xFFFFFFFFL;
+
+    public int storedBytes() {
+        return MessageFormat.sizeBytes(buffer, at);
+    }
+
+    /** The same in a buffer of its own. */
+    public LeavingMessage copy() {
+        return new LeavingMessage(
+                ByteBuffer.allocate(storedBytes()).put(0, buffer, at, storedBytes()),
+                0,
+                publishedMs,
+                first,
+                failureCount);
+    }
+
+    /** Whether a connection with that container id has sent it. */
+    public boolean isFrom(long containerHash) {
+        ByteBuffer origin = origin();
+        return origin != null && origin.getLong() == containerHash;
+    }
+
+    private @Nullable ByteBuffer origin() {
+        OriginSection origin = MessageReader.origin(buffer, at);
+        return origin != null
+                        && origin.protocol() == OriginSection.AMQP_1
+                        && origin.metadata().length >= ArrivedMessage.ORIGIN_HEAD_BYTES
+                ? ByteBuffer.wrap(origin.metadata())
+                : null;
+    }
+
+    /** The sections as the sender encoded them, or converted from another protocol, in unpooled memory. */
+    public ByteBuf encode(TypeCodec codec, long nowMs) {
+        ByteBuffer body = Interchange.body(buffer, at);
+        ByteBuffer origin = origin();
+        ByteBuf restored = origin == null ? null : restore(origin, body.duplicate(), nowMs);
+        return restored == null ? convert(codec, body, nowMs) : restored;
+    }
+
+    /** Null if the parts make no message: any client can write an origin section. */
+    private @Nullable ByteBuf restore(ByteBuffer origin, ByteBuffer body, long nowMs) {
+        byte[] bytes = new byte[HEADER_BYTES + origin.remaining() + body.remaining()];
+        ByteBuf out = Unpooled.wrappedBuffer(bytes).clear();
+        origin.position(Long.BYTES);
+        writeHeader(out, origin.get() != 0, origin.get(), nowMs);
+        int before = origin.getInt();
+        if (before < 0 || before > origin.remaining()) {
+            return null;
+        }
+        out.writeBytes(origin.slice(origin.position(), before)).writeBytes(body);
+        out.writeBytes(origin.position(origin.position() + before));
+        return SectionReader.isMessage(bytes, out.writerIndex()) ? out : null;
+    }
+
+    private void writeHeader(ByteBuf out, boolean durable, int priority, long nowMs) {
+        long ttlMs = Interchange.remainingTtlMs(buffer, at, publishedMs, nowMs);
+        out.writeShort(EncodingCodes.SMALLULONG)
+                .writeByte(SectionReader.Kind.HEADER.code())
+                .writeByte(EncodingCodes.LIST8);
+        int sizeAt = out.writerIndex();
+        out.writeShort(HEADER_FIELDS).writeByte(AmqpWriter.flag(durable));
+        out.writeByte(EncodingCodes.UBYTE).writeByte(priority);
+        if (ttlMs == 0 || ttlMs > MAX_TTL_MS) {
+            out.writeByte(EncodingCodes.NULL);
+        } else {
+            out.writeByte(EncodingCodes.UINT).writeInt((int) ttlMs);
+        }
+        out.writeByte(AmqpWriter.flag(first)).writeByte(EncodingCodes.UINT).writeInt(failureCount);
+        out.setByte(sizeAt, out.writerIndex() - sizeAt - 1);
+    }
+
+    private ByteBuf convert(TypeCodec codec, ByteBuffer body, long nowMs) {
+        Map<String, String> headers = new LinkedHashMap<>(MessageReader.headers(buffer, at));
+        String key = MessageFormat.key(buffer, at);
+        Properties properties = new Properties()
+                .setMessageId(headers.remove(Interchange.MESSAGE_ID))
+                .setCorrelationId(headers.remove(Interchange.CORRELATION_ID))
+                .setReplyTo(headers.remove(Interchange.REPLY_TO))
+                .setContentType(headers.remove(Interchange.CONTENT_TYPE))
+                .setContentEncoding(headers.remove(Interchange.CONTENT_ENCODING))
+                .setSubject(key.isEmpty() ? null : key)
+                .setCreationTime(publishedMs);
+        ByteBuf out = Unpooled.buffer();
+        writeHeader(out, true, MessageFormat.priority(buffer, at), nowMs);
+        if (properties.getReplyTo() != null) {
+            // Marks the address as a queue. A JMS consumer of a topic would take it for a topic.
+            out.writeBytes(
+                    codec.encode(new MessageAnnotations(Map.of(Symbol.valueOf("x-opt-jms-reply-to"), (byte) 0))));
+        }
+        out.writeBytes(codec.encode(properties));
+        if (!headers.isEmpty()) {
+            out.writeBytes(codec.encode(new ApplicationProperties(new LinkedHashMap<>(headers))));
+        }
+        out.writeShort(EncodingCodes.SMALLULONG).writeByte(SectionReader.Kind.DATA.code());
+        return out.writeByte(EncodingCodes.VBIN32).writeInt(body.remaining()).writeBytes(body);
+    }
+}

@@ -1,0 +1,87 @@
+package io.sluice.gateway.session;
+
+import io.sluice.gateway.api.GatewayRefusal;
+import io.sluice.gateway.shards.QueueRef;
+import io.sluice.gateway.spi.SubscriptionPlace;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.QueueOption;
+import io.sluice.queuegroups.api.SubscriptionList;
+import io.sluice.queuegroups.api.SubscriptionStats;
+import io.sluice.tenantmanager.api.GroupView;
+import io.sluice.tenantmanager.api.TenantView;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayDeque;
+import java.util.Optional;
+
+/** Asks one topic after the other for a durable subscription. <em>Confined to:</em> the connection's event loop. */
+final class SubscriptionSearch {
+    private final SessionScope scope;
+    private final String name;
+    private final ArrayDeque<QueueRef> topics = new ArrayDeque<>();
+    private final Promise<Optional<SubscriptionPlace>> found = Promise.promise();
+    private final Runnable askNext = this::askNext;
+
+    SubscriptionSearch(SessionScope scope, String name) {
+        this.scope = scope;
+        this.name = name;
+    }
+
+    Future<Optional<SubscriptionPlace>> start(String likelyQueue) {
+        TenantView tenant = scope.loop.directory().tenant(scope.principal.tenantId());
+        if (tenant != null) {
+            tenant.groups().values().forEach(group -> addTopics(group, likelyQueue));
+        }
+        askNext();
+        return found.future();
+    }
+
+    private void addTopics(GroupView group, String likelyQueue) {
+        group.queues().forEach((queue, view) -> {
+            if (view.options().get(QueueOption.FORM) != GroupForm.WORK
+                    && scope.principal.permissions().mayConsume(group.name(), queue)) {
+                QueueRef topic = new QueueRef(group.name(), queue, group.shard(), group.groupId(), view.queueId());
+                if (topic.address().equals(likelyQueue)) {
+                    topics.addFirst(topic);
+                } else {
+                    topics.addLast(topic);
+                }
+            }
+        });
+    }
+
+    private void askNext() {
+        if (topics.isEmpty()) {
+            found.complete(Optional.empty());
+        } else if (!scope.flow.operations.holds(askNext)) {
+            QueueRef topic = topics.remove();
+            scope.flow.operations.charge(1);
+            // The list begins after a name. No valid name lies between this text and the wanted one.
+            int last = name.length() - 1;
+            String before = name.substring(0, last) + (char) (name.charAt(last) - 1) + '~';
+            scope.loop
+                    .router()
+                    .subscriptions(topic.shard(), topic.groupId(), topic.queueId(), before, 1)
+                    .onComplete(answer -> scope.loop.execute(() -> answered(topic, answer)));
+        }
+    }
+
+    private void answered(QueueRef topic, AsyncResult<SubscriptionList> answer) {
+        if (answer.failed()) {
+            found.fail(new GatewayRefusal(
+                    ErrorCode.UNAVAILABLE, "the shard of " + topic.address() + " does not answer; try again", 0));
+            return;
+        }
+        for (SubscriptionStats each : answer.result().subscriptions()) {
+            if (each.durable() && each.name().equals(name)) {
+                found.complete(Optional.of(
+                        new SubscriptionPlace(QueueAddress.of(topic.address()), each.where(), each.consumers())));
+                return;
+            }
+        }
+        askNext();
+    }
+}

@@ -1,0 +1,10 @@
+package io.sluice.gateway.spi;
+
+import io.sluice.protocol.QueueAddress;
+
+/**
+ * A durable subscription, as its shard had it a moment ago.
+ *
+ * @param where its selector, empty for none
+ */
+public record SubscriptionPlace(QueueAddress topic, String where, int consumerCount) {}
