@@ -1,5 +1,6 @@
 package io.sluice.gatewayamqp091;
 
+import io.sluice.gateway.api.GatewayRefusal;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gatewayamqp091.UnackedTags.Unacked;
 import io.sluice.gatewayamqp091.codec.MethodId;

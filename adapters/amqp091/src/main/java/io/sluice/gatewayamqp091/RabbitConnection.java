@@ -1,6 +1,8 @@
 package io.sluice.gatewayamqp091;
 
 import io.netty.buffer.ByteBuf;
+import io.sluice.gateway.api.GatewayRefusal;
+import io.sluice.gateway.api.GatewayRequests;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientLink;
 import io.sluice.gateway.spi.FrameInput;
@@ -284,7 +286,10 @@ final class RabbitConnection implements ClientLink, FrameInput.Framing {
 
     static ReplyException replyTo(Throwable cause) {
         if (cause instanceof GatewayRefusal refusal) {
-            return refusal.toReply();
+            // The adapter builds the gateway's frames, so a bad one means that the client gave a bad value.
+            ReplyCode code =
+                    refusal.code == ErrorCode.BAD_FRAME ? ReplyCode.PRECONDITION_FAILED : ReplyCode.of(refusal.code);
+            return code.because(refusal.reason);
         }
         if (cause instanceof ReplyException reply) {
             return reply;

@@ -1,5 +1,6 @@
 package io.sluice.gatewayamqp091;
 
+import io.sluice.gateway.api.GatewayRefusal;
 import io.sluice.gateway.spi.BatchSender;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;

@@ -1,6 +1,7 @@
 package io.sluice.gatewayamqp091;
 
 import io.netty.buffer.ByteBuf;
+import io.sluice.gateway.api.GatewayRequests;
 import io.sluice.gatewayamqp091.codec.FieldReader;
 import io.sluice.gatewayamqp091.codec.FrameLayout;
 import io.sluice.gatewayamqp091.codec.MethodId;
