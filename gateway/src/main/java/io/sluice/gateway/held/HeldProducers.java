@@ -80,6 +80,10 @@ public final class HeldProducers implements HeldPublishers {
         return timers.nowNs();
     }
 
+    void afterRest(Runnable task) {
+        timers.after(REST_MS, task);
+    }
+
     /** Runs a task when the session has said all that it has to say now. */
     void atEndOfTurn(Runnable task) {
         turn.atEnd(task);

@@ -43,7 +43,6 @@ final class HeldPublisher {
     private boolean forget;
     private boolean left;
     private boolean pumpScheduled;
-    private boolean rejectsOverRate;
     private int handle;
     private long nextSequence;
     /** In cost: {@link io.sluice.protocol.frame.PublishCredit#cost}. */
@@ -116,7 +115,6 @@ final class HeldPublisher {
     void opened(ProducerOpened opened) {
         open = true;
         handle = opened.handle();
-        rejectsOverRate = opened.rejectOverRate();
         nextSequence = opened.lastSequence() + 1;
         creditLimit = opened.creditLimit();
         closeWhenSent();
@@ -138,6 +136,11 @@ final class HeldPublisher {
     private void pump() {
         pumpScheduled = false;
         while (open && !held.isEmpty() && mayGo(held.element().publish)) {
+            if (held.element().share != null && connection.batchRoom().count() == 0) {
+                pumpScheduled = true;
+                owner.afterRest(this::pump);
+                return;
+            }
             send(release());
         }
         closeWhenSent();
@@ -188,7 +191,7 @@ final class HeldPublisher {
                     parts.settlements()));
             return;
         }
-        List<HeldPublish> batch = first.share == null || rejectsOverRate ? List.of(publish) : batch(publish);
+        List<HeldPublish> batch = first.share == null ? List.of(publish) : batch(publish);
         ByteBuffer messages = HeldPublish.messagesOf(batch);
         Publish.Section section = publish.target().resized(batch.size(), messages.remaining());
         connection.accept(new Publish(handle, flags, sequence, List.of(section), publish.receipts(), messages));
@@ -199,8 +202,11 @@ final class HeldPublisher {
         int mostBytes = connection.maxMessageBytes();
         List<HeldPublish> batch = new ArrayList<>();
         batch.add(first);
-        long limit = isPlain(first, mostBytes) ? Math.min(creditLimit, sent - first.cost() + BATCH_BYTES) : 0;
-        while (!held.isEmpty()) {
+        ClientConnection.BatchRoom room = connection.batchRoom();
+        long limit = isPlain(first, mostBytes)
+                ? Math.min(creditLimit, sent - first.cost() + Math.min(BATCH_BYTES, room.bytes()))
+                : 0;
+        while (!held.isEmpty() && batch.size() < room.count()) {
             HeldPublish next = held.element().publish;
             if (sent + next.cost() > limit
                     || !isPlain(next, mostBytes)

@@ -14,6 +14,7 @@ import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.FrameType;
 import io.sluice.protocol.frame.GoAway;
 import io.sluice.tenantmanager.api.AuthResult;
+import io.sluice.tenantmanager.api.Limits;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.spi.NodeClients;
@@ -35,6 +36,7 @@ final class Connection implements ClientConnection {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
     private static final int LINGER_MS = 300;
+    private static final int BATCHES_PER_SECOND = 20;
     private static final int ELECTION_MS = 5_000;
     private static final int MOST_NAME_CHARS = 64;
     /** Read of a client that never logged in, most of it so that it sees why it was refused. */
@@ -321,6 +323,25 @@ final class Connection implements ClientConnection {
     @Override
     public @Nullable Principal principal() {
         return opened == null ? null : opened.principal();
+    }
+
+    @Override
+    public BatchRoom batchRoom() {
+        TenantView tenant = opened == null
+                ? null
+                : loop.directory().tenant(opened.principal().tenantId());
+        if (opened == null || tenant == null || tenant.limits().rejectOverRate()) {
+            return new BatchRoom(1, 0);
+        }
+        return new BatchRoom(
+                opened.flow().gate.nearsPublishRefusal()
+                        ? 0
+                        : batchOf(tenant.limits().publishMessages()),
+                batchOf(tenant.limits().publishBytes()));
+    }
+
+    private static long batchOf(Limits.@Nullable Rate rate) {
+        return rate == null ? Long.MAX_VALUE : Math.max(1, rate.perSecond() / BATCHES_PER_SECOND);
     }
 
     @Override

@@ -65,4 +65,15 @@ public interface ClientConnection {
     default Future<Optional<SubscriptionPlace>> findSubscription(String name, String likelyQueue) {
         return Future.succeededFuture(Optional.empty());
     }
+
+    /** The size of a batch. Its first message may exceed the bytes. */
+    record BatchRoom(long count, long bytes) {}
+
+    /**
+     * What can be published now without a refusal for a rate; a count of 0 means to wait. Credit does not promise that,
+     * since credit that was not used at once has no tokens behind it.
+     */
+    default BatchRoom batchRoom() {
+        return new BatchRoom(Long.MAX_VALUE, Long.MAX_VALUE);
+    }
 }

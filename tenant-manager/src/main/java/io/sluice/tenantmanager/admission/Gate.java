@@ -106,6 +106,11 @@ final class Gate implements TenantGate {
     }
 
     @Override
+    public boolean nearsPublishRefusal() {
+        return publishRates.isHalfOwed();
+    }
+
+    @Override
     public boolean rejectsOverRate() {
         return buckets.limits().rejectOverRate();
     }

@@ -53,6 +53,15 @@ record PublishRates(
                 : new Verdict.Paced(slower.limit, waitNs, slower.bucket.available(), slower.rate.perSecond());
     }
 
+    /** Whether half of the permitted debt is used. */
+    boolean isHalfOwed() {
+        return isHalfOwed(messages) || isHalfOwed(bytes);
+    }
+
+    private static boolean isHalfOwed(@Nullable Rated rated) {
+        return rated != null && -rated.bucket.available() > rated.rate.perSecond() / 2;
+    }
+
     void take(long messageCount, long byteCount) {
         if (messages != null) {
             messages.bucket.take(messageCount);

@@ -54,6 +54,11 @@ public interface Admission {
          */
         Verdict takePublish(int messages, long bytes, boolean reject);
 
+        /** Whether half a second of a publish rate is owed. At a whole second, even publishes with credit are refused. */
+        default boolean nearsPublishRefusal() {
+            return false;
+        }
+
         /** Takes the tokens of a delivery, going into debt; the answer's wait is how long to hold the next one back. */
         Verdict takeDeliver(int messages, long bytes);
 
