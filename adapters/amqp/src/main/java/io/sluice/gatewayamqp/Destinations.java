@@ -3,6 +3,7 @@ package io.sluice.gatewayamqp;
 import io.sluice.gateway.api.GatewayRefusal;
 import io.sluice.gateway.api.GatewayRequests;
 import io.sluice.gatewayamqp.wire.AmqpFault;
+import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.LocalQueueSpec;
@@ -45,7 +46,7 @@ final class Destinations {
         return makeGroup(NodeAddress.DEFAULT_GROUP)
                 .compose(made -> requests.ask(
                         Claimed.class,
-                        id -> new Claim(id, NodeAddress.DEFAULT_GROUP, clientId, Claim.Mode.REFUSE, 0, null)))
+                        id -> new Claim(id, NodeAddress.DEFAULT_GROUP, clientId, ClaimMode.REFUSE, 0, null)))
                 .onSuccess(claimed -> present = true)
                 .map(true)
                 .recover(GatewayRefusal.on(ErrorCode.FORBIDDEN, () -> Future.succeededFuture(false)));

@@ -12,6 +12,7 @@ import io.sluice.gatewaymqtt.wire.MqttMessages;
 import io.sluice.gatewaymqtt.wire.PacketProperties;
 import io.sluice.gatewaymqtt.wire.PacketRefused;
 import io.sluice.gatewaymqtt.wire.ReasonCode;
+import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.frame.Claim;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.TopicRules;
@@ -108,7 +109,7 @@ record ConnectRequest(
                 requestId,
                 TopicRules.QUEUE.group(),
                 clientId,
-                cleanStart ? Claim.Mode.REPLACE : Claim.Mode.RESUME,
+                cleanStart ? ClaimMode.REPLACE : ClaimMode.RESUME,
                 expiryMs,
                 will);
     }

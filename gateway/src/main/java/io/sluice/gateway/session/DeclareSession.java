@@ -2,6 +2,7 @@ package io.sluice.gateway.session;
 
 import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.shards.ShardCall;
+import io.sluice.protocol.DeclareAction;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.frame.Declare;
@@ -55,15 +56,15 @@ final class DeclareSession {
         } else if (problem != null) {
             scope.refuse(id, ErrorCode.BAD_FRAME, problem);
         } else if (requests.open(id, sizeBytes(declare))) {
-            int room = declare.action() == Declare.Action.MAKE ? room(tenant) : 0;
+            int room = declare.action() == DeclareAction.MAKE ? room(tenant) : 0;
             withPresence(declare, group, () -> requests.paced(() -> send(declare, group, queue.queue(), room)));
         }
     }
 
     /** The shard checks the rest, since that depends on the queue. */
-    private boolean permits(Declare.Action action, QueueAddress queue) {
+    private boolean permits(DeclareAction action, QueueAddress queue) {
         Permissions permissions = scope.principal.permissions();
-        boolean looks = action == Declare.Action.INSPECT || action == Declare.Action.MAKE;
+        boolean looks = action == DeclareAction.INSPECT || action == DeclareAction.MAKE;
         return permissions.mayManage(queue.group(), queue.queue())
                 || permissions.mayConsume(queue.group(), queue.queue())
                 || looks && permissions.mayPublish(queue.group(), queue.queue());
@@ -82,7 +83,7 @@ final class DeclareSession {
     }
 
     private static boolean makesExclusive(Declare declare) {
-        return declare.action() == Declare.Action.MAKE && declare.spec().exclusive();
+        return declare.action() == DeclareAction.MAKE && declare.spec().exclusive();
     }
 
     private void withPresence(Declare declare, GroupView group, Runnable then) {

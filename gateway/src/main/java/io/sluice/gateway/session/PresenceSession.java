@@ -4,9 +4,11 @@ import io.sluice.gateway.flow.Refusal;
 import io.sluice.gateway.shards.PresenceLink;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.shards.Route;
+import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.MessageValidator;
+import io.sluice.protocol.PresenceState;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.ChangePresence;
 import io.sluice.protocol.frame.Claim;
@@ -94,7 +96,7 @@ final class PresenceSession {
         Held held = find(group.name());
         Consumer<Frame> waiter = answer -> then.accept(answer instanceof Failure failure ? failure : null);
         if (held == null) {
-            open(new Claim(0, group.name(), "", Claim.Mode.REFUSE, 0, null), group, waiter);
+            open(new Claim(0, group.name(), "", ClaimMode.REFUSE, 0, null), group, waiter);
         } else if (held.waiters != null) {
             held.waiters.add(waiter);
         } else {
@@ -181,9 +183,8 @@ final class PresenceSession {
                     (change.flags() & ChangePresence.LEAVE) != 0
                             ? new PresenceChanged(id)
                             : new Failure(id, ErrorCode.NOT_FOUND, none(change.group())));
-        } else if (bytes > ChangePresence.MAX_STATE_BYTES) {
-            scope.refuse(
-                    id, ErrorCode.TOO_LARGE, "a presence keeps at most " + ChangePresence.MAX_STATE_BYTES + " bytes");
+        } else if (bytes > PresenceState.MAX_BYTES) {
+            scope.refuse(id, ErrorCode.TOO_LARGE, "a presence keeps at most " + PresenceState.MAX_BYTES + " bytes");
         } else if (held.requests.open(id, bytes)) {
             scope.flow.operations.settled(1);
             held.link.change(change);

@@ -1,6 +1,7 @@
 package io.sluice.gateway.shards;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.PresenceState;
 import io.sluice.protocol.frame.ChangePresence;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -117,7 +118,7 @@ public final class PresenceLink implements ConsumerProbe.Target {
         shards.senders().remove(sender);
     }
 
-    /** Its entries must be within {@link ChangePresence#MAX_STATE_BYTES}, by {@link #sizeBytes}. */
+    /** Its entries must be within {@link PresenceState#MAX_BYTES}, by {@link #sizeBytes}. */
     public void change(ChangePresence change) {
         leaving |= (change.flags() & ChangePresence.LEAVE) != 0;
         waiting.add(change);
@@ -127,7 +128,7 @@ public final class PresenceLink implements ConsumerProbe.Target {
     /** Of its entries; a removal counts as an entry of one byte. */
     public static long sizeBytes(ChangePresence change) {
         return change.state().entrySet().stream()
-                .mapToLong(entry -> ChangePresence.entryBytes(
+                .mapToLong(entry -> PresenceState.entryBytes(
                         entry.getKey(), entry.getValue().isEmpty() ? " " : entry.getValue()))
                 .sum();
     }
@@ -141,7 +142,7 @@ public final class PresenceLink implements ConsumerProbe.Target {
         int flags = 0;
         long expiryMs = ChangePresence.SAME_EXPIRY;
         long bytes = 0;
-        while (!waiting.isEmpty() && bytes + sizeBytes(waiting.element()) <= ChangePresence.MAX_STATE_BYTES) {
+        while (!waiting.isEmpty() && bytes + sizeBytes(waiting.element()) <= PresenceState.MAX_BYTES) {
             ChangePresence next = waiting.remove();
             batch.add(next);
             state.putAll(next.state());

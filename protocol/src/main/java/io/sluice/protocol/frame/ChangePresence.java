@@ -1,7 +1,6 @@
 package io.sluice.protocol.frame;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import java.util.Map;
 
 /**
@@ -9,7 +8,7 @@ import java.util.Map;
  *
  * <p>Changes take effect in order, each once, and many may be under way. They do so also if the connection ends right
  * after them, but not once the presence is lost. Refusals: {@code NOT_FOUND} without a presence, except for leaving;
- * {@code TOO_LARGE} if the state would exceed {@link #MAX_STATE_BYTES}; {@code THROTTLED} beyond 4,096 open changes.
+ * {@code TOO_LARGE} if the state would exceed 64 kB; {@code THROTTLED} beyond 4,096 open changes.
  *
  * @param flags {@link #DROP_WILL}, {@link #LEAVE}
  * @param expiryMs replaces that of the claim; {@link #SAME_EXPIRY}
@@ -27,22 +26,12 @@ public record ChangePresence(int requestId, String group, int flags, long expiry
     /** Removing the entry of this prefix and a subscription's name gives that up. It ends with its last owner. */
     public static final String DISOWN_PREFIX = "disown:";
 
-    /** Of all entries of a presence, each counted by {@link #entryBytes}. */
-    public static final int MAX_STATE_BYTES = 65_536;
-
-    private static final int ENTRY_BYTES = 16;
-
     public static ChangePresence set(int requestId, String group, Map<String, String> state) {
         return new ChangePresence(requestId, group, 0, SAME_EXPIRY, state);
     }
 
     public static ChangePresence leave(int requestId, String group, boolean dropWill, long expiryMs) {
         return new ChangePresence(requestId, group, LEAVE | (dropWill ? DROP_WILL : 0), expiryMs, Map.of());
-    }
-
-    /** Name and value in UTF-8, and 16 more; 0 for an empty value. */
-    public static int entryBytes(String name, String value) {
-        return value.isEmpty() ? 0 : ENTRY_BYTES + ByteBufUtil.utf8Bytes(name) + ByteBufUtil.utf8Bytes(value);
     }
 
     static Frame read(BodyReader in) {

@@ -1,6 +1,7 @@
 package io.sluice.protocol.frame;
 
 import io.netty.buffer.ByteBuf;
+import io.sluice.protocol.ClaimMode;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,25 +23,12 @@ public record Claim(
         int requestId,
         String group,
         String clientId,
-        Mode mode,
+        ClaimMode mode,
         long expiryMs,
         @Nullable Will will) implements Frame {
     public static final int MAX_CLIENT_ID_BYTES = 1024;
     public static final int MAX_WILL_BYTES = 65_535;
     public static final long FOREVER = Long.MAX_VALUE;
-
-    /** What happens if a presence has the client id. The ordinal is the number on the wire and in the log. */
-    public enum Mode {
-        /** Refuses the claim while a connection has that presence; otherwise as {@link #RESUME}. */
-        REFUSE,
-        /**
-         * Continues it with its state and subscriptions. Its connection gets {@link PresenceLost}, and the consumers of
-         * its subscriptions are closed. A presence of another key, or with an expiry of 0, is replaced instead.
-         */
-        RESUME,
-        /** Ends it, and makes a new one. */
-        REPLACE
-    }
 
     /**
      * A message that is published once after the connection has ended or lost the presence, unless it was dropped.
@@ -56,7 +44,7 @@ public record Claim(
                 in.u32("requestId"),
                 in.string("group"),
                 in.string("clientId"),
-                PresenceFields.constant(in, "mode", Mode.values()),
+                PresenceFields.constant(in, "mode", ClaimMode.values()),
                 in.u64("expiryMs"),
                 in.u8("hasWill") == 0 ? null : new Will(in.string("will.queue"), in.u64("will.delayMs"), in.message()));
     }

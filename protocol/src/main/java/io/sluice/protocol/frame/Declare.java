@@ -1,6 +1,7 @@
 package io.sluice.protocol.frame;
 
 import io.netty.buffer.ByteBuf;
+import io.sluice.protocol.DeclareAction;
 import io.sluice.protocol.LocalQueueSpec;
 
 /**
@@ -15,61 +16,37 @@ import io.sluice.protocol.LocalQueueSpec;
  * {@code FORBIDDEN}; {@code QUOTA_EXCEEDED}; {@code UNAVAILABLE} if the shard is silent for half a minute.
  *
  * @param queue {@code group/queue}, with a valid name: see {@link io.sluice.protocol.MappedNames}
- * @param conditions of a deletion: {@link #IF_UNUSED}, {@link #IF_EMPTY}
+ * @param conditions of a deletion: {@link DeclareAction#IF_UNUSED}, {@link DeclareAction#IF_EMPTY}
  * @param spec of a queue that is made
  */
-public record Declare(int requestId, Action action, String queue, int conditions, LocalQueueSpec spec)
+public record Declare(int requestId, DeclareAction action, String queue, int conditions, LocalQueueSpec spec)
         implements Frame {
-    /** The queue has no consumer. */
-    public static final int IF_UNUSED = 1;
-
-    /** The queue has no ready or delayed message. */
-    public static final int IF_EMPTY = 2;
-
-    /** What to do. The ordinal is the number on the wire and in the log. */
-    public enum Action {
-        /** Needs any permission on the queue. */
-        INSPECT,
-        /**
-         * Makes a local queue, unless a local or defined queue has the name. That one stays as it is, and the client
-         * compares. Making needs {@code manage}; {@code consume} suffices for an exclusive queue. For that, the
-         * connection gets a presence in the group if it has none.
-         */
-        MAKE,
-        /** Drops the waiting messages of a work queue, local or defined. Needs {@code consume} or {@code manage}. */
-        PURGE,
-        /**
-         * Deletes a local queue. Needs {@code manage}, except for the owner of an exclusive one. For a defined queue it
-         * only checks permission and conditions: the client then deletes it through the admin API.
-         */
-        DELETE
-    }
 
     public static Declare inspect(int requestId, String queue) {
-        return new Declare(requestId, Action.INSPECT, queue, 0, LocalQueueSpec.NONE);
+        return new Declare(requestId, DeclareAction.INSPECT, queue, 0, LocalQueueSpec.NONE);
     }
 
     public static Declare make(int requestId, String queue, LocalQueueSpec spec) {
-        return new Declare(requestId, Action.MAKE, queue, 0, spec);
+        return new Declare(requestId, DeclareAction.MAKE, queue, 0, spec);
     }
 
     public static Declare purge(int requestId, String queue) {
-        return new Declare(requestId, Action.PURGE, queue, 0, LocalQueueSpec.NONE);
+        return new Declare(requestId, DeclareAction.PURGE, queue, 0, LocalQueueSpec.NONE);
     }
 
     public static Declare delete(int requestId, String queue, boolean ifUnused, boolean ifEmpty) {
         return new Declare(
                 requestId,
-                Action.DELETE,
+                DeclareAction.DELETE,
                 queue,
-                (ifUnused ? IF_UNUSED : 0) | (ifEmpty ? IF_EMPTY : 0),
+                (ifUnused ? DeclareAction.IF_UNUSED : 0) | (ifEmpty ? DeclareAction.IF_EMPTY : 0),
                 LocalQueueSpec.NONE);
     }
 
     static Frame read(BodyReader in) {
         return new Declare(
                 in.u32("requestId"),
-                PresenceFields.constant(in, "action", Action.values()),
+                PresenceFields.constant(in, "action", DeclareAction.values()),
                 in.string("queue"),
                 in.u8("conditions"),
                 PresenceFields.spec(in));

@@ -1,7 +1,9 @@
 package io.sluice.protocol.frame;
 
+import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.DeadLetter;
 import io.sluice.protocol.DeadLetterReason;
+import io.sluice.protocol.DeclareAction;
 import io.sluice.protocol.Durability;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.LocalQueueSpec;
@@ -87,7 +89,7 @@ final class SampleFrames {
                         u31(),
                         text(),
                         text(),
-                        Claim.Mode.values()[random.nextInt(3)],
+                        ClaimMode.values()[random.nextInt(3)],
                         u63(),
                         spec.exclusive() ? null : new Claim.Will(text(), u63(), messages(1)));
             case CLAIMED -> new Claimed(u31(), u63(), random.nextBoolean(), Map.of(text(), text()));
@@ -95,7 +97,7 @@ final class SampleFrames {
             case PRESENCE_CHANGED -> new PresenceChanged(u31());
             case PRESENCE_LOST -> new PresenceLost(text(), code(), text());
             case DECLARE ->
-                new Declare(u31(), Declare.Action.values()[random.nextInt(4)], text(), random.nextInt(4), spec);
+                new Declare(u31(), DeclareAction.values()[random.nextInt(4)], text(), random.nextInt(4), spec);
             default -> new Declared(u31(), random.nextBoolean(), random.nextBoolean(), u63(), u31(), spec);
         };
     }

@@ -5,6 +5,8 @@ import static io.sluice.queuegroups.machine.Harness.TENANT;
 import static io.sluice.queuegroups.machine.Harness.only;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.protocol.ClaimMode;
+import io.sluice.protocol.DeclareAction;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.LocalQueueIds;
@@ -12,8 +14,6 @@ import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.SubscriptionSpec;
-import io.sluice.protocol.frame.Claim;
-import io.sluice.protocol.frame.Declare;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.Origin;
@@ -174,7 +174,7 @@ final class PresenceSimulation {
         ClaimCommand claim = new ClaimCommand(
                 clientId,
                 random.nextInt(8) == 0 ? "other" : "key",
-                Claim.Mode.values()[random.nextInt(3)],
+                ClaimMode.values()[random.nextInt(3)],
                 List.of(0L, 500L, NEVER).get(random.nextInt(3)),
                 hasWill ? WILLS : 0,
                 300L * random.nextInt(3),
@@ -185,7 +185,7 @@ final class PresenceSimulation {
                 .filter(each -> !clientId.isEmpty() && each.clientId.equals(clientId))
                 .findFirst()
                 .orElse(null);
-        if (old != null && old.node != 0 && claim.mode() == Claim.Mode.REFUSE) {
+        if (old != null && old.node != 0 && claim.mode() == ClaimMode.REFUSE) {
             assertThat(code(answer)).isEqualTo(ErrorCode.ALREADY_EXISTS);
             return;
         }
@@ -207,7 +207,7 @@ final class PresenceSimulation {
 
     private boolean resumes(Visit old, ClaimCommand claim) {
         leave(old);
-        if (claim.mode() == Claim.Mode.REPLACE || !old.key.equals(claim.keyName())) {
+        if (claim.mode() == ClaimMode.REPLACE || !old.key.equals(claim.keyName())) {
             old.expiryMs = 0;
         }
         expire(old);
@@ -258,12 +258,12 @@ final class PresenceSimulation {
     }
 
     private void declare(Visit visit, String name) {
-        Declare.Action action = random.nextBoolean() ? Declare.Action.MAKE : Declare.Action.values()[random.nextInt(4)];
+        DeclareAction action = random.nextBoolean() ? DeclareAction.MAKE : DeclareAction.values()[random.nextInt(4)];
         LocalQueueSpec spec = new LocalQueueSpec(
                 random.nextBoolean(), random.nextBoolean(), 700L * random.nextInt(2), QueueOptions.DEFAULT, "note");
         ShardEvent answer =
                 send(visit.node, ++lastNumber, new DeclareCommand(action, name, 0, true, visit.sender, 100, spec));
-        boolean created = action == Declare.Action.MAKE && queues.putIfAbsent(name, new Temporary()) == null;
+        boolean created = action == DeclareAction.MAKE && queues.putIfAbsent(name, new Temporary()) == null;
         Temporary queue = queues.get(name);
         if (created) {
             queue.spec = spec;
@@ -275,8 +275,8 @@ final class PresenceSimulation {
                     .isEqualTo(new ShardEvent.Declared(
                             lastNumber, created, true, queue.messages, queue.consumers.size(), queue.spec));
             queue.usedMs = nowMs();
-            queue.messages = action == Declare.Action.PURGE ? 0 : queue.messages;
-            if (action == Declare.Action.DELETE) {
+            queue.messages = action == DeclareAction.PURGE ? 0 : queue.messages;
+            if (action == DeclareAction.DELETE) {
                 queues.remove(name);
             }
         }

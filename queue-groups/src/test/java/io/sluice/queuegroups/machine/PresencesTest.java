@@ -5,16 +5,17 @@ import static io.sluice.queuegroups.machine.Harness.TENANT;
 import static io.sluice.queuegroups.machine.Harness.only;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.protocol.ClaimMode;
+import io.sluice.protocol.DeclareAction;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.LocalQueueSpec;
+import io.sluice.protocol.PresenceState;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.SubscriptionSpec;
-import io.sluice.protocol.frame.ChangePresence;
 import io.sluice.protocol.frame.Claim;
-import io.sluice.protocol.frame.Declare;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.LocalsPage;
@@ -53,7 +54,7 @@ class PresencesTest {
         return new ClaimCommand(
                         clientId,
                         "key",
-                        Claim.Mode.RESUME,
+                        ClaimMode.RESUME,
                         expiryMs,
                         TOPIC,
                         0,
@@ -65,12 +66,12 @@ class PresencesTest {
         return payload.from(TENANT, GROUP, Harness.ORIGIN, ++lastSender);
     }
 
-    private ShardCommand declare(Declare.Action action, String name, int conditions, LocalQueueSpec spec) {
+    private ShardCommand declare(DeclareAction action, String name, int conditions, LocalQueueSpec spec) {
         return next(new DeclareCommand(action, name, conditions, true, 1, 2, spec));
     }
 
     private ShardCommand make(String name) {
-        return declare(Declare.Action.MAKE, name, 0, LocalQueueSpec.NONE);
+        return declare(DeclareAction.MAKE, name, 0, LocalQueueSpec.NONE);
     }
 
     private List<ErrorCode> refusals(ShardCommand... commands) {
@@ -122,8 +123,8 @@ class PresencesTest {
     @Test
     void aRetransmittedPurgeOrDeletionKeepsLaterMessages() {
         long queueId = LocalQueueIds.of(GROUP, "a");
-        ShardCommand purge = declare(Declare.Action.PURGE, "a", 0, LocalQueueSpec.NONE);
-        ShardCommand delete = declare(Declare.Action.DELETE, "a", 0, LocalQueueSpec.NONE);
+        ShardCommand purge = declare(DeclareAction.PURGE, "a", 0, LocalQueueSpec.NONE);
+        ShardCommand delete = declare(DeclareAction.DELETE, "a", 0, LocalQueueSpec.NONE);
         h.apply(make("a"), purge, delete, make("a"));
         h.apply(
                 Harness.publish(3, h.openProducer(3), 1, false, queueId, Harness.plain(7, 2)),
@@ -133,8 +134,8 @@ class PresencesTest {
         assertThat(refusals(
                         purge,
                         delete,
-                        declare(Declare.Action.DELETE, "a", Declare.IF_EMPTY, LocalQueueSpec.NONE),
-                        declare(Declare.Action.DELETE, "a", Declare.IF_UNUSED, LocalQueueSpec.NONE)))
+                        declare(DeclareAction.DELETE, "a", DeclareAction.IF_EMPTY, LocalQueueSpec.NONE),
+                        declare(DeclareAction.DELETE, "a", DeclareAction.IF_UNUSED, LocalQueueSpec.NONE)))
                 .containsExactly(ErrorCode.ALREADY_EXISTS, ErrorCode.ALREADY_EXISTS);
         assertThat(h.stats(queueId).ready()).isEqualTo(2);
     }
@@ -164,7 +165,7 @@ class PresencesTest {
                 .hasSize(3)
                 .containsOnly(ErrorCode.QUOTA_EXCEEDED);
 
-        String half = "x".repeat(ChangePresence.MAX_STATE_BYTES / 2);
+        String half = "x".repeat(PresenceState.MAX_BYTES / 2);
         assertThat(refusals(
                         next(new ChangePresenceCommand(2, 1, false, false, -1, Map.of("a", half))),
                         next(new ChangePresenceCommand(2, 2, false, false, -1, Map.of("b", half)))))
@@ -193,7 +194,7 @@ class PresencesTest {
 
     @Test
     void aDeletedGroupTellsItsPresencesAndReleasesTheirWills() {
-        h.apply(claim(1, "a", Claim.FOREVER), declare(Declare.Action.MAKE, "a", 0, EXCLUSIVE));
+        h.apply(claim(1, "a", Claim.FOREVER), declare(DeclareAction.MAKE, "a", 0, EXCLUSIVE));
         h.apply(new DeleteGroupCommand(h.nextControlIndex()).forGroup(TENANT, GROUP));
         h.restart();
         assertThat(only(h.tick(0), ShardEvent.ConsumerClosed.class))

@@ -8,6 +8,7 @@ import io.netty.buffer.Unpooled;
 import io.sluice.client.ConsumerOptions;
 import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
+import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.QueueOptions;
@@ -327,7 +328,7 @@ class ConsoleIT {
         ByteBuf frames = Unpooled.buffer();
         List.of(
                         new Connect(1, 1, 0, 60_000, shop.name(), shop.key(), "", new byte[0]),
-                        new Claim(1, "orders", "<b>till 7", Claim.Mode.RESUME, Claim.FOREVER, null),
+                        new Claim(1, "orders", "<b>till 7", ClaimMode.RESUME, Claim.FOREVER, null),
                         Declare.make(2, "orders/replies", new LocalQueueSpec(true, false, 0, QueueOptions.DEFAULT, "")))
                 .forEach(frame -> FrameEncoder.encode(frame, frames));
         URI node = URI.create("tcp://" + cluster.tcp().get(0));

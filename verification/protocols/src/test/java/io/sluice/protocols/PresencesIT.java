@@ -3,6 +3,7 @@ package io.sluice.protocols;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.Message;
@@ -52,7 +53,7 @@ class PresencesIT {
         return new FramePeer(account, account.key());
     }
 
-    private static Claim claim(Claim.Mode mode) {
+    private static Claim claim(ClaimMode mode) {
         return new Claim(1, "g", "<b>ü/1", mode, Claim.FOREVER, new Claim.Will("wills", 0, MESSAGE));
     }
 
@@ -63,7 +64,7 @@ class PresencesIT {
     @Test
     void aSessionKeepsItsStateAndEachLostConnectionLeavesOneWill() throws IOException {
         try (FramePeer first = connect()) {
-            first.ask(claim(Claim.Mode.RESUME), Claimed.class);
+            first.ask(claim(ClaimMode.RESUME), Claimed.class);
             for (int i = 1; i <= 50; i++) {
                 first.send(ChangePresence.set(i, "g", Map.of("count", "n" + i)));
             }
@@ -71,14 +72,14 @@ class PresencesIT {
             for (int i = 1; i <= 51; i++) {
                 assertThat(first.next(PresenceChanged.class).requestId()).isEqualTo(i);
             }
-            first.ask(claim(Claim.Mode.REFUSE), Claimed.class);
+            first.ask(claim(ClaimMode.REFUSE), Claimed.class);
         }
         try (FramePeer second = connect();
                 FramePeer third = connect()) {
-            Claimed resumed = second.ask(claim(Claim.Mode.RESUME), Claimed.class);
+            Claimed resumed = second.ask(claim(ClaimMode.RESUME), Claimed.class);
             assertThat(resumed.state()).isEqualTo(Map.of("count", "n50"));
-            assertThat(third.refusal(claim(Claim.Mode.REFUSE))).isEqualTo(ErrorCode.ALREADY_EXISTS);
-            Claimed fresh = third.ask(claim(Claim.Mode.REPLACE), Claimed.class);
+            assertThat(third.refusal(claim(ClaimMode.REFUSE))).isEqualTo(ErrorCode.ALREADY_EXISTS);
+            Claimed fresh = third.ask(claim(ClaimMode.REPLACE), Claimed.class);
             assertThat(fresh.state()).isEmpty();
             assertThat(second.next(PresenceLost.class).code()).isEqualTo(ErrorCode.ALREADY_EXISTS);
 
@@ -141,7 +142,7 @@ class PresencesIT {
                     Declare.make(2, "g/x", EXCLUSIVE),
                     Declare.delete(3, "g/r.shared", false, false),
                     Declare.purge(4, "g/wills"),
-                    claim(Claim.Mode.RESUME))) {
+                    claim(ClaimMode.RESUME))) {
                 assertThat(reader.refusal(request)).as("%s", request).isEqualTo(ErrorCode.FORBIDDEN);
             }
             assertThat(reader.ask(Declare.make(5, "g/r1", EXCLUSIVE), Declared.class)

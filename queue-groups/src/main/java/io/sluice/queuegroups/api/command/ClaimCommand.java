@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.api.command;
 
+import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.frame.Claim;
 import io.sluice.queuegroups.api.CommandType;
 import java.nio.ByteBuffer;
@@ -13,7 +14,7 @@ import java.nio.ByteBuffer;
 public record ClaimCommand(
         String clientId,
         String keyName,
-        Claim.Mode mode,
+        ClaimMode mode,
         long expiryMs,
         long willQueueId,
         long willDelayMs,
@@ -50,7 +51,7 @@ public record ClaimCommand(
 
     public static ClaimCommand read(PayloadReader in) {
         ClaimCommand claim = new ClaimCommand(
-                in.string(), in.string(), in.constant(Claim.Mode.values()), in.i64(), in.i64(), in.i64(), in.rest());
+                in.string(), in.string(), in.constant(ClaimMode.values()), in.i64(), in.i64(), in.i64(), in.rest());
         if (claim.expiryMs < 0 || claim.willDelayMs < 0) {
             throw in.malformed("a negative time");
         }

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.api.command;
 
+import io.sluice.protocol.DeclareAction;
 import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.Names;
 import io.sluice.protocol.frame.Declare;
@@ -16,7 +17,7 @@ import io.sluice.queuegroups.api.CommandType;
  * @param room local queues that the tenant's quota leaves to the group
  */
 public record DeclareCommand(
-        Declare.Action action,
+        DeclareAction action,
         String name,
         int conditions,
         boolean manages,
@@ -25,7 +26,7 @@ public record DeclareCommand(
         LocalQueueSpec spec)
         implements Payload {
     public static DeclareCommand deletion(String name) {
-        return new DeclareCommand(Declare.Action.DELETE, name, 0, true, 0, 0, LocalQueueSpec.NONE);
+        return new DeclareCommand(DeclareAction.DELETE, name, 0, true, 0, 0, LocalQueueSpec.NONE);
     }
 
     @Override
@@ -56,7 +57,7 @@ public record DeclareCommand(
 
     public static DeclareCommand read(PayloadReader in) {
         DeclareCommand declare = new DeclareCommand(
-                in.constant(Declare.Action.values()),
+                in.constant(DeclareAction.values()),
                 in.string(),
                 in.u8(),
                 in.u8() != 0,

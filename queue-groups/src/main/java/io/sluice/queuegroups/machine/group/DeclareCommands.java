@@ -1,11 +1,11 @@
 package io.sluice.queuegroups.machine.group;
 
+import io.sluice.protocol.DeclareAction;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
-import io.sluice.protocol.frame.Declare;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -54,11 +54,11 @@ final class DeclareCommands {
         Long before = dropped.get(ClientKey.of(command));
         String lock = queue == null || isOfNode(command) ? null : presences.lock(queue, presence);
         if (before != null) {
-            boolean local = declare.action() == Declare.Action.DELETE || queue == null || isLocal(queue);
+            boolean local = declare.action() == DeclareAction.DELETE || queue == null || isLocal(queue);
             context.emit(
                     ClientKey.of(command),
                     new ShardEvent.Declared(command.sender(), false, local, before, 0, LocalQueueSpec.NONE));
-        } else if (queue == null && declare.action() == Declare.Action.MAKE) {
+        } else if (queue == null && declare.action() == DeclareAction.MAKE) {
             make(command, declare, declare.spec().exclusive() ? presences.idOf(presence) : 0);
         } else if (queue == null || isOfNode(command) && !isLocal(queue)) {
             fail(command, ErrorCode.NOT_FOUND, "there is no queue " + declare.name());
@@ -132,9 +132,9 @@ final class DeclareCommands {
         QueueStats stats = queue.stats();
         if (!declare.manages() && locals.ownerOf(queueId) == 0) {
             fail(command, ErrorCode.FORBIDDEN, "the key needs the permission manage to delete queue " + declare.name());
-        } else if ((declare.conditions() & Declare.IF_UNUSED) != 0 && stats.consumers() > 0) {
+        } else if ((declare.conditions() & DeclareAction.IF_UNUSED) != 0 && stats.consumers() > 0) {
             fail(command, ErrorCode.ALREADY_EXISTS, "queue " + declare.name() + " is in use");
-        } else if ((declare.conditions() & Declare.IF_EMPTY) != 0 && stats.ready() + stats.delayed() > 0) {
+        } else if ((declare.conditions() & DeclareAction.IF_EMPTY) != 0 && stats.ready() + stats.delayed() > 0) {
             fail(command, ErrorCode.ALREADY_EXISTS, "queue " + declare.name() + " is not empty");
         } else if (isLocal(queue)) {
             record(command, answer(command, queue, false));

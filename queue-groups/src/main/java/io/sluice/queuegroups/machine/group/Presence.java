@@ -1,6 +1,6 @@
 package io.sluice.queuegroups.machine.group;
 
-import io.sluice.protocol.frame.ChangePresence;
+import io.sluice.protocol.PresenceState;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
@@ -83,8 +83,8 @@ final class Presence {
         long bytes = 0;
         for (Map.Entry<String, String> entry : entries.entrySet()) {
             String name = entry.getKey();
-            bytes += ChangePresence.entryBytes(name, entry.getValue())
-                    - ChangePresence.entryBytes(name, state.getOrDefault(name, ""));
+            bytes += PresenceState.entryBytes(name, entry.getValue())
+                    - PresenceState.entryBytes(name, state.getOrDefault(name, ""));
         }
         return bytes;
     }

@@ -1,9 +1,9 @@
 package io.sluice.queuegroups.machine.group;
 
+import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.PresenceState;
 import io.sluice.protocol.QueueOptions;
-import io.sluice.protocol.frame.ChangePresence;
-import io.sluice.protocol.frame.Claim;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.ChangePresenceCommand;
@@ -64,7 +64,7 @@ record PresenceCommands(GroupContext context, Presences presences, LocalQueues l
 
     private boolean admits(CommandReader command, ClaimCommand claim) {
         Presence known = presences.find(claim.clientId());
-        if (known != null && known.client != null && claim.mode() == Claim.Mode.REFUSE) {
+        if (known != null && known.client != null && claim.mode() == ClaimMode.REFUSE) {
             fail(
                     command,
                     ErrorCode.ALREADY_EXISTS,
@@ -91,7 +91,7 @@ record PresenceCommands(GroupContext context, Presences presences, LocalQueues l
         Presence known = presences.find(claim.clientId());
         if (known != null) {
             presences.dismiss(known, ErrorCode.ALREADY_EXISTS, "another connection took the client id over");
-            if (claim.mode() != Claim.Mode.REPLACE
+            if (claim.mode() != ClaimMode.REPLACE
                     && known.keyName.equals(claim.keyName())
                     && known.endMs() > context.nowMs()) {
                 presences.doWhatIsDue(known);
@@ -115,8 +115,8 @@ record PresenceCommands(GroupContext context, Presences presences, LocalQueues l
 
     /** Returns false if the entries were refused. All else is done in any case. */
     private boolean change(CommandReader command, Presence presence, ChangePresenceCommand change) {
-        boolean fits = presence.fits(
-                change.state(), lacksMemory(command) ? SMALL_STATE_BYTES : ChangePresence.MAX_STATE_BYTES);
+        boolean fits =
+                presence.fits(change.state(), lacksMemory(command) ? SMALL_STATE_BYTES : PresenceState.MAX_BYTES);
         if (fits) {
             presences.set(presence, change.state());
             presence.serial = change.serial();
@@ -126,7 +126,7 @@ record PresenceCommands(GroupContext context, Presences presences, LocalQueues l
                     ErrorCode.TOO_LARGE,
                     lacksMemory(command)
                             ? NO_MEMORY
-                            : "a presence keeps at most " + ChangePresence.MAX_STATE_BYTES + " bytes: remove entries");
+                            : "a presence keeps at most " + PresenceState.MAX_BYTES + " bytes: remove entries");
         }
         if (change.expiryMs() >= 0 && !presence.clientId.isEmpty()) {
             presence.expiryMs = change.expiryMs();

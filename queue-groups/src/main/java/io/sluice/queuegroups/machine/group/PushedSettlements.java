@@ -1,6 +1,6 @@
 package io.sluice.queuegroups.machine.group;
 
-import io.sluice.protocol.frame.ChangePresence;
+import io.sluice.protocol.PresenceState;
 import io.sluice.protocol.frame.TagSettlement;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
@@ -49,7 +49,7 @@ final class PushedSettlements {
         Presence presence = presences.find(new ClientKey(origin, pushed.consumer()));
         Map<String, String> entry = Collections.singletonMap(
                 TagSettlement.markName(pushed.settlement().firstTag()), "1");
-        if (presence == null || !marks.isEmpty() || !presence.fits(entry, ChangePresence.MAX_STATE_BYTES)) {
+        if (presence == null || !marks.isEmpty() || !presence.fits(entry, PresenceState.MAX_BYTES)) {
             return false;
         }
         marks.add(() -> presences.set(presence, entry));

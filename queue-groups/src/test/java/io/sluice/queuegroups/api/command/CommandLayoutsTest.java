@@ -2,8 +2,10 @@ package io.sluice.queuegroups.api.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.ConsumerMode;
 import io.sluice.protocol.DeadLetterReason;
+import io.sluice.protocol.DeclareAction;
 import io.sluice.protocol.DedupeScope;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
@@ -14,8 +16,6 @@ import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.Selector;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
-import io.sluice.protocol.frame.Claim;
-import io.sluice.protocol.frame.Declare;
 import io.sluice.protocol.routing.BindingSpec;
 import io.sluice.protocol.routing.ExchangeSpec;
 import io.sluice.protocol.routing.ExchangeType;
@@ -123,11 +123,11 @@ class CommandLayoutsTest {
         samples.add(new ForwardCommand(1, 2, 3, 4, bytes(5)));
         samples.add(new ForwardedCommand(1, 2));
         ofExchanges().forEach(samples::add);
-        samples.add(new ClaimCommand("id", "key", Claim.Mode.REPLACE, 1, 2, 3, bytes(4)));
+        samples.add(new ClaimCommand("id", "key", ClaimMode.REPLACE, 1, 2, 3, bytes(4)));
         samples.add(new ChangePresenceCommand(1, 2, true, false, -1, Map.of("a", "b")));
         samples.add(new EndPresenceCommand(1));
         samples.add(new DeclareCommand(
-                Declare.Action.DELETE, "q", 1, true, 2, 3, new LocalQueueSpec(true, false, 4, OPTIONS, "note")));
+                DeclareAction.DELETE, "q", 1, true, 2, 3, new LocalQueueSpec(true, false, 4, OPTIONS, "note")));
         samples.add(new RedriveCommand(1, 2, 3, 4, Selector.parse("a = 1")));
         samples.add(new RelocateCommand(1, List.of(new MessageRange(2, 3, 4)), bytes(5), List.of(6L)));
         samples.add(new ScreenCommand(1, 2, 3, 4, 9, List.of(new ScreenCommand.Match(5, 7))));
@@ -195,8 +195,8 @@ class CommandLayoutsTest {
         assertThat(names(RestoreMessagesCommand.State.values()))
                 .as("RESTORE_MESSAGES")
                 .isEqualTo("RETURNED READY DELAYED");
-        assertThat(names(Claim.Mode.values())).as("CLAIM").isEqualTo("REFUSE RESUME REPLACE");
-        assertThat(names(Declare.Action.values())).as("DECLARE").isEqualTo("INSPECT MAKE PURGE DELETE");
+        assertThat(names(ClaimMode.values())).as("CLAIM").isEqualTo("REFUSE RESUME REPLACE");
+        assertThat(names(DeclareAction.values())).as("DECLARE").isEqualTo("INSPECT MAKE PURGE DELETE");
         assertThat(names(Step.values())).as("HOLD_GROUP").isEqualTo("HOLD SEAL LIFT LIFT_SEALED");
         assertThat(names(ChangeSubscriptionCommand.Change.values()))
                 .as("CHANGE_SUBSCRIPTION")
