@@ -3,6 +3,7 @@ package io.sluice.gatewaymqtt;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.sluice.gateway.spi.HeldPublish;
+import io.sluice.protocol.PresenceState;
 import io.sluice.protocol.Retain;
 import io.sluice.protocol.frame.TagSettlement;
 import it.unimi.dsi.fastutil.ints.Int2ObjectOpenHashMap;
@@ -97,7 +98,7 @@ final class ExactDeliveries {
     }
 
     private static String markName(int packetId) {
-        return TagSettlement.markName(FIRST_MARK + packetId);
+        return PresenceState.markName(FIRST_MARK + packetId);
     }
 
     int inFlightCount() {

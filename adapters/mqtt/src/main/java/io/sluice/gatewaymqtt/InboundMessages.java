@@ -11,6 +11,7 @@ import io.sluice.gatewaymqtt.wire.PacketProperties;
 import io.sluice.gatewaymqtt.wire.PacketRefused;
 import io.sluice.gatewaymqtt.wire.ReasonCode;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.PresenceState;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.TagSettlement;
@@ -81,7 +82,7 @@ final class InboundMessages {
 
     void restore(Map<String, String> state) {
         for (String name : state.keySet()) {
-            long mark = name.startsWith(TagSettlement.MARK_PREFIX) ? SessionContext.number(name.substring(1)) : -1;
+            long mark = name.startsWith(PresenceState.MARK_PREFIX) ? SessionContext.number(name.substring(1)) : -1;
             if (mark > 0 && mark <= OutboundMessages.LAST_PACKET_ID) {
                 note((int) mark, true);
             }
@@ -227,7 +228,7 @@ final class InboundMessages {
     /** PUBREL. After PUBCOMP the client uses the id again, so the mark must be gone by then. */
     void release(int packetId) {
         Map<String, String> removal =
-                unreleased.get(packetId) ? Map.of(TagSettlement.markName(packetId), "") : Map.of();
+                unreleased.get(packetId) ? Map.of(PresenceState.markName(packetId), "") : Map.of();
         note(packetId, false);
         context.save(removal, () -> context.writer().reply(MqttMessageType.PUBCOMP, packetId));
     }

@@ -9,7 +9,7 @@ import io.sluice.gatewaymqtt.wire.PacketProperties;
 import io.sluice.gatewaymqtt.wire.PacketRefused;
 import io.sluice.gatewaymqtt.wire.ReasonCode;
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.frame.ChangePresence;
+import io.sluice.protocol.PresenceState;
 import io.sluice.protocol.frame.ConsumerClosed;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.SetPrefetch;
@@ -260,7 +260,7 @@ final class SessionFilters {
         byText.remove(filter.text);
         stateBytes -= bytes(filter);
         Map<String, String> removal =
-                Map.of(SessionFilter.STATE_PREFIX + filter.text, "", ChangePresence.DISOWN_PREFIX + filter.name, "");
+                Map.of(SessionFilter.STATE_PREFIX + filter.text, "", PresenceState.DISOWN_PREFIX + filter.name, "");
         Future<Void> closed = handle == 0 ? Future.succeededFuture() : close(handle);
         return closed.compose(done -> Future.future(removed -> context.change(removal, removed::complete)));
     }

@@ -23,9 +23,6 @@ public record ChangePresence(int requestId, String group, int flags, long expiry
 
     public static final long SAME_EXPIRY = -1;
 
-    /** Removing the entry of this prefix and a subscription's name gives that up. It ends with its last owner. */
-    public static final String DISOWN_PREFIX = "disown:";
-
     public static ChangePresence set(int requestId, String group, Map<String, String> state) {
         return new ChangePresence(requestId, group, 0, SAME_EXPIRY, state);
     }

@@ -26,18 +26,12 @@ public record TagSettlement(int handle, Nack.@Nullable Outcome outcome, long del
     /** In place of a consumer's handle, see {@link #mark}. */
     public static final int PRESENCE = Integer.MAX_VALUE;
 
-    public static final String MARK_PREFIX = "#";
-
     /**
-     * Sets the entry {@link #markName} in the state of the connection's presence in the producer's group, with the rest of the
+     * Sets the entry {@link io.sluice.protocol.PresenceState#markName} in the state of the connection's presence in the producer's group, with the rest of the
      * transaction. It is a {@code CONFLICT} without that presence. {@link ChangePresence} removes the entry.
      */
     public static TagSettlement mark(long number) {
         return ack(PRESENCE, number, number);
-    }
-
-    public static String markName(long number) {
-        return MARK_PREFIX + number;
     }
 
     public static TagSettlement ack(int handle, long firstTag, long lastTag) {

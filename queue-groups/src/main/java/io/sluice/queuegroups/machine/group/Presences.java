@@ -2,8 +2,8 @@ package io.sluice.queuegroups.machine.group;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.PresenceState;
 import io.sluice.protocol.SubscriptionSpec;
-import io.sluice.protocol.frame.ChangePresence;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -155,8 +155,8 @@ public final class Presences {
         heapBytes -= presence.heapBytes();
         presence.set(entries);
         for (String name : entries.keySet()) {
-            if (name.startsWith(ChangePresence.DISOWN_PREFIX)) {
-                disown(presence, name.substring(ChangePresence.DISOWN_PREFIX.length()));
+            if (name.startsWith(PresenceState.DISOWN_PREFIX)) {
+                disown(presence, name.substring(PresenceState.DISOWN_PREFIX.length()));
             }
         }
         heapBytes += presence.heapBytes();

@@ -1,7 +1,6 @@
 package io.sluice.queuegroups.machine.group;
 
 import io.sluice.protocol.PresenceState;
-import io.sluice.protocol.frame.TagSettlement;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
 import io.sluice.queuegroups.api.command.TransactionParts.Pushed;
@@ -48,7 +47,7 @@ final class PushedSettlements {
     private boolean canMark(Presences presences, long origin, Pushed pushed) {
         Presence presence = presences.find(new ClientKey(origin, pushed.consumer()));
         Map<String, String> entry = Collections.singletonMap(
-                TagSettlement.markName(pushed.settlement().firstTag()), "1");
+                PresenceState.markName(pushed.settlement().firstTag()), "1");
         if (presence == null || !marks.isEmpty() || !presence.fits(entry, PresenceState.MAX_BYTES)) {
             return false;
         }
