@@ -2,13 +2,13 @@ package io.sluice.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sluice.protocol.BindingSpec;
+import io.sluice.protocol.ExchangeSpec;
+import io.sluice.protocol.ExchangeType;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.Names;
 import io.sluice.protocol.QueueOption;
-import io.sluice.protocol.routing.BindingSpec;
-import io.sluice.protocol.routing.ExchangeSpec;
-import io.sluice.protocol.routing.ExchangeType;
-import io.sluice.protocol.routing.RabbitArguments;
+import io.sluice.protocol.RabbitArguments;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -2,9 +2,9 @@ package io.sluice.gatewayamqp091;
 
 import io.sluice.gatewayamqp091.codec.ReplyCode;
 import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.RabbitArguments;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
-import io.sluice.protocol.routing.RabbitArguments;
 import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

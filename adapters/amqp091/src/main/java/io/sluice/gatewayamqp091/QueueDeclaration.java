@@ -7,8 +7,7 @@ import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
-import io.sluice.protocol.TextMap;
-import io.sluice.protocol.routing.RabbitArguments;
+import io.sluice.protocol.RabbitArguments;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 record QueueDeclaration(String name, boolean serverNamed, LocalQueueSpec spec) {
     /** Holds the note of a defined queue. */
-    static final String LABEL = "amqp091";
+    static final String LABEL = RabbitArguments.LABEL;
 
     /** @param flags of {@code queue.declare} */
     static QueueDeclaration of(
@@ -45,15 +44,13 @@ record QueueDeclaration(String name, boolean serverNamed, LocalQueueSpec spec) {
             throw ReplyCode.PRECONDITION_FAILED.because(
                     "a queue of type " + type + " must be named and durable, and neither exclusive nor auto-delete");
         }
-        TreeMap<String, String> note = new TreeMap<>(arguments.known());
-        note.put("durable", Boolean.toString(durable));
-        note.put("auto_delete", Boolean.toString(autoDelete));
+
         QueueOptions options = arguments.options().with(QueueOption.ALIAS, MappedNames.alias(name));
         return new QueueDeclaration(
                 name,
                 serverNamed,
                 new LocalQueueSpec(
-                        exclusive, autoDelete, arguments.expiresMs(), options, new TextMap(note).toString()));
+                        exclusive, autoDelete, arguments.expiresMs(), options, arguments.note(durable, autoDelete)));
     }
 
     boolean isLocal() {

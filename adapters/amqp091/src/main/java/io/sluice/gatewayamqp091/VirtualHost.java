@@ -8,7 +8,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.QueueOption;
-import io.sluice.protocol.routing.RabbitArguments;
+import io.sluice.protocol.RabbitArguments;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueAdmin;

@@ -2,13 +2,13 @@ package io.sluice.gateway.session;
 
 import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.shards.ShardCall;
+import io.sluice.protocol.DeadLetterRoute;
 import io.sluice.protocol.DeclareAction;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.frame.Declare;
 import io.sluice.protocol.frame.Declared;
 import io.sluice.protocol.frame.Failure;
-import io.sluice.protocol.routing.DeadLetterRoute;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.DeclareCommand;
 import io.sluice.tenantmanager.api.GroupView;

@@ -1,7 +1,7 @@
 package io.sluice.protocol.frame;
 
 import io.netty.buffer.ByteBuf;
-import io.sluice.protocol.routing.RoutingChange;
+import io.sluice.protocol.RoutingChange;
 
 /**
  * Client: changes the exchanges or bindings of a queue group. The answer is {@link RoutingChanged} or {@link Failure}.

@@ -2,7 +2,7 @@ package io.sluice.protocol.frame;
 
 import io.netty.buffer.ByteBuf;
 import io.sluice.protocol.MessageFormat;
-import io.sluice.protocol.routing.Routing;
+import io.sluice.protocol.Routing;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.sluice.protocol.frame;
 
+import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.DeadLetter;
 import io.sluice.protocol.DeadLetterReason;
@@ -12,11 +13,10 @@ import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.QueueBounds;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.Routing;
+import io.sluice.protocol.RoutingChange;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
-import io.sluice.protocol.routing.BindingSpec;
-import io.sluice.protocol.routing.Routing;
-import io.sluice.protocol.routing.RoutingChange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.sluice.queuegroups.api;
 
-import io.sluice.protocol.routing.DeadLetterRoute;
+import io.sluice.protocol.DeadLetterRoute;
 
 /** Names the outbox in which the group {@code groupId} keeps messages for one target queue. */
 public record OutboxId(long tenantId, long groupId, long toGroupId, long toQueueId) {

@@ -1,6 +1,6 @@
 package io.sluice.queuegroups.api;
 
-import io.sluice.protocol.routing.RoutingChange;
+import io.sluice.protocol.RoutingChange;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;

@@ -3,13 +3,13 @@ package io.sluice.queuegroups.bus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.DeadLetter;
 import io.sluice.protocol.DeadLetterReason;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueBounds;
 import io.sluice.protocol.RedriveState;
-import io.sluice.protocol.routing.BindingSpec;
-import io.sluice.protocol.routing.RoutingChange;
+import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.Golden;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ConsumerAsk;

@@ -2,11 +2,11 @@ package io.sluice.queuegroups.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.MessageFormat;
-import io.sluice.protocol.routing.BindingSpec;
-import io.sluice.protocol.routing.RabbitArguments;
-import io.sluice.protocol.routing.Routing;
-import io.sluice.protocol.routing.RoutingChange;
+import io.sluice.protocol.RabbitArguments;
+import io.sluice.protocol.Routing;
+import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;

@@ -1,9 +1,9 @@
 package io.sluice.queuegroups.machine;
 
-import io.sluice.protocol.routing.BindingSpec;
-import io.sluice.protocol.routing.ExchangeSpec;
-import io.sluice.protocol.routing.ExchangeType;
-import io.sluice.protocol.routing.Routing;
+import io.sluice.protocol.BindingSpec;
+import io.sluice.protocol.ExchangeSpec;
+import io.sluice.protocol.ExchangeType;
+import io.sluice.protocol.Routing;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.sluice.queuegroups.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sluice.protocol.routing.BindingSpec;
-import io.sluice.protocol.routing.ExchangeSpec;
-import io.sluice.protocol.routing.ExchangeType;
-import io.sluice.protocol.routing.Routing;
-import io.sluice.protocol.routing.RoutingChange;
+import io.sluice.protocol.BindingSpec;
+import io.sluice.protocol.ExchangeSpec;
+import io.sluice.protocol.ExchangeType;
+import io.sluice.protocol.Routing;
+import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.command.DeleteGroupCommand;

@@ -1,12 +1,12 @@
 package io.sluice.tenantmanager.api;
 
+import io.sluice.protocol.BindingSpec;
+import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.QueueOption;
-import io.sluice.protocol.routing.BindingSpec;
-import io.sluice.protocol.routing.ExchangeSpec;
-import io.sluice.protocol.routing.Routing;
-import io.sluice.protocol.routing.RoutingChange;
+import io.sluice.protocol.Routing;
+import io.sluice.protocol.RoutingChange;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
 import java.util.Map;

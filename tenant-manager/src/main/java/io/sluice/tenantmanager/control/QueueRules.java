@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.control;
 
+import io.sluice.protocol.DeadLetterRoute;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.KeySyntax;
 import io.sluice.protocol.MappedNames;
@@ -7,7 +8,6 @@ import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.SubscriptionSpec;
-import io.sluice.protocol.routing.DeadLetterRoute;
 import io.sluice.tenantmanager.control.ControlCommand.QueueSpec;
 import io.sluice.tenantmanager.control.ControlResult.Refused;
 import java.util.List;

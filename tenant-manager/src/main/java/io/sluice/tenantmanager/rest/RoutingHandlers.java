@@ -1,10 +1,10 @@
 package io.sluice.tenantmanager.rest;
 
+import io.sluice.protocol.BindingSpec;
+import io.sluice.protocol.ExchangeSpec;
+import io.sluice.protocol.ExchangeType;
+import io.sluice.protocol.RoutingChange;
 import io.sluice.protocol.frame.Features;
-import io.sluice.protocol.routing.BindingSpec;
-import io.sluice.protocol.routing.ExchangeSpec;
-import io.sluice.protocol.routing.ExchangeType;
-import io.sluice.protocol.routing.RoutingChange;
 import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.ChangeRoutingCommand;

@@ -10,7 +10,7 @@ import io.sluice.protocol.Interchange;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.OriginSection;
-import io.sluice.protocol.routing.Routing;
+import io.sluice.protocol.Routing;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;

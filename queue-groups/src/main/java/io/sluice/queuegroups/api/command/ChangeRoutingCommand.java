@@ -1,6 +1,6 @@
 package io.sluice.queuegroups.api.command;
 
-import io.sluice.protocol.routing.RoutingChange;
+import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.CommandType;
 
 /**

@@ -1,6 +1,6 @@
 package io.sluice.queuegroups.api.command;
 
-import io.sluice.protocol.routing.Routing;
+import io.sluice.protocol.Routing;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.sluice.queuegroups.machine.exchange;
 
-import io.sluice.protocol.routing.BindingSpec;
-import io.sluice.protocol.routing.RoutingChange;
+import io.sluice.protocol.BindingSpec;
+import io.sluice.protocol.RoutingChange;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Map;

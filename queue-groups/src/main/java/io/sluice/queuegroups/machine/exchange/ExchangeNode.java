@@ -1,7 +1,7 @@
 package io.sluice.queuegroups.machine.exchange;
 
-import io.sluice.protocol.routing.ExchangeSpec;
-import io.sluice.protocol.routing.ExchangeType;
+import io.sluice.protocol.ExchangeSpec;
+import io.sluice.protocol.ExchangeType;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;

@@ -1,8 +1,8 @@
 package io.sluice.queuegroups.machine.exchange;
 
-import io.sluice.protocol.routing.BindingSpec;
-import io.sluice.protocol.routing.ExchangeSpec;
-import io.sluice.protocol.routing.RoutingChange;
+import io.sluice.protocol.BindingSpec;
+import io.sluice.protocol.ExchangeSpec;
+import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.StateReader;

@@ -1,10 +1,10 @@
 package io.sluice.queuegroups.machine.exchange;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageReader;
-import io.sluice.protocol.routing.ExchangeSpec;
-import io.sluice.protocol.routing.Routing;
+import io.sluice.protocol.Routing;
 import it.unimi.dsi.fastutil.longs.LongAVLTreeSet;
 import it.unimi.dsi.fastutil.longs.LongSortedSet;
 import java.nio.ByteBuffer;

@@ -1,10 +1,10 @@
 package io.sluice.queuegroups.machine.exchange;
 
+import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.routing.BindingSpec;
-import io.sluice.protocol.routing.ExchangeSpec;
-import io.sluice.protocol.routing.ExchangeType;
-import io.sluice.protocol.routing.RoutingChange;
+import io.sluice.protocol.ExchangeSpec;
+import io.sluice.protocol.ExchangeType;
+import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.machine.store.Ledger;
 import java.util.Arrays;
 import java.util.List;

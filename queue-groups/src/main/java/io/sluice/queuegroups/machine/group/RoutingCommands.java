@@ -1,6 +1,6 @@
 package io.sluice.queuegroups.machine.group;
 
-import io.sluice.protocol.routing.Routing;
+import io.sluice.protocol.Routing;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.ChangeRoutingCommand;

@@ -1,10 +1,10 @@
 package io.sluice.queuegroups.machine.queue;
 
+import io.sluice.protocol.DeadLetterRoute;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.MessageFormat;
-import io.sluice.protocol.routing.DeadLetterRoute;
-import io.sluice.protocol.routing.MessageHistory;
-import io.sluice.protocol.routing.Routing;
+import io.sluice.protocol.MessageHistory;
+import io.sluice.protocol.Routing;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.ForwardCommand;

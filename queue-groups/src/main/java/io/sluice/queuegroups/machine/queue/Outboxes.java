@@ -1,6 +1,6 @@
 package io.sluice.queuegroups.machine.queue;
 
-import io.sluice.protocol.routing.DeadLetterRoute;
+import io.sluice.protocol.DeadLetterRoute;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.OutboxId;

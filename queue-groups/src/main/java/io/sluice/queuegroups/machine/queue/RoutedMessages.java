@@ -3,7 +3,7 @@ package io.sluice.queuegroups.machine.queue;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.MessageFormat;
-import io.sluice.protocol.routing.Routing;
+import io.sluice.protocol.Routing;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.exchange.RouteSearch;
 import io.sluice.queuegroups.machine.exchange.RoutingRefusal;

@@ -1,7 +1,7 @@
 package io.sluice.queuegroups.shard.dispatch;
 
 import io.sluice.log.api.LogReader;
-import io.sluice.protocol.routing.DeadLetterRoute;
+import io.sluice.protocol.DeadLetterRoute;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.machine.entry.EntryMessages;

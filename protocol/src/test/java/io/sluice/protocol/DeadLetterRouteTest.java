@@ -1,14 +1,7 @@
-package io.sluice.protocol.routing;
+package io.sluice.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sluice.protocol.DeadLetterReason;
-import io.sluice.protocol.Message;
-import io.sluice.protocol.MessageFormat;
-import io.sluice.protocol.MessageReader;
-import io.sluice.protocol.MessageValidator;
-import io.sluice.protocol.MessageWriter;
-import io.sluice.protocol.OriginSection;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;

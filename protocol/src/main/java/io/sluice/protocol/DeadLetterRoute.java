@@ -1,14 +1,7 @@
-package io.sluice.protocol.routing;
+package io.sluice.protocol;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.sluice.protocol.DeadLetterReason;
-import io.sluice.protocol.GroupForm;
-import io.sluice.protocol.MessageFormat;
-import io.sluice.protocol.MessageReader;
-import io.sluice.protocol.OriginSection;
-import io.sluice.protocol.QueueOption;
-import io.sluice.protocol.QueueOptions;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.sluice.protocol.routing;
+package io.sluice.protocol;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Writes and reads the fields of this package's values. A text is {@code u16 length, UTF-8}. */
+/** Writes and reads the fields of exchanges, bindings and histories. A text is {@code u16 length, UTF-8}. */
 final class RoutingFields {
     static final int MAX_NAME_BYTES = 255;
 

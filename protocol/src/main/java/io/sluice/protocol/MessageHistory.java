@@ -1,8 +1,6 @@
-package io.sluice.protocol.routing;
+package io.sluice.protocol;
 
 import io.netty.buffer.ByteBuf;
-import io.sluice.protocol.DeadLetterReason;
-import io.sluice.protocol.MessageReader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

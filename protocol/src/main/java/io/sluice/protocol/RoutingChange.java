@@ -1,4 +1,4 @@
-package io.sluice.protocol.routing;
+package io.sluice.protocol;
 
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package io.sluice.protocol.routing;
+package io.sluice.protocol;
 
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package io.sluice.protocol.routing;
+package io.sluice.protocol;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

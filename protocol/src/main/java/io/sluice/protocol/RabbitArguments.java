@@ -1,12 +1,5 @@
-package io.sluice.protocol.routing;
+package io.sluice.protocol;
 
-import io.sluice.protocol.ConsumerMode;
-import io.sluice.protocol.GroupForm;
-import io.sluice.protocol.MessageValidator;
-import io.sluice.protocol.OverflowPolicy;
-import io.sluice.protocol.QueueOption;
-import io.sluice.protocol.QueueOptions;
-import io.sluice.protocol.TextMap;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
