@@ -18,10 +18,6 @@
       <artifactId>netty-buffer</artifactId>
     </dependency>
     <dependency>
-      <groupId>at.yawk.lz4</groupId>
-      <artifactId>lz4-java</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.apache.artemis</groupId>
       <artifactId>artemis-selector</artifactId>
       <scope>test</scope>

@@ -6,8 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.UUID;
-import net.jpountz.lz4.LZ4Exception;
-import net.jpountz.lz4.LZ4Factory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,11 +23,6 @@ public final class Interchange {
 
     /** Longer names and values stay in the origin section only: some clients put stack traces into headers. */
     public static final int MAX_VALUE_BYTES = 1024;
-
-    /** Larger bodies stay compressed, since a small message could otherwise fill the memory. */
-    public static final int MAX_UNCOMPRESSED_BYTES = 16 << 20;
-
-    private static final LZ4Factory LZ4 = LZ4Factory.fastestJavaInstance();
 
     private Interchange() {}
 
@@ -61,36 +54,6 @@ public final class Interchange {
     public static @Nullable String utf8(byte[] bytes) {
         String text = new String(bytes, StandardCharsets.UTF_8);
         return Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes) ? text : null;
-    }
-
-    /**
-     * The body for a client that knows no LZ4: a view of the buffer, or a decompressed copy. A compressed body that is
-     * damaged or exceeds {@link #MAX_UNCOMPRESSED_BYTES} is returned as it is stored.
-     */
-    public static ByteBuffer body(ByteBuffer buffer, int position) {
-        if ((MessageFormat.flags(buffer, position) & MessageFormat.COMPRESSED_LZ4) != 0) {
-            byte[] plain = decompress(buffer, position, MAX_UNCOMPRESSED_BYTES);
-            if (plain != null) {
-                return ByteBuffer.wrap(plain);
-            }
-        }
-        int from = MessageFormat.bodyPosition(buffer, position);
-        return buffer.slice(from, position + MessageFormat.sizeBytes(buffer, position) - from);
-    }
-
-    /** The plain body of a compressed message; null if it is damaged or longer than {@code mostBytes}. */
-    public static byte @Nullable [] decompress(ByteBuffer buffer, int position, int mostBytes) {
-        int bytes = MessageFormat.uncompressedBytes(buffer, position);
-        if (bytes > mostBytes) {
-            return null;
-        }
-        try {
-            byte[] plain = new byte[bytes];
-            int written = LZ4.safeDecompressor().decompress(MessageReader.body(buffer, position), plain);
-            return written == bytes ? plain : null;
-        } catch (LZ4Exception e) {
-            return null;
-        }
     }
 
     /** What is left of the message's own TTL: at least 1, or 0 if it has none. Times are in ms since 1970. */

@@ -181,11 +181,12 @@ final class AmqpConnection implements ClientLink, FrameInput.Framing {
     }
 
     private void open(Open open) {
+        if (dismissal != null) {
+            end(dismissal.error());
+            return;
+        }
         writer.limitFrames(open.getMaxFrameSize());
-        container = new Container(
-                this,
-                Objects.requireNonNullElse(open.getContainerId(), ""),
-                Objects.requireNonNull(connected).maxMessageBytes());
+        container = new Container(this, open, Objects.requireNonNull(connected).maxMessageBytes());
         await(container.claim(open).onComplete(claimed -> {
             if (claimed.failed()) {
                 end(openError(claimed.cause()));
@@ -290,9 +291,12 @@ final class AmqpConnection implements ClientLink, FrameInput.Framing {
         if (phase == Phase.SASL && (code == ErrorCode.QUOTA_EXCEEDED || code == ErrorCode.TENANT_SUSPENDED)) {
             // The key was right, and only a close can carry the reason.
             sasl.finish(SaslCode.OK);
-            writer.header(AmqpWriter.AMQP_HEADER);
-            phase = Phase.OPENING;
-        } else if (phase == Phase.SASL) {
+            phase = Phase.AMQP_HEADER;
+            dismissal = AmqpFault.of(code, message);
+            input.pause(false);
+            return;
+        }
+        if (phase == Phase.SASL) {
             sasl.finish(
                     code == ErrorCode.UNAUTHENTICATED || code == ErrorCode.FORBIDDEN
                             ? SaslCode.AUTH
@@ -364,6 +368,11 @@ final class AmqpConnection implements ClientLink, FrameInput.Framing {
 
     @Override
     public void close() {
+        if (connected == null && (phase == Phase.AMQP_HEADER || phase == Phase.OPENING)) {
+            // A refused client reads the reason only after it has sent its open.
+            services.timers().after(FINISH_MS, output::close);
+            return;
+        }
         end(dismissal == null ? null : dismissal.error());
         output.close();
     }

@@ -19,9 +19,11 @@ import it.unimi.dsi.fastutil.ints.Int2ObjectOpenHashMap;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.transport.Begin;
 import org.apache.qpid.protonj2.types.transport.End;
 import org.apache.qpid.protonj2.types.transport.Open;
@@ -39,6 +41,7 @@ final class Container {
     final AmqpConnection connection;
     final String id;
     final long idHash;
+    final boolean isQpidJms;
     final Destinations destinations;
     final AmqpPublishing publishing;
     final LocalTransactions transactions;
@@ -53,13 +56,15 @@ final class Container {
 
     private final Int2ObjectLinkedOpenHashMap<AmqpSession> sessions = new Int2ObjectLinkedOpenHashMap<>();
 
-    Container(AmqpConnection connection, String id, int maxTransactionBytes) {
+    Container(AmqpConnection connection, Open open, int maxTransactionBytes) {
+        this.id = Objects.requireNonNullElse(open.getContainerId(), "");
         if (ByteBufUtil.utf8Bytes(id) > Claim.MAX_CLIENT_ID_BYTES) {
             throw new AmqpFault(
                     AmqpFault.INVALID_FIELD, "shorten the container id to " + Claim.MAX_CLIENT_ID_BYTES + " bytes");
         }
         this.connection = connection;
-        this.id = id;
+        this.isQpidJms = open.getProperties() != null
+                && "QpidJMS".equals(open.getProperties().get(Symbol.valueOf("product")));
         this.idHash =
                 UUID.nameUUIDFromBytes(id.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits();
         this.destinations = new Destinations(connection);

@@ -31,6 +31,7 @@ final class CreditPrefetch {
     private int count;
     private int bytes = FIRST_BYTES;
     private int requestId;
+    private int cancelCount;
 
     /** Rises with each flow and each delivery. */
     private long eventCount;
@@ -76,8 +77,9 @@ final class CreditPrefetch {
     }
 
     void withdraw() {
-        withdrawing |= count > 0;
-        if (withdrawing && !busy) {
+        if (count > 0) {
+            cancel();
+            withdrawing = true;
             count = 0;
             send(() -> {
                 withdrawing = false;
@@ -94,12 +96,13 @@ final class CreditPrefetch {
         if (link.credit == 0 || emptyAtEvent == eventCount && !consumer.holdsAny() && !withdrawing) {
             link.drained();
         }
+        if (link.credit == 0 && pulls) {
+            withdraw();
+        }
         if (busy) {
             return;
         }
-        if (withdrawing || link.credit == 0 && pulls) {
-            withdraw();
-        } else if (link.credit == 0) {
+        if (link.credit == 0) {
             watch();
         } else if (raise()) {
             send(() -> {});
@@ -123,8 +126,13 @@ final class CreditPrefetch {
 
     private void probe() {
         long asOf = eventCount;
+        int cancelled = cancelCount;
         busy = true;
-        connection.services.timers().after(selects ? SCREENING_MS : 0, () -> send(() -> emptyAtEvent = asOf));
+        connection.services.timers().after(selects ? SCREENING_MS : 0, () -> {
+            if (cancelled == cancelCount) {
+                send(() -> emptyAtEvent = asOf);
+            }
+        });
     }
 
     private void watch() {
@@ -146,11 +154,12 @@ final class CreditPrefetch {
             return;
         }
         busy = true;
+        int cancelled = cancelCount;
         connection.requests.ask(Frame.class, this::request).onComplete(answer -> {
-            busy = false;
-            if (ended) {
+            if (cancelled != cancelCount) {
                 return;
             }
+            busy = false;
             if (answer.failed()) {
                 link.fail(AmqpFault.of(answer.cause()));
             } else {
@@ -165,9 +174,14 @@ final class CreditPrefetch {
         return new SetPrefetch(handle, count, bytes, id, count > EXACT_UP_TO ? SetPrefetch.GROW : 0);
     }
 
-    /** The gateway does not answer for a consumer that has ended. */
     void end() {
         ended = true;
+        cancel();
+    }
+
+    /** The gateway does not answer a request that was replaced, or whose consumer has ended. */
+    private void cancel() {
+        cancelCount++;
         connection.requests.answered(requestId, new PrefetchSet(requestId, handle, 0));
     }
 }

@@ -155,7 +155,9 @@ final class LocalTransaction {
 
     private void fail(IncomingLink.Arrival discharge, String reason) {
         rollBack();
-        discharge.reject(new AmqpFault("amqp:transaction:rollback", "the transaction was rolled back: " + reason));
+        // Qpid JMS reports a commit as in doubt for the standard condition, and as rolled back for any other.
+        String condition = coordinator.container.isQpidJms ? "amqp:precondition-failed" : "amqp:transaction:rollback";
+        discharge.reject(new AmqpFault(condition, "the transaction was rolled back: " + reason));
     }
 
     void rollBack() {

@@ -8,6 +8,7 @@ import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
 import io.netty.handler.codec.mqtt.MqttQoS;
+import io.sluice.gateway.api.PlainBodies;
 import io.sluice.gatewaymqtt.wire.MqttMessages;
 import io.sluice.gatewaymqtt.wire.PacketProperties;
 import io.sluice.protocol.Interchange;
@@ -208,7 +209,7 @@ final class OutboundMessages {
                 .encode(new MqttPublishMessage(
                         header,
                         new MqttPublishVariableHeader(topic, packetId, properties),
-                        Unpooled.wrappedBuffer(Interchange.body(next.messages, next.at))));
+                        Unpooled.wrappedBuffer(PlainBodies.body(next.messages, next.at))));
     }
 
     private MqttProperties properties(Cursor next) {

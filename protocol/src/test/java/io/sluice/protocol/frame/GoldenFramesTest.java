@@ -66,6 +66,8 @@ class GoldenFramesTest {
         ByteBuffer message = ByteBuffer.allocate(10).putInt(0, 6);
         return List.of(
                 new Deliver(1, 2, 1, 3, 4, 5, null, message, 6),
+                new Deliver(1, 2, 1, 3, 4, 5, null, message, 0, 2),
+                new Received(1, List.of(new Received.Item(new byte[] {2}, 3, 4, 5, null, message, 0, 2))),
                 new Received(1, List.of(new Received.Item(new byte[] {2}, 3, 4, 5, null, message, 6))));
     }
 

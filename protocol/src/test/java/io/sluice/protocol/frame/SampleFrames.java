@@ -197,6 +197,7 @@ final class SampleFrames {
                         2,
                         List.of(new Publish.Section("", 1, 10, new Routing("x", List.of("cc"), true))),
                         ByteBuffer.allocate(10).putInt(0, 6)),
+                SetPrefetch.stop(1, 2),
                 new Unsubscribe(1, true));
     }
 

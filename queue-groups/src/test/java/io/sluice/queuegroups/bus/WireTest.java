@@ -311,4 +311,13 @@ class WireTest {
         command.writeTo(bytes);
         return bytes.flip();
     }
+
+    @Test
+    void failureCountsAndAnswersToPrefetchesCrossTheWire() {
+        ShardEvent failed =
+                new ShardEvent.Delivered(1, 2, 3, 4, 5, 6, 7, 8, 9, null, ByteBuffer.wrap(new byte[] {8}), 0, 2);
+        EventBatch sent = new EventBatch(
+                ORIGIN, 3, 4, 3, Sharing.UNKNOWN, List.of(failed, new ShardEvent.PrefetchApplied(1, 2, 3, 4)));
+        assertThat(roundTrip(new EventWire(), sent)).isEqualTo(sent);
+    }
 }

@@ -25,6 +25,7 @@ import picocli.CommandLine.Spec;
             SqsBench.class,
             RabbitBench.class,
             MqttBench.class,
+            JmsBench.class,
             WorkBench.class,
             TransactionBench.class,
             FormsBench.class,

@@ -80,7 +80,7 @@ final class RabbitBench implements Callable<Integer> {
         return 0;
     }
 
-    private static String onboard(Server server, String tenant) throws IOException {
+    static String onboard(Server server, String tenant) throws IOException {
         JsonObject key =
                 JsonObject.of("name", "bench", "permissions", JsonArray.of("publish:*/*", "consume:*/*", "manage:*/*"));
         String answer = server.node()

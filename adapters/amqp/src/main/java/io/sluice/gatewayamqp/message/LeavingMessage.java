@@ -2,6 +2,7 @@ package io.sluice.gatewayamqp.message;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.sluice.gateway.api.PlainBodies;
 import io.sluice.gatewayamqp.wire.AmqpWriter;
 import io.sluice.gatewayamqp.wire.TypeCodec;
 import io.sluice.protocol.Interchange;
@@ -60,7 +61,7 @@ public record LeavingMessage(ByteBuffer buffer, int at, long publishedMs, boolea
 
     /** The sections as the sender encoded them, or converted from another protocol, in unpooled memory. */
     public ByteBuf encode(TypeCodec codec, long nowMs) {
-        ByteBuffer body = Interchange.body(buffer, at);
+        ByteBuffer body = PlainBodies.body(buffer, at);
         ByteBuffer origin = origin();
         ByteBuf restored = origin == null ? null : restore(origin, body.duplicate(), nowMs);
         return restored == null ? convert(codec, body, nowMs) : restored;

@@ -43,6 +43,9 @@ public final class TypeCodec {
             return value;
         } catch (RuntimeException e) {
             throw new AmqpFault(AmqpFault.DECODE_ERROR, "the frame is malformed: " + e.getMessage());
+        } catch (StackOverflowError e) {
+            // protonj2 bounds the depth of lists and maps, but not that of descriptors.
+            throw new AmqpFault(AmqpFault.DECODE_ERROR, "the frame is malformed: its descriptors nest too deeply");
         }
     }
 

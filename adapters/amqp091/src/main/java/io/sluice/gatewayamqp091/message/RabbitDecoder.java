@@ -3,6 +3,7 @@ package io.sluice.gatewayamqp091.message;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.sluice.gateway.api.PlainBodies;
 import io.sluice.gatewayamqp091.codec.ContentProperties;
 import io.sluice.gatewayamqp091.codec.ContentProperties.Field;
 import io.sluice.gatewayamqp091.codec.FieldWriter;
@@ -42,7 +43,7 @@ public final class RabbitDecoder {
     /** @param queue is the routing key of a message of another protocol that has no key */
     public RabbitMessage decode(ByteBuffer stored, int at, String queue, long publishedMs) {
         String key = MessageFormat.key(stored, at);
-        ByteBuffer body = Interchange.body(stored, at);
+        ByteBuffer body = PlainBodies.body(stored, at);
         RabbitMessage message = asSent(MessageReader.origin(stored, at), key, body);
         if (message == null) {
             message = new RabbitMessage("", key.isEmpty() ? queue : key, converted(stored, at, publishedMs), body);

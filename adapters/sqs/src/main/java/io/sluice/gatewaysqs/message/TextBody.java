@@ -1,7 +1,7 @@
 package io.sluice.gatewaysqs.message;
 
+import io.sluice.gateway.api.PlainBodies;
 import io.sluice.gatewaysqs.wire.Text;
-import io.sluice.protocol.Interchange;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageReader;
 import java.nio.ByteBuffer;
@@ -27,7 +27,7 @@ record TextBody(byte[] text, String encoding) {
                     ? new TextBody(stored, "")
                     : new TextBody(Base64.getEncoder().encode(stored), "base64");
         }
-        byte[] plain = Interchange.decompress(message, at, MAX_UNCOMPRESSED_BYTES);
+        byte[] plain = PlainBodies.decompress(message, at, MAX_UNCOMPRESSED_BYTES);
         if (plain == null) {
             return new TextBody(Base64.getEncoder().encode(stored), "lz4,base64");
         }

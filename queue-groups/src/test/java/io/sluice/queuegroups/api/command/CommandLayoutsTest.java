@@ -114,6 +114,7 @@ class CommandLayoutsTest {
         samples.add(new SubscribeCommand(1, 2, 3, options.withExclusive(true), "key"));
         samples.add(new ReceiveCommand(List.of(new ReceiveCommand.Request(1, 2, options, 3, 4, 5, 6, true))));
         samples.add(new UnsubscribeCommand(true));
+        samples.add(new SetPrefetchCommand(1, 2, 3, true));
         samples.add(new SortLanesCommand(1, 2, 3, List.of(4, -5)));
         samples.add(new SeekCommand(1, "audit", StartPosition.offset(2)));
         var parts = new TransactionParts(
