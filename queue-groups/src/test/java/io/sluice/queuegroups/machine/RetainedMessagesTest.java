@@ -127,6 +127,7 @@ final class RetainedMessagesTest {
                 QUEUE, 1, SubscriptionSpec.NONE.withFilter("+/9999").withStart(StartPosition.EARLIEST));
         assertThat(taker.ids()).isEmpty();
         h.restart();
+        clients.send(QUEUE, List.of(new Messages.Spec(-1).withKey("live/9999")));
         clients.fanOut();
         assertThat(taker.ids()).containsExactly(8999L);
     }
@@ -144,5 +145,11 @@ final class RetainedMessagesTest {
         clients.pass(1);
         assertThat(subscribe("#", 10).ids()).isEmpty();
         assertThat(h.machine.usage(TENANT).storageBytes()).isZero();
+    }
+
+    @Test
+    void aConsumerWithMuchCreditGetsAllWithoutAnAck() {
+        retainMany(300);
+        assertThat(subscribe("#", 1000).ids()).hasSize(300);
     }
 }

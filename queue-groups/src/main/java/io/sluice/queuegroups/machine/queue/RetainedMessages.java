@@ -112,12 +112,14 @@ final class RetainedMessages {
             steps = copySome(to, ROWS_A_STEP * context.shard().grantSteps(mostSteps)) / ROWS_A_STEP;
             context.shard().tookSteps(steps);
         }
-        // Each copy takes one step, and copies go first. So the line waits, and the subscription gets another turn.
         return steps
-                + consumers.dispatch(
-                        to.scan == null
-                                ? mostSteps
-                                : Math.min(mostSteps, consumers.redeliveries().runs()));
+                + (to.scan == null
+                        ? consumers.dispatch(mostSteps)
+                        : consumers.dispatcher().dispatchWaiting(mostSteps, hasRoom(consumers)));
+    }
+
+    private static boolean hasRoom(Subscription consumers) {
+        return consumers.redeliveries().runs() < (consumers.dispatcher().isFull() ? 1 : MOST_COPIES);
     }
 
     /** @return rows that it looked at */
@@ -125,7 +127,7 @@ final class RetainedMessages {
         RetainedScan scan = Objects.requireNonNull(to.scan);
         List<String> words = KeySyntax.MQTT.words(to.line.filter);
         String prefix = prefix(to.line.filter);
-        int mostCopies = to.subscription().dispatcher().isFull() ? 1 : MOST_COPIES;
+
         int rows = 0;
         to.scan = null;
         for (StateRow row : byKey.tailMap(ByteBuffer.wrap(scan.nextKey()), true).values()) {
@@ -135,7 +137,7 @@ final class RetainedMessages {
             if (prefix.equals(to.line.filter) ? !key.equals(prefix) : !key.startsWith(prefix)) {
                 break;
             }
-            if (rows == mostRows || to.subscription().redeliveries().runs() >= mostCopies) {
+            if (rows == mostRows || !hasRoom(to.subscription())) {
                 to.scan = new RetainedScan(scan.sincePosition(), bytes);
                 break;
             }

@@ -51,6 +51,8 @@ public final class Dispatcher {
     private int stepsLeft;
     private boolean pending;
     private boolean pausedAlone;
+    /** Only during {@link #dispatchWaiting}. */
+    private boolean holdsSource;
 
     /** Never set between two commands. */
     private boolean deferred;
@@ -212,6 +214,17 @@ public final class Dispatcher {
         return granted - stepsLeft;
     }
 
+    /**
+     * Gives out only what waits for redelivery, and stays pending while a consumer has credit left. If none of that can go
+     * and the caller will add no more, ready messages go too.
+     */
+    public int dispatchWaiting(int most, boolean moreWillCome) {
+        holdsSource = moreWillCome || redeliveries.offers().first() != null;
+        int steps = dispatch(most);
+        holdsSource = false;
+        return steps;
+    }
+
     /** Nobody is given anything after the end of his wait, unless that came while this had too much to do. */
     private void dispatchPulls() {
         Pulls requests = Objects.requireNonNull(pulls);
@@ -248,6 +261,7 @@ public final class Dispatcher {
                 lineUp(subscriber);
             }
         }
+        pending |= holdsSource && isAsked();
     }
 
     private void servePulls(Pulls requests) {
@@ -299,7 +313,7 @@ public final class Dispatcher {
     }
 
     private @Nullable Run peek() {
-        Run next = source.peek();
+        Run next = holdsSource ? null : source.peek();
         Run run = next == null ? null : screening.examined(next);
         return run == null ? null : holdings.definition().ordering(run, context.shard());
     }
