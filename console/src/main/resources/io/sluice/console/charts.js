@@ -35,7 +35,7 @@ const charts = new WeakMap();
  * @param data times in seconds, then the values of each series
  * @param marks moments at which something changed: {time (seconds), text}
  */
-export function chart(element, names, data, marks = []) {
+export function chart(element, names, data, marks = [], height = 220) {
   let plot = charts.get(element);
   if (!plot) {
     // Looked up for each drawing: the system may change between light and dark.
@@ -45,11 +45,11 @@ export function chart(element, names, data, marks = []) {
     plot = new uPlot(
       {
         width: element.clientWidth || 600,
-        height: 220,
+        height,
         padding: [12, 12, 0, 0],
         scales: { y: { range: (u, low, high) => [0, Math.max(high * 1.1, 1)] } },
         axes: [
-          { ...axis, values: (u, ticks) => ticks.map((tick) => time(tick * 1000)), space: 90 },
+          { ...axis, values: (u, ticks) => ticks.map((tick) => time(tick * 1000)), space: 90, size: 28 },
           { ...axis, values: (u, ticks) => ticks.map((tick) => count(tick)), size: 64 },
         ],
         series: [
@@ -64,7 +64,7 @@ export function chart(element, names, data, marks = []) {
       element,
     );
     charts.set(element, plot);
-    new ResizeObserver(() => plot.setSize({ width: element.clientWidth, height: 220 })).observe(element);
+    new ResizeObserver(() => plot.setSize({ width: element.clientWidth, height })).observe(element);
   }
   plot.marks = marks;
   plot.setData(data);

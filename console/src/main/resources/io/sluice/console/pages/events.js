@@ -1,7 +1,7 @@
 // What happened lately and why, as the nodes noticed it.
 
 import { html, nothing } from "../lit-html.js";
-import { count, duration, time } from "../format.js";
+import { count, duration, several, time } from "../format.js";
 import { use } from "../store.js";
 import { loaded, table } from "../ui.js";
 
@@ -12,7 +12,7 @@ const LASTS_MS = 15_000;
 const SAME_MS = 2_000;
 
 const BAD = ["node-lost", "shard-without-leader", "disk-short", "group-quarantined", "node-cut-off"];
-const messages = (number) => `${count(number)} messages`;
+const messages = (number) => several(number, "message");
 const seconds = (number) => `for ${duration(number * 1000)}`;
 const AMOUNTS = {
   "messages-dropped": messages, "dead-letters-refused": messages,

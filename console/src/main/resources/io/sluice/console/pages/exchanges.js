@@ -23,8 +23,8 @@ const EXCHANGES = [
 const BINDINGS = [
   ["From", (row) => row.source],
   ["To", (row) => `${row.toExchange ? "exchange" : "queue"} ${row.destination}`],
-  ["Key", (row) => row.key],
-  ["Arguments", (row) => Object.entries(row.arguments).map((pair) => pair.join("=").replace("=\0", "")).join(", ")],
+  ["Key, arguments", (row) => [row.key, ...Object.entries(row.arguments).map((pair) => pair.join("="))]
+    .filter(Boolean).map((text) => text.replace("=\0", "")).join(", ")],
 ];
 
 /**

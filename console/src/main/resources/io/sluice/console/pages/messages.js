@@ -94,7 +94,7 @@ const times = (number) => (number === 0 ? "–" : `${count(number)} ×`);
 
 function contentOf(message) {
   const text = message.body ?? message.bodyBase64;
-  const headers = Object.entries(message.headers ?? {});
+  const headers = [...(message.key ? [[html`<i>key</i>`, message.key]] : []), ...Object.entries(message.headers ?? {})];
   return html`<details><summary><code>${text.slice(0, 80)}${text.length > 80 ? "…" : ""}</code></summary>
     ${headers.length === 0
       ? nothing

@@ -15,7 +15,7 @@ export function placement({ tenant, groups }) {
   const pending = use(`pending?tenant=${tenant}`, 2_000).data?.pending ?? [];
   const columns = [
     ["Queue group", (group) => group.name],
-    ["Form", (group) => group.form],
+    ["Form", (group) => group.form, "wide"],
     ["Storage", (group) => storage(tenant, group)],
     ["Shard", (group) => group.shard],
     ["", (group) => move(tenant, group, shards.filter((shard) => shard !== group.shard))],

@@ -22,7 +22,7 @@ export function plans() {
 function compare(all, tenants) {
   const on = (plan) => tenants.filter((tenant) => tenant.plan === plan).length;
   const columns = [
-    ["Limit", (limit) => limit],
+    ["Limit", (limit) => limit.split(/(?<=\.)|(?=[A-Z])/).map((part) => html`${part}<wbr>`)],
     ...all.map(({ plan, limits }) => [
       html`${plan}<br><span class="faint">${several(on(plan), "tenant")}</span>`,
       (limit) => shown(limit, limits[limit]),

@@ -17,6 +17,7 @@ import { subscriptions } from "./subscriptions.js";
 
 const EVERY_MS = 1_000;
 const MOST_POINTS = 600;
+const CHART_PX = 130;
 
 /** @type {Record<string, (queue: Queue) => number>[]} the lines of each chart */
 const CHARTS = [
@@ -118,7 +119,7 @@ function charts(past) {
   // After the rendering, when the elements exist. A single point has no time axis.
   queueMicrotask(() => past.length > 1 && document.querySelectorAll(".charts .chart").forEach((place, i) => {
     const lines = Object.values(CHARTS[i]).map((line) => past.map(line));
-    chart(place, Object.keys(CHARTS[i]), [past.map(({ at }) => at), ...lines]);
+    chart(place, Object.keys(CHARTS[i]), [past.map(({ at }) => at), ...lines], [], CHART_PX);
   }));
   return html`<div class="charts">${CHARTS.map((lines) => html`<div class="chart" role="img"
     aria-label="${Object.keys(lines).join(" and ")} since this page was opened"></div>`)}</div>`;

@@ -4,7 +4,7 @@ import { html, nothing } from "../lit-html.js";
 import { callAsClient, hasKey, Problem } from "../api.js";
 import * as ui from "../ui.js";
 
-const WAIT_MS = 5_000;
+const WAIT_MS = 20_000;
 
 /** Asks for a key, unless the login has one or one is signed in. */
 export const keyField = ({ tenant, key = "" }) => (key || hasKey() ? nothing : html`<label>A key of ${tenant}

@@ -11,7 +11,7 @@ const LEASE_MS = 300_000;
 /**
  * @typedef {object} Taken
  * @property {unknown} by only this sign-in sees it
- * @property {{tenant: string, key?: string}} login
+ * @property {{tenant: string, key: string | undefined}} login
  * @property {string} queue
  * @property {{receipt: string, body?: string, bodyBase64?: string, headers?: Record<string, string>}} message
  */

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.logging.Level;
 import java.util.stream.StreamSupport;
 import org.openqa.selenium.By;
+import org.openqa.selenium.ElementClickInterceptedException;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.WebElement;
@@ -128,7 +129,7 @@ final class Browser implements AutoCloseable {
                 By.xpath("//*[self::button or self::a or self::summary or self::label][starts-with(normalize-space(), '"
                         + text + "')]");
         waiting("\"" + text + "\" can be clicked")
-                .ignoring(StaleElementReferenceException.class)
+                .ignoring(StaleElementReferenceException.class, ElementClickInterceptedException.class)
                 .until(any -> {
                     List<WebElement> found = driver.findElements(path);
                     if (found.isEmpty()

@@ -10,18 +10,18 @@ import io.sluice.testkit.Tenant;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A tenant runs its queues in the console. */
+@Tag("long")
 @ExtendWith(SluiceExtension.class)
 class DailyWorkIT {
     @AutoClose
     private static final Browser browser = new Browser();
 
-    @BeforeEach
-    void signIn(LocalCluster cluster, Tenant shop) throws Exception {
+    private static void signIn(LocalCluster cluster, Tenant shop) throws Exception {
         shop.createQueue("orders/created");
         shop.createQueue("orders/done");
         JsonObject key =
@@ -45,6 +45,7 @@ class DailyWorkIT {
 
     @Test
     void aTopicAndItsSubscriptionAreMadeChangedPausedAndDeleted(LocalCluster cluster, Tenant shop) throws Exception {
+        signIn(cluster, shop);
         browser.click("New queue");
         browser.type("group", "live");
         browser.type("name", "news");
@@ -67,6 +68,9 @@ class DailyWorkIT {
         browser.enter();
         browser.sees("Change the settings of live/news?");
         browser.agree();
+        browser.click("Save settings");
+        browser.sees("Nothing changes");
+        browser.click("Cancel");
         confirm("Delete…", "large");
         browser.sees("None has a name");
         assertThat(cluster.node(0).admin("GET", "/v1/tenants/" + shop.name() + "/groups/live", ""))
@@ -81,7 +85,8 @@ class DailyWorkIT {
     }
 
     @Test
-    void aMessageIsSelectedAndCommittedAndARequestIsAnswered(Tenant shop) {
+    void aMessageIsSelectedAndCommittedAndARequestIsAnswered(LocalCluster cluster, Tenant shop) throws Exception {
+        signIn(cluster, shop);
         browser.type("headers", "total=120");
         browser.enter();
         browser.sees("Confirmed in orders/created");

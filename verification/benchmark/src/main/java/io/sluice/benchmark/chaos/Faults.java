@@ -391,8 +391,12 @@ final class Faults {
     }
 
     private String withLittleMemory(int node) throws IOException, InterruptedException {
+        int logCount = admin.replicas().size();
         stop(node);
-        cluster.start(node, spec -> spec.withJvmFlags(List.of("-Xms" + LITTLE_HEAP, "-Xmx" + LITTLE_HEAP)));
+        // A placement adds a third data shard, and its bounds must fit this heap too.
+        List<String> bounds = logCount > 3 ? List.of("--groups-max-pending-bytes-per-tenant", "6MB") : List.of();
+        cluster.start(
+                node, spec -> spec.withFlags(bounds).withJvmFlags(List.of("-Xms" + LITTLE_HEAP, "-Xmx" + LITTLE_HEAP)));
         int ms = lasts(3_000);
         stop(node);
         cluster.start(node);
