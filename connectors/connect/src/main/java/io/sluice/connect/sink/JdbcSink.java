@@ -81,6 +81,7 @@ public final class JdbcSink implements TableConnector {
             } else {
                 writer.write(batch);
             }
+            feed.ack();
         }
     }
 }

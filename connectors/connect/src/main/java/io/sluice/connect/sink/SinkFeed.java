@@ -2,6 +2,7 @@ package io.sluice.connect.sink;
 
 import io.sluice.client.ConsumerOptions;
 import io.sluice.client.Delivery;
+import io.sluice.client.DeliveryBatch;
 import io.sluice.client.SluiceException;
 import io.sluice.connect.run.ConnectorSpec;
 import io.sluice.connect.run.Tenure;
@@ -11,8 +12,10 @@ import io.sluice.protocol.StartPosition;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -37,7 +40,11 @@ final class SinkFeed {
     private final StreamMark start;
     private final BlockingQueue<Supplier<RowChange>> arrivals = new LinkedBlockingQueue<>();
     private final CompletableFuture<Void> ended;
+    private final Queue<DeliveryBatch> unacked = new ConcurrentLinkedQueue<>();
     private long lastOffset;
+
+    /** Messages of {@code unacked} that {@link #next} has passed. */
+    private int takenCount;
 
     /** @param skipMissing whether to go on when a stream no longer has the next message */
     record Reading(String form, boolean skipMissing) {
@@ -65,6 +72,7 @@ final class SinkFeed {
                 .batchConsumer(spec.queue(), options, batch -> {
                     List<Supplier<RowChange>> changes = new ArrayList<>(batch.count());
                     batch.forEach(delivery -> changes.add(prepare(mapping, delivery)));
+                    unacked.add(batch);
                     arrivals.addAll(changes);
                 })
                 .ended();
@@ -99,12 +107,20 @@ final class SinkFeed {
             if (isNew(change.delivery())) {
                 batch.add(change);
                 bytes += change.bodyBytes();
-            } else {
-                change.delivery().ack();
             }
+            takenCount++;
             next = batch.size() < spec.batchSize() && bytes < spec.batchBytes() ? arrivals.poll() : null;
         }
         return batch;
+    }
+
+    /** All changes that were returned are committed. Acks whole runs, since single acks would split later deliveries. */
+    void ack() {
+        while (takenCount > 0 && unacked.element().count() <= takenCount) {
+            DeliveryBatch done = unacked.remove();
+            takenCount -= done.count();
+            done.ackAll();
+        }
     }
 
     private boolean isNew(Delivery delivery) {

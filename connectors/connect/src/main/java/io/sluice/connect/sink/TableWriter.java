@@ -52,7 +52,6 @@ final class TableWriter {
         boolean suspect = batch.stream().anyMatch(change -> change.misfit() != null || isDead(change));
         String refusal = suspect ? Objects.requireNonNullElse(batch.get(0).misfit(), "") : commit(batch);
         if (refusal == null) {
-            batch.forEach(change -> change.delivery().ack());
             tenure.status().copied(batch.size());
         } else if (batch.size() > 1) {
             write(batch.subList(0, batch.size() / 2));
@@ -115,9 +114,7 @@ final class TableWriter {
     private void deadLetter(RowChange change, String reason) throws SQLException, InterruptedException {
         Delivery delivery = change.delivery();
         String mark = StreamMark.of(delivery).toString();
-        if (isDead(change)) {
-            delivery.ack();
-        } else {
+        if (!isDead(change)) {
             Transaction transaction =
                     tenure.client().transaction().ack(delivery).publish(deadLetters, letter(delivery, reason));
             tenure.checkpoint().commit(transaction, mark);
