@@ -3,6 +3,9 @@ package io.sluice.protocols;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import com.rabbitmq.client.AuthenticationFailureException;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
@@ -12,17 +15,21 @@ import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.sluice.local.LocalNode;
 import io.vertx.core.json.JsonObject;
+import jakarta.jms.JMSContext;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -64,6 +71,89 @@ final class LoginsIT {
                 authority.certificate("app", new CertificateBuilder().addExtendedKeyUsageServerAuth()),
                 new TenantAuthority(account.name()).certificate("app"))) {
             assertThatThrownBy(() -> external(account, wrong)).isInstanceOf(AuthenticationFailureException.class);
+        }
+    }
+
+    @Test
+    void devicesOfOneRuleShareTheirProducerAndEndOneByOne(Account account) throws Exception {
+        TenantAuthority authority = TenantAuthority.of(account);
+        List<Mqtt5BlockingClient> devices = new ArrayList<>();
+        try {
+            // Sharing begins at a number of clients on one event loop, and machines differ in their loops.
+            do {
+                Mqtt5BlockingClient device = Mqtt5Client.builder()
+                        .serverHost(Account.HOST)
+                        .serverPort(account.port("mqtt"))
+                        .buildBlocking();
+                byte[] token = authority.token("app-" + devices.size(), 600).getBytes(StandardCharsets.UTF_8);
+                device.connectWith()
+                        .simpleAuth()
+                        .username(account.name())
+                        .password(token)
+                        .applySimpleAuth()
+                        .send();
+                devices.add(device);
+                publishes(device);
+            } while (!account.admin("GET", "/connections?find=shared", "")
+                    .encode()
+                    .contains("shared producers"));
+
+            revoke(account, "sub=app-0");
+
+            Account.eventually(() -> !devices.get(0).getState().isConnected());
+            publishes(devices.get(devices.size() - 1));
+        } finally {
+            devices.stream().filter(device -> device.getState().isConnected()).forEach(Mqtt5BlockingClient::disconnect);
+        }
+    }
+
+    @Test
+    void deviceNeedsNothingButItsCertificate(Account account) throws Exception {
+        X509Bundle own = TenantAuthority.of(account).certificate("app");
+        Mqtt5BlockingClient device = Mqtt5Client.builder()
+                .serverHost(Account.HOST)
+                .serverPort(account.port("mqtts"))
+                .sslConfig()
+                .keyManagerFactory(own.toKeyManagerFactory())
+                .trustManagerFactory(NodeTls.trust())
+                .applySslConfig()
+                .buildBlocking();
+        device.connect();
+        publishes(device);
+
+        account.admin("PUT", "/logins", new TenantAuthority(account.name()).logins());
+
+        Account.eventually(() -> !device.getState().isConnected());
+    }
+
+    private static void publishes(Mqtt5BlockingClient device) {
+        assertThat(device.publishWith()
+                        .topic("readings")
+                        .qos(MqttQos.AT_LEAST_ONCE)
+                        .send()
+                        .getError())
+                .isEmpty();
+    }
+
+    @Test
+    void jmsTakesBothOnThePortsOfAmqp(Account account) throws Exception {
+        TenantAuthority authority = TenantAuthority.of(account);
+        account.admin("PUT", "/groups/jobs", "{\"queues\":[{\"name\":\"mail\"}]}");
+        JmsConnectionFactory plain =
+                new JmsConnectionFactory("amqp://" + account.node().address("amqp"));
+        JmsConnectionFactory tls =
+                new JmsConnectionFactory("amqps://" + account.node().address("amqps"));
+        tls.setSslContext(TenantAuthority.showing(authority.certificate("app-2")));
+        try (JMSContext byToken = plain.createContext(account.name(), authority.token("app-1", 600));
+                JMSContext byCertificate = tls.createContext()) {
+            byToken.createProducer().send(byToken.createQueue("jobs/mail"), "hello");
+            var consumer = byCertificate.createConsumer(byCertificate.createQueue("jobs/mail"));
+            assertThat(consumer.receiveBody(String.class, 60_000)).isEqualTo("hello");
+
+            revoke(account, "cn=app-2");
+
+            Account.eventually(
+                    () -> !account.admin("GET", "/connections", "").encode().contains("app-2"));
         }
     }
 

@@ -39,7 +39,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class OwnProtocolLoginsIT {
     @RegisterExtension
     static final SluiceExtension NODE = SluiceExtension.nodes(
-            1, spec -> spec.withFlags(NodeTls.flags()).withFlags(List.of("--gateway-tls-client-certificates=all")));
+            1,
+            spec -> spec.withFlags(NodeTls.flags())
+                    .withFlags(List.of("--gateway-tls-client-certificates=all", "--gateway-connect-timeout-ms=60s")));
 
     private static LocalNode node;
     private static TenantAuthority authority;
