@@ -2772,7 +2772,7 @@ components:
         end. Ten seconds if not given.
       type: integer
       minimum: 1
-      maximum: 86400000
+      maximum: 315360000000
     QueuePut:
       type: object
       additionalProperties: false
