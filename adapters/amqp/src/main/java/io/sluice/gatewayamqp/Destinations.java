@@ -43,10 +43,10 @@ final class Destinations {
 
     /** Completes with false for a key that has no access to the group of client ids. */
     Future<Boolean> claim(String clientId) {
-        return makeGroup(NodeAddress.DEFAULT_GROUP)
+        return makeGroup(AmqpAddress.DEFAULT_GROUP)
                 .compose(made -> requests.ask(
                         Claimed.class,
-                        id -> new Claim(id, NodeAddress.DEFAULT_GROUP, clientId, ClaimMode.REFUSE, 0, null)))
+                        id -> new Claim(id, AmqpAddress.DEFAULT_GROUP, clientId, ClaimMode.REFUSE, 0, null)))
                 .onSuccess(claimed -> present = true)
                 .map(true)
                 .recover(GatewayRefusal.on(ErrorCode.FORBIDDEN, () -> Future.succeededFuture(false)));
@@ -56,13 +56,13 @@ final class Destinations {
         return present
                 ? requests.ask(
                                 PresenceChanged.class,
-                                id -> ChangePresence.leave(id, NodeAddress.DEFAULT_GROUP, true, 0))
+                                id -> ChangePresence.leave(id, AmqpAddress.DEFAULT_GROUP, true, 0))
                         .mapEmpty()
                 : Future.succeededFuture();
     }
 
     /** Completes with the address and the form of its queue, which is made if it is missing and the key may manage it. */
-    Future<NodeAddress> find(NodeAddress address, boolean toPublish) {
+    Future<AmqpAddress> find(AmqpAddress address, boolean toPublish) {
         QueueAddress queue = address.queue();
         Permissions may = caller.key().permissions();
         if (!(toPublish
@@ -85,14 +85,14 @@ final class Destinations {
                         : Future.failedFuture(cause));
     }
 
-    private Future<NodeAddress> inspect(NodeAddress address) {
+    private Future<AmqpAddress> inspect(AmqpAddress address) {
         return requests.ask(
                         Declared.class,
                         id -> Declare.inspect(id, address.queue().toString()))
                 .map(declared -> address.found(declared.spec().options()));
     }
 
-    private Future<NodeAddress> make(NodeAddress address) {
+    private Future<AmqpAddress> make(AmqpAddress address) {
         QueueAddress queue = address.queue();
         if (queue.queue().startsWith("amq.") || !caller.key().permissions().mayManage(queue.group(), queue.queue())) {
             String remedy = address.isTemporary()
@@ -116,11 +116,11 @@ final class Destinations {
         return requests.administer(() -> node.admin().createGroup(caller, group, GroupForm.WORK));
     }
 
-    Future<NodeAddress> makeTemporary(@Nullable GroupForm wanted) {
+    Future<AmqpAddress> makeTemporary(@Nullable GroupForm wanted) {
         GroupForm form = Objects.requireNonNullElse(wanted, GroupForm.WORK);
-        NodeAddress address = NodeAddress.parse(MappedNames.generated(), form);
+        AmqpAddress address = AmqpAddress.parse(MappedNames.generated(), form);
         LocalQueueSpec spec = new LocalQueueSpec(true, false, 0, QueueOptions.DEFAULT.with(QueueOption.FORM, form), "");
-        return makeGroup(NodeAddress.DEFAULT_GROUP)
+        return makeGroup(AmqpAddress.DEFAULT_GROUP)
                 .compose(made -> requests.ask(
                         Declared.class, id -> Declare.make(id, address.queue().toString(), spec)))
                 .onSuccess(made -> present = true)

@@ -73,7 +73,7 @@ final class LinkEnd {
     }
 
     /** Makes a queue that ends with this link. */
-    Future<NodeAddress> makeTemporary(Symbol @Nullable [] capabilities) {
+    Future<AmqpAddress> makeTemporary(Symbol @Nullable [] capabilities) {
         return container
                 .destinations
                 .makeTemporary(Capabilities.form(capabilities))

@@ -33,11 +33,11 @@ final class MessageRelay {
         }
         return container
                 .destinations
-                .find(NodeAddress.parse(address, form), true)
+                .find(AmqpAddress.parse(address, form), true)
                 .onSuccess(this::bind);
     }
 
-    void bind(NodeAddress address) {
+    void bind(AmqpAddress address) {
         target = address.queue();
     }
 
@@ -56,7 +56,7 @@ final class MessageRelay {
             reply(arrival, to, stored);
             return;
         }
-        NodeAddress address = NodeAddress.parse(to, message.isToTopic() ? GroupForm.TOPIC : null);
+        AmqpAddress address = AmqpAddress.parse(to, message.isToTopic() ? GroupForm.TOPIC : null);
         if (address.isTemporary() && arrival.transactionId == null) {
             publish(arrival, address.queue(), stored);
             return;

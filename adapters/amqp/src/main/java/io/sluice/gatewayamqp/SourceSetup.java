@@ -99,15 +99,15 @@ final class SourceSetup {
         }
     }
 
-    private Future<NodeAddress> find() {
+    private Future<AmqpAddress> find() {
         return wanted.isDynamic()
                 ? link.makeTemporary(wanted.getCapabilities())
                         .onSuccess(made -> granted.setAddress(made.queue().queue()))
                 : link.container.destinations.find(
-                        NodeAddress.parse(wanted.getAddress(), Capabilities.form(wanted.getCapabilities())), false);
+                        AmqpAddress.parse(wanted.getAddress(), Capabilities.form(wanted.getCapabilities())), false);
     }
 
-    private Future<LinkRole> serve(NodeAddress address) {
+    private Future<LinkRole> serve(AmqpAddress address) {
         SubscriptionSpec plain = SubscriptionSpec.NONE.withWhere(where);
         if (address.form() == GroupForm.WORK) {
             noLocal = false;

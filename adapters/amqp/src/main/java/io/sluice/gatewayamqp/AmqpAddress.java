@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param subscription what follows {@code ::}, or empty
  * @param form that the client asks for, or that the queue has once it is found; null for any
  */
-record NodeAddress(
+record AmqpAddress(
         QueueAddress queue,
         String alias,
         String subscription,
@@ -30,7 +30,7 @@ record NodeAddress(
     private static final String QUEUE = "queue://";
     private static final String TOPIC = "topic://";
 
-    static NodeAddress parse(@Nullable String address, @Nullable GroupForm wanted) {
+    static AmqpAddress parse(@Nullable String address, @Nullable GroupForm wanted) {
         if (address == null || ByteBufUtil.utf8Bytes(address) > MappedNames.MAX_ALIAS_BYTES) {
             throw new AmqpFault(
                     AmqpFault.INVALID_FIELD,
@@ -54,7 +54,7 @@ record NodeAddress(
         }
     }
 
-    private static NodeAddress named(String address, @Nullable GroupForm wanted) {
+    private static AmqpAddress named(String address, @Nullable GroupForm wanted) {
         String[] parts = address.split("::", 2);
         int slash = parts[0].indexOf('/');
         boolean hasGroup = slash > 0 && Names.isValid(parts[0].substring(0, slash));
@@ -66,8 +66,8 @@ record NodeAddress(
         QueueAddress queue =
                 new QueueAddress(hasGroup ? parts[0].substring(0, slash) : DEFAULT_GROUP, MappedNames.queue(name));
         return parts.length == 1
-                ? new NodeAddress(queue, MappedNames.alias(name), "", wanted)
-                : new NodeAddress(queue, MappedNames.alias(name), MappedNames.subscription(parts[1]), GroupForm.TOPIC);
+                ? new AmqpAddress(queue, MappedNames.alias(name), "", wanted)
+                : new AmqpAddress(queue, MappedNames.alias(name), MappedNames.subscription(parts[1]), GroupForm.TOPIC);
     }
 
     boolean isTemporary() {
@@ -75,7 +75,7 @@ record NodeAddress(
     }
 
     /** The address of the queue that has these options. @throws AmqpFault if the client expects another form */
-    NodeAddress found(QueueOptions options) {
+    AmqpAddress found(QueueOptions options) {
         GroupForm actual = options.get(QueueOption.FORM);
         boolean actsAsQueue = actual == GroupForm.WORK
                 || !options.get(QueueOption.DEFAULT_SUBSCRIPTION).isEmpty();
@@ -85,6 +85,6 @@ record NodeAddress(
                     queue + " has the form " + actual + ": use it as a "
                             + (actual == GroupForm.WORK ? "queue" : "topic") + ", or take another name");
         }
-        return new NodeAddress(queue, alias, subscription, form == GroupForm.WORK ? form : actual);
+        return new AmqpAddress(queue, alias, subscription, form == GroupForm.WORK ? form : actual);
     }
 }

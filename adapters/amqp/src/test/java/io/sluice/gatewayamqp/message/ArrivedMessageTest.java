@@ -1,0 +1,98 @@
+package io.sluice.gatewayamqp.message;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.sluice.gatewayamqp.wire.AmqpFault;
+import io.sluice.gatewayamqp.wire.TypeCodec;
+import io.sluice.protocol.Message;
+import io.sluice.protocol.MessageFormat;
+import io.sluice.protocol.MessageReader;
+import io.sluice.protocol.MessageValidator;
+import io.sluice.protocol.MessageWriter;
+import io.sluice.protocol.OriginSection;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.apache.qpid.protonj2.types.Symbol;
+import org.apache.qpid.protonj2.types.messaging.AmqpValue;
+import org.apache.qpid.protonj2.types.messaging.ApplicationProperties;
+import org.apache.qpid.protonj2.types.messaging.Header;
+import org.apache.qpid.protonj2.types.messaging.MessageAnnotations;
+import org.apache.qpid.protonj2.types.messaging.Properties;
+import org.junit.jupiter.api.Test;
+
+class ArrivedMessageTest {
+    private static final long NOW_MS = 1_000_000;
+
+    private final TypeCodec codec = TypeCodec.amqp();
+
+    private byte[] sample() {
+        ByteBuf out = Unpooled.buffer();
+        Stream.of(
+                        new Header().setTimeToLive(5_000).setPriority((byte) 200),
+                        new MessageAnnotations(Map.of(Symbol.valueOf("x-opt-delivery-time"), NOW_MS + 70)),
+                        new Properties().setSubject("s").setGroupId("g"),
+                        new ApplicationProperties(Map.of("n", -300, "nested", List.of(1))),
+                        new AmqpValue<>("text"))
+                .forEach(section -> out.writeBytes(codec.encode(section)));
+        return ByteBufUtil.getBytes(out);
+    }
+
+    private static ByteBuffer store(byte[] message) {
+        return new ArrivedMessage(ByteBuffer.wrap(message), NOW_MS).stored(1);
+    }
+
+    private byte[] deliver(ByteBuffer stored) {
+        return ByteBufUtil.getBytes(new LeavingMessage(stored, 0, NOW_MS, true, 0).encode(codec, NOW_MS + 1_000));
+    }
+
+    @Test
+    void extractsWhatQueuesAndOtherProtocolsRead() {
+        ByteBuffer stored = store(sample());
+        assertThat(MessageReader.headers(stored, 0)).isEqualTo(Map.of("subject", "s", "group-id", "g", "n", "-300"));
+        assertThat(MessageReader.body(stored, 0)).asString().isEqualTo("text");
+        assertThat(MessageFormat.key(stored, 0)).isEqualTo("g");
+        assertThat(MessageFormat.priority(stored, 0)).isEqualTo(9);
+        assertThat(MessageFormat.delayMs(stored, 0, 0)).isEqualTo(70);
+        assertThat(MessageFormat.ttlMs(store(deliver(stored)), 0)).isEqualTo(4_000);
+    }
+
+    @Test
+    void damagedMessageIsRefusedOrCanBeStoredAndDelivered() {
+        Random random = new Random(1);
+        MessageValidator validator = new MessageValidator(1 << 20);
+        byte[] whole = sample();
+        int refusedCount = 0;
+        for (int round = 0; round < 10_000; round++) {
+            byte[] bytes = whole.clone();
+            bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
+            try {
+                ByteBuffer stored = store(bytes);
+                assertThat(validator.check(stored, 0, stored.remaining(), 1).problem())
+                        .isNull();
+                byte[] delivered = deliver(stored);
+                assertThat(SectionReader.isMessage(delivered, delivered.length)).isTrue();
+            } catch (AmqpFault refused) {
+                refusedCount++;
+            }
+        }
+        assertThat(refusedCount).isBetween(1, 9_999);
+    }
+
+    @Test
+    void forgedOriginSectionIsIgnored() {
+        for (byte fill : new byte[] {0, 1, -1}) {
+            byte[] forged = new byte[20];
+            Arrays.fill(forged, fill);
+            ByteBuffer stored = MessageWriter.toBuffer(
+                    Message.of("body").withOrigin(new OriginSection(OriginSection.AMQP_1, forged)));
+            assertThat(MessageReader.body(store(deliver(stored)), 0)).asString().isEqualTo("body");
+        }
+    }
+}
