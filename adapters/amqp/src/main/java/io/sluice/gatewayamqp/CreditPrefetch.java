@@ -19,6 +19,11 @@ final class CreditPrefetch {
     private static final int FIRST_BYTES = 256 * 1024;
     private static final int MOST_BYTES = 1 << 30;
 
+    /** From so many bytes on, acks may share a write of the log with publishes. A connection has room for a few. */
+    private static final int AMPLE_BYTES = 1 << 20;
+
+    private static final int AMPLE_CONSUMERS = 2;
+
     /** Time for the leader to search the backlog for a selector, before a drain finds nothing. */
     private static final int SCREENING_MS = 100;
 
@@ -29,7 +34,7 @@ final class CreditPrefetch {
     private final boolean selects;
     private final Runnable adjust = this::adjust;
     private int count;
-    private int bytes = FIRST_BYTES;
+    private int bytes;
     private int requestId;
     private int cancelCount;
 
@@ -50,6 +55,7 @@ final class CreditPrefetch {
         this.connection = link.connection;
         this.handle = handle;
         this.selects = selects;
+        this.bytes = link.container.consumers.size() <= AMPLE_CONSUMERS ? AMPLE_BYTES : FIRST_BYTES;
     }
 
     /** The client has set the credit. One that asks for single messages must not keep the next one from others. */

@@ -57,8 +57,9 @@ final class JmsBench implements Callable<Integer> {
             Rival theirs =
                     new Rival("Artemis", new JmsConnectionFactory("jms", "none", artemis.url()), artemis.process());
             for (Rival rival : List.of(theirs, ours)) {
-                new JmsLoad(JmsLoad.Sends.TRANSACTIONS_OF_10).run(rival.connections, warmupSeconds / 3);
-                new JmsLoad(JmsLoad.Sends.ASYNCHRONOUS).run(rival.connections, warmupSeconds - warmupSeconds / 3);
+                for (JmsLoad.Sends sends : JmsLoad.Sends.values()) {
+                    new JmsLoad(sends).run(rival.connections, warmupSeconds / JmsLoad.Sends.values().length);
+                }
             }
             for (int run = 1; run <= options.runs(); run++) {
                 for (JmsLoad.Sends sends : JmsLoad.Sends.values()) {
