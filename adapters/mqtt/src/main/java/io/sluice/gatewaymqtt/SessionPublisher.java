@@ -59,9 +59,7 @@ final class SessionPublisher implements HeldPublishers.Answers {
     private BatchSender sender(String group, boolean transaction) {
         MqttLink link = context.link();
         Credential.Key key = context.request().credential();
-        // The holder of a certificate or a JWT has a login of its own.
-        boolean hasKey = context.access().principal.subject().isEmpty();
-        if (!watching && !transaction && hasKey && link.loop.isFleet(fleet)) {
+        if (!watching && !transaction && link.loop.isFleet(fleet)) {
             shared = context.services().sharedSender(key, link, this);
         }
         if (shared != null && !transaction) {
