@@ -11,11 +11,12 @@ public record Prefetch(int count, int bytes) {
      *
      * @param bytes 0 for as many as allowed
      * @param othersBytes what the connection's other consumers have: together they get at most twice
-     *     {@code maxPrefetchBytes}
+     *     {@code maxPrefetchBytes}, and beyond that 64 kB each
      */
     public static Prefetch bounded(int count, int bytes, long othersBytes, GatewaySettings settings) {
-        long most = Math.min(settings.maxPrefetchBytes(), 2L * settings.maxPrefetchBytes() - othersBytes);
-        long granted = Math.min(bytes == 0 ? most : bytes, Math.max(LEAST_BYTES, most));
+        long left = Math.min(settings.maxPrefetchBytes(), 2L * settings.maxPrefetchBytes() - othersBytes);
+        long most = Math.max(LEAST_BYTES, left);
+        long granted = bytes == 0 ? most : Math.min(bytes, most);
         return new Prefetch(Math.min(count, settings.maxPrefetchCount()), (int) Math.max(1, granted));
     }
 }

@@ -1,0 +1,31 @@
+package io.sluice.gateway.flow;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.config.SluiceConfig.GatewaySettings;
+import io.sluice.gateway.testkit.TestSettings;
+import org.junit.jupiter.api.Test;
+
+class PrefetchTest {
+    private final GatewaySettings settings = TestSettings.plain();
+    private final int most = settings.maxPrefetchBytes();
+
+    private int granted(int bytes, long othersBytes) {
+        return Prefetch.bounded(100, bytes, othersBytes, settings).bytes();
+    }
+
+    @Test
+    void byDefaultTwoConsumersGetTheMostAndFurtherOnesTheLeast() {
+        assertThat(granted(0, 0)).isEqualTo(most);
+        assertThat(granted(0, most)).isEqualTo(most);
+        assertThat(granted(0, 2L * most)).isEqualTo(64 * 1024);
+        assertThat(granted(0, 3L * most)).isEqualTo(64 * 1024);
+    }
+
+    @Test
+    void statedBytesAreOnlyLowered() {
+        assertThat(granted(1, 2L * most)).isEqualTo(1);
+        assertThat(granted(most, 2L * most)).isEqualTo(64 * 1024);
+        assertThat(granted(most + 1, 0)).isEqualTo(most);
+    }
+}
