@@ -43,10 +43,11 @@ final class DefinitionFiles {
     DefinitionFiles(List<Path> paths) {
         for (Path path : paths) {
             List<Path> files = Files.isDirectory(path) ? list(path) : List.of(path);
+            if (files.isEmpty()) {
+                // It may be a volume that is not mounted, whose tenants --prune would delete.
+                throw new CliException(path + " has no .yaml, .yml or .json file: fill it, or leave it out");
+            }
             files.forEach(this::read);
-        }
-        if (plans.isEmpty() && tenants.isEmpty()) {
-            throw new CliException("no .yaml, .yml or .json file in " + paths + " declares a tenant or a plan");
         }
     }
 

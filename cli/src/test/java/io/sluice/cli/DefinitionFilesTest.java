@@ -63,6 +63,15 @@ class DefinitionFilesTest {
         assertThat(files.plans).containsOnlyKeys("gold");
     }
 
+    @Test
+    void anEmptyFolderIsRefusedBesideOtherFiles() throws IOException {
+        Path file = Files.writeString(folder.resolve("a.yaml"), "tenant: a");
+        Path empty = Files.createDirectory(folder.resolve("unmounted"));
+        assertThatThrownBy(() -> new DefinitionFiles(List.of(file, empty)))
+                .isInstanceOf(CliException.class)
+                .hasMessageContaining("unmounted has no .yaml");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.identity;
 
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Collections;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
  */
 public record SignedClaims(Map<String, List<String>> claims, long expiresMs, Object signer) {
     private static final int MOST_NAME_CHARS = 128;
+    private static final String SERIAL = "serial=";
 
     public List<String> values(String claim) {
         return claims.getOrDefault(claim, List.of());
@@ -33,13 +35,22 @@ public record SignedClaims(Map<String, List<String>> claims, long expiresMs, Obj
         return fit.equals(name) ? name : "$" + fit + UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Tools print a serial number in either case, with colons or leading zeros; all of these must revoke it. */
+    public static String revocation(String claim) {
+        String digits =
+                claim.startsWith(SERIAL) ? claim.substring(SERIAL.length()).replace(":", "") : "";
+        return digits.matches("\\p{XDigit}+") ? SERIAL + new BigInteger(digits, 16).toString(16) : claim;
+    }
+
     /** @param revoked each {@code CLAIM=VALUE} */
     public void requireCurrent(long nowMs, Set<String> revoked) throws LoginRefused {
         if (expiresMs <= nowMs) {
             throw new LoginRefused("the credential expired at " + Instant.ofEpochMilli(expiresMs) + ": get a new one");
         }
         for (Map.Entry<String, List<String>> claim : claims.entrySet()) {
-            if (claim.getValue().stream().anyMatch(value -> revoked.contains(claim.getKey() + "=" + value))) {
+            if (claim.getValue().stream()
+                    .map(value -> claim.getKey() + "=" + value)
+                    .anyMatch(pair -> revoked.contains(pair) || revoked.contains(revocation(pair)))) {
                 throw new LoginRefused("the credential was revoked by its claim " + claim.getKey());
             }
         }

@@ -9,9 +9,9 @@ import io.sluice.tenantmanager.control.TokenIssuer;
 import io.sluice.tenantmanager.directory.CompiledPermissions;
 import io.sluice.tenantmanager.identity.CertificateCheck;
 import io.sluice.tenantmanager.identity.ProviderCalls;
+import io.sluice.tenantmanager.identity.SignedClaims;
 import io.sluice.tenantmanager.rest.RequestReader.InvalidRequest;
 import io.vertx.core.json.JsonObject;
-import java.math.BigInteger;
 import java.security.cert.CertificateException;
 import java.util.HashSet;
 import java.util.List;
@@ -21,8 +21,6 @@ import java.util.TreeSet;
 
 /** Reads and writes the documents about providers and logins, and checks what their schemas cannot say. */
 final class IdentityBodies {
-    private static final String SERIAL = "serial=";
-
     private final ObjectMapper mapper = new ObjectMapper().setDefaultPropertyInclusion(JsonInclude.Include.NON_NULL);
 
     /** In the form that a PUT takes. */
@@ -68,15 +66,8 @@ final class IdentityBodies {
             requirePermissions("rules", rule.permissions());
         }
         TreeSet<String> revoked = new TreeSet<>();
-        trust.revoked().forEach(claim -> revoked.add(revocation(claim)));
+        trust.revoked().forEach(claim -> revoked.add(SignedClaims.revocation(claim)));
         return new ClientTrust(jwt, trust.ca(), trust.rules(), revoked);
-    }
-
-    /** Tools print a serial number in either case, with colons or leading zeros; all of these must revoke it. */
-    static String revocation(String claim) {
-        String digits =
-                claim.startsWith(SERIAL) ? claim.substring(SERIAL.length()).replace(":", "") : "";
-        return digits.matches("\\p{XDigit}+") ? SERIAL + new BigInteger(digits, 16).toString(16) : claim;
     }
 
     private static void requireCertificates(String pem) {

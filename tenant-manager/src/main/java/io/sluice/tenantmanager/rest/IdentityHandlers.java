@@ -10,6 +10,7 @@ import io.sluice.tenantmanager.control.TokenIssuer;
 import io.sluice.tenantmanager.directory.KeyMaterial;
 import io.sluice.tenantmanager.identity.IssuerCache;
 import io.sluice.tenantmanager.identity.ProviderCalls;
+import io.sluice.tenantmanager.identity.SignedClaims;
 import io.sluice.tenantmanager.service.ControlService;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -94,7 +95,7 @@ final class IdentityHandlers {
             run(
                     request,
                     new IdentityCommand.RevokeLogin(
-                            tenant, IdentityBodies.revocation(request.body().getString("claim"))));
+                            tenant, SignedClaims.revocation(request.body().getString("claim"))));
         }
     }
 
