@@ -7,6 +7,7 @@ import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.StartPosition;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.DeleteGroupCommand;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.ForwardedCommand;
@@ -71,6 +72,7 @@ record RecordedLogs(Map<String, String> fields, List<List<Step>> logs) {
         recorded.add(FormsLog.entries(), 7);
         recorded.add(RoutingSimulationTest.log(), 40);
         recorded.add(PresenceSimulation.log(), 20);
+        recorded.add(RetainedMessagesTest.log(), 3);
         return recorded;
     }
 
@@ -145,7 +147,8 @@ record RecordedLogs(Map<String, String> fields, List<List<Step>> logs) {
         }
         Class<?> type = value.getClass();
         String names = fields.computeIfAbsent(
-                type.getSimpleName(),
+                // Two effects have the simple name Settled.
+                type == ShardEvent.Settled.class ? "ShardEvent.Settled" : type.getSimpleName(),
                 name -> Stream.of(type.getRecordComponents())
                         .map(RecordComponent::getName)
                         .collect(Collectors.joining(",")));

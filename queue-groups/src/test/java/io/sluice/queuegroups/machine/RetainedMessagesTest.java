@@ -7,22 +7,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.OriginSection;
+import io.sluice.protocol.PresenceState;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.Retain;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.queuegroups.api.DropReason;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.ClaimCommand;
 import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.PurgeQueueCommand;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.api.command.RelocateCommand;
+import io.sluice.queuegroups.api.command.TransactionParts;
+import io.sluice.queuegroups.api.command.TransactionParts.Pushed;
 import io.sluice.queuegroups.machine.Clients.Taker;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -46,6 +54,39 @@ final class RetainedMessagesTest {
     void define() {
         h.apply(new RaiseVersionCommand(3).forShard());
         h.queue(QUEUE, QueueOptions.DEFAULT.with(Map.of("form", "topic", "keySyntax", "mqtt", "ttlMs", 10_000)));
+    }
+
+    /** For {@link RecordedLogs}: retained messages, their scans, and the marks of QoS 2. */
+    static Collection<ByteBuffer> log() {
+        RetainedMessagesTest test = new RetainedMessagesTest();
+        test.define();
+        test.onlyItsOwnTtlOrAPurgeEndsOne();
+        test.retainMany(40);
+        Taker taker = test.subscribe("k/+", 7);
+        test.retain(0, "k/1040");
+        test.aMarkIsStoredWithItsMessageAndOnlyForTheCurrentConnection();
+        while (!taker.ids().isEmpty()) {
+            taker.ackAll();
+            test.clients.fanOut();
+        }
+        return test.h.log.values();
+    }
+
+    /** Returns the state of the resumed presence. */
+    private Map<String, String> claim(long sender) {
+        var claim = new ClaimCommand("device", "key", ClaimMode.RESUME, 60_000, 0, 0, ByteBuffer.allocate(0));
+        return Harness.only(h.apply(claim.from(TENANT, GROUP, ORIGIN, sender)), ShardEvent.Claimed.class)
+                .get(0)
+                .state();
+    }
+
+    private void publishWithMark(long presence, long mark) {
+        ByteBuffer message = Messages.encode(List.of(new Messages.Spec(sequence).withKey("$exact")));
+        var section = new PublishCommand.Section(QUEUE, 1, message.remaining(), MessageFormat.HAS_KEY);
+        var parts = new TransactionParts(
+                List.of(GROUP), List.of(new Pushed(GROUP, presence, Pushed.MARK, Harness.ack(mark, mark))));
+        clients.apply(new PublishCommand(epoch, sequence++, true, List.of(section), List.of(), message, parts)
+                .from(TENANT, GROUP, ORIGIN, PRODUCER));
     }
 
     private void retain(long ttlMs, String... keys) {
@@ -118,6 +159,26 @@ final class RetainedMessagesTest {
             clients.fanOut();
         }
         assertThat(got).hasSize(60).isSorted().doesNotHaveDuplicates().endsWith(59L, 61L);
+    }
+
+    @Test
+    void aRetainedMessageWithoutSubscribersIsNotDropped() {
+        retain(0, "a", "b", "a");
+        clients.send(QUEUE, List.of(new Messages.Spec(-1).withKey("live")));
+        assertThat(h.stats(QUEUE).counters().dropped(DropReason.UNROUTED)).isEqualTo(1);
+        assertThat(subscribe("#", 10).ids()).containsExactly(3L, 2L);
+    }
+
+    @Test
+    void aMarkIsStoredWithItsMessageAndOnlyForTheCurrentConnection() {
+        Taker taker = subscribe("$exact", 10);
+        claim(3_000);
+        publishWithMark(3_000, 7);
+        h.restart();
+        claim(3_001);
+        publishWithMark(3_000, 8);
+        assertThat(claim(3_002)).containsOnlyKeys(PresenceState.markName(7));
+        assertThat(taker.ids()).hasSize(1);
     }
 
     @Test

@@ -50,18 +50,24 @@ final class RetainedMessages {
         return table;
     }
 
-    /** Keeps those of the messages that ask for it. */
-    void offer(NewRun newRun, ByteBuffer entry) {
+    /** Keeps those of the messages that ask for it. Returns their number, with the empty ones that delete. */
+    int offer(NewRun newRun, ByteBuffer entry) {
         int at = newRun.offset();
         for (int i = 0; i < newRun.run().count(); i++) {
-            if (Retain.isSet(entry, at)) {
-                newRun.singles(entry).stream()
-                        .filter(single -> Retain.isSet(entry, single.offset()))
-                        .forEach(single -> keep(StateUpdate.of(single, entry), single.run()));
-                return;
+            if (isRetained(entry, at)) {
+                List<NewRun> kept = newRun.singles(entry).stream()
+                        .filter(single -> isRetained(entry, single.offset()))
+                        .toList();
+                kept.forEach(single -> keep(StateUpdate.of(single, entry), single.run()));
+                return kept.size();
             }
             at += MessageFormat.sizeBytes(entry, at);
         }
+        return 0;
+    }
+
+    private static boolean isRetained(ByteBuffer entry, int at) {
+        return Retain.isSet(entry, at) && !MessageFormat.key(entry, at).isEmpty();
     }
 
     private void keep(StateUpdate update, Run message) {
@@ -71,7 +77,7 @@ final class RetainedMessages {
         } else if (row != null) {
             table.update(row, message, false);
             expiries.set(row.number(), message.expiryMs());
-        } else if (!update.deletes() && update.key().length > 0) {
+        } else if (!update.deletes()) {
             index(table.add(update.key(), message));
         }
     }

@@ -286,23 +286,19 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
             if (fitting == 0) {
                 return taken;
             }
-            NewRun part = rest.part(entry, fitting, true);
-            publish(part, routed.lines());
-            if (retainedMessages != null) {
-                retainedMessages.offer(part, entry);
-            }
-
+            publish(rest.part(entry, fitting, true), routed.lines(), entry);
             taken += fitting;
             rest = taken < count ? rest.part(entry, fitting, false) : rest;
         }
         return taken;
     }
 
-    private void publish(NewRun newRun, List<TopicLine> to) {
+    private void publish(NewRun newRun, List<TopicLine> to, ByteBuffer entry) {
         Run run = positions.place(newRun.run());
         holdings.accepted(run.count());
+        int retainedCount = retainedMessages == null ? 0 : retainedMessages.offer(newRun, entry);
         if (to.isEmpty()) {
-            holdings.dropped(run.count(), DropReason.UNROUTED);
+            holdings.dropped(run.count() - retainedCount, DropReason.UNROUTED);
         }
         for (TopicLine line : to) {
             line.publish(run, newRun.delayMs());

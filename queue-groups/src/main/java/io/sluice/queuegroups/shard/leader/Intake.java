@@ -80,12 +80,12 @@ public final class Intake {
             failed.failed(command, ErrorCode.UNAVAILABLE, ShardCommand.TOO_NEW);
         } else if (command.type() == CommandType.PUBLISH) {
             takePublish(command, failed);
-        } else if (mayGrowState(command.type()) && figures.memory().isExceededBy(command.tenantId())) {
-            // Consumers declare again what exists, and only they can free the memory.
-            takeOther(command.overLimit(), failed);
         } else if (command.sizeBytes() > bounds.maxCommandBytes()) {
             failed.failed(
                     command, ErrorCode.TOO_LARGE, "at most " + bounds.maxCommandBytes() + " bytes in one command");
+        } else if (mayGrowState(command.type()) && figures.memory().isExceededBy(command.tenantId())) {
+            // Consumers declare again what exists, and only they can free the memory.
+            takeOther(command.overLimit(), failed);
         } else {
             takeOther(command, failed);
         }

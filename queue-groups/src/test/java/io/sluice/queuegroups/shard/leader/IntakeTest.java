@@ -59,6 +59,17 @@ final class IntakeTest {
         assertThat(queue.pendingBytes()).isPositive();
     }
 
+    @Test
+    void aCommandThatFitsNoEntryFailsAlsoWhenItsTenantLacksMemory() {
+        figures.memory().add(1, 500 << 20);
+        ShardCommand claim = new ShardCommand(
+                CommandType.CLAIM, 3, 0, 1, 1, 1, 1, ByteBuffer.allocate(100), ByteBuffer.allocate(1 << 20));
+        List<ErrorCode> failed = new ArrayList<>();
+        intake.take(claim, 3, (command, code, message) -> failed.add(code));
+        assertThat(failed).containsExactly(ErrorCode.TOO_LARGE);
+        assertThat(queue.pendingBytes()).isZero();
+    }
+
     private boolean isTaken(long tenant) {
         long before = queue.pendingBytes(tenant);
         publish(tenant);
