@@ -2,6 +2,8 @@ package io.sluice.queuegroups.api;
 
 import java.util.List;
 import java.util.Set;
+import javax.crypto.SecretKey;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the shards need to know of a tenant; `app` implements it on the tenant directory. Never blocks; safe for any
@@ -57,5 +59,15 @@ public interface TenantLookup {
     /** Whether its quota of storage is used up. */
     default boolean isOverStorage(long tenantId) {
         return false;
+    }
+
+    /** Whether new bodies are to be encrypted. */
+    default boolean encrypts() {
+        return false;
+    }
+
+    /** The key for the tenant's bodies; null if it has none, yet or any more. */
+    default @Nullable SecretKey storageKey(long tenantId) {
+        return null;
     }
 }

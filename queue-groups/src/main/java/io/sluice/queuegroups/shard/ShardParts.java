@@ -46,6 +46,8 @@ import io.sluice.queuegroups.shard.leader.VersionRaiser;
 import io.sluice.queuegroups.shard.relocation.HeaderReader;
 import io.sluice.queuegroups.shard.relocation.Relocator;
 import io.sluice.queuegroups.shard.replica.ShardStateMachine;
+import io.sluice.queuegroups.shard.seal.EntrySealer;
+import io.sluice.queuegroups.shard.seal.LoggedMessages;
 import io.vertx.core.Context;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
@@ -65,6 +67,7 @@ final class ShardParts {
     private final NodeParts node;
     private final Context context;
     private final ReplicatedLog log;
+    private final LoggedMessages messages;
     private final LogClock clock;
     private final FairQueue queue;
     private final ShardStateMachine machine;
@@ -86,6 +89,7 @@ final class ShardParts {
         this.clock = replica.clock();
         this.node = node;
         this.env = node.env();
+        this.messages = replica.messages(env.tenants());
         this.context = context;
         NodeFigures figures = node.figures();
         String name = ShardReplica.name(shard);
@@ -93,7 +97,7 @@ final class ShardParts {
         Contention contention = node.router().contention();
         Lanes lanes = new Lanes(
                 () -> new DispatchLane(
-                        outbox(), new Bodies(log.reader(), node.threads().bodies(), LANE_CACHE_BYTES), contention),
+                        outbox(), new Bodies(messages, node.threads().bodies(), LANE_CACHE_BYTES), contention),
                 failures);
         this.queue = new FairQueue(QUANTUM_BYTES, this::weight, new HeavyTenants(contention));
         this.verticles = new GroupVerticles(
@@ -107,7 +111,7 @@ final class ShardParts {
         InternalAnswers internalAnswers = new InternalAnswers();
         this.leader = newLeader();
         this.forwarder = newForwarder();
-        HeaderReader headers = new HeaderReader(context, index -> log.reader().read(index), this::propose);
+        HeaderReader headers = new HeaderReader(context, messages::read, this::propose);
         this.dispatch = new GroupDispatch(verticles, internalAnswers, dropped, forwarder::opened, headers::ask);
         this.relocator = newRelocator();
         this.screener = newScreener(name);
@@ -115,6 +119,7 @@ final class ShardParts {
         this.requests = new ShardRequests(context, replica, node, leader, internalAnswers);
         if (!ShardNumbers.isTwin(shard)) {
             ShardMeters.watch(env.meters(), shard, machine);
+            leader.sealWith(new EntrySealer(env.tenants()::encrypts, env.tenants()::storageKey));
         }
     }
 
@@ -169,14 +174,15 @@ final class ShardParts {
         LogSettings settings = env.log();
         Intake.Bounds bounds = new Intake.Bounds(
                 env.groups().maxPendingBytesPerTenant(),
-                settings.maxEntryBytes() - ShardEntry.HEADER_BYTES,
+                settings.maxEntryBytes() - ShardEntry.HEADER_BYTES - EntrySealer.MOST_BYTES_FOR_ONE,
                 settings.reserveBytes());
+        int batchBytes = Math.min(settings.batchBytes(), EntrySealer.mostBatchBytes(settings.maxEntryBytes()));
         ShardLeader.Parts parts = new ShardLeader.Parts(
                 queue,
                 new Intake(queue, bounds, node.figures()).exempting(this::onlyFrees),
                 outbox(),
                 new ShardMeters(env.meters(), shard, node.figures()),
-                new Proposer.Limits(settings.batchBytes(), settings.inFlightEntries()),
+                new Proposer.Limits(batchBytes, settings.inFlightEntries()),
                 new Recovery.Patience(env.groups().gatewayLostMs(), env.resumeGraceMs()),
                 env.clocks().steadyMs(),
                 shardFigures,
@@ -196,14 +202,14 @@ final class ShardParts {
     private Forwarder newForwarder() {
         OutboxFigures figures = new OutboxFigures(shard, env.meters(), env.tenants(), clock);
         int maxBytes = Math.min(env.log().batchBytes(), env.log().maxEntryBytes() / 2);
-        OutboxReader reader = new OutboxReader(log.reader(), node.threads().bodies(), maxBytes);
+        OutboxReader reader = new OutboxReader(messages, node.threads().bodies(), maxBytes);
         return new Forwarder(
                 context, leader, new ForwardRounds(context, leader, reader, node.router(), env, figures), figures);
     }
 
     private Screener newScreener(String name) {
         Screener.Reads reads = new Screener.Reads(
-                log.reader(), node.threads().bodies(), damage -> env.fatal().onFatal(name, damage));
+                messages, node.threads().bodies(), damage -> env.fatal().onFatal(name, damage));
         Screener made = new Screener(context, machine, reads, node.figures(), leader::propose);
         leader.afterEachEntry(made::screenIfDue);
         return made;
@@ -214,7 +220,7 @@ final class ShardParts {
                 env.log().relocateBytesPerSecond(),
                 env.log().batchBytes(),
                 env.log().segmentBytes());
-        return new Relocator(context, log, machine, leader, limits, env.fatal());
+        return new Relocator(context, log, machine, leader, limits, new Relocator.Reads(messages, env.fatal()));
     }
 
     private VersionRaiser newVersionRaiser() {

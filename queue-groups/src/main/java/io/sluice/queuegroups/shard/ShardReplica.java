@@ -5,8 +5,10 @@ import io.sluice.log.api.LogClock;
 import io.sluice.log.api.LogMembers;
 import io.sluice.log.api.ReplicatedLog;
 import io.sluice.queuegroups.api.QueueGroupsEnvironment;
+import io.sluice.queuegroups.api.TenantLookup;
 import io.sluice.queuegroups.machine.context.MachineLimits;
 import io.sluice.queuegroups.shard.replica.ShardStateMachine;
+import io.sluice.queuegroups.shard.seal.LoggedMessages;
 import java.io.IOException;
 import java.util.List;
 
@@ -25,6 +27,10 @@ record ShardReplica(int shard, ReplicatedLog log, ShardStateMachine machine, Log
         LogMembers founders =
                 new LogMembers(env.placement().founders(shard, env.node().id()), List.of());
         return new ShardReplica(shard, env.logs().open(name(shard), founders, machine), machine, clock);
+    }
+
+    LoggedMessages messages(TenantLookup tenants) {
+        return new LoggedMessages(log.reader(), tenants::storageKey);
     }
 
     static String name(int shard) {

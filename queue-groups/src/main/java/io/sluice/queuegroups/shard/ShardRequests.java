@@ -26,6 +26,7 @@ import io.sluice.queuegroups.shard.dispatch.InternalAnswers;
 import io.sluice.queuegroups.shard.dispatch.PeekReader;
 import io.sluice.queuegroups.shard.leader.ShardLeader;
 import io.sluice.queuegroups.shard.move.GroupMover;
+import io.sluice.queuegroups.shard.seal.LoggedMessages;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -65,14 +66,15 @@ final class ShardRequests {
         this.node = node;
         this.leader = leader;
         this.internalAnswers = internalAnswers;
-        this.peeks = new PeekReader(replica.log().reader(), node.threads().bodies());
+        LoggedMessages messages = replica.messages(node.env().tenants());
+        this.peeks = new PeekReader(messages, node.threads().bodies());
         QueueGroupsEnvironment env = node.env();
         GroupMover.Here here = new GroupMover.Here(
                 replica.shard(),
                 context,
                 leader,
                 command -> logOwn(command).mapEmpty(),
-                replica.log()::reader,
+                () -> messages,
                 node.router(),
                 env.log().batchBytes(),
                 env.clocks().steadyMs());

@@ -7,6 +7,7 @@ import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
+import io.sluice.queuegroups.machine.entry.EntryMessages;
 import io.sluice.queuegroups.shard.relocation.HeaderReader;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -49,7 +50,8 @@ class HeaderSortingTest {
         clients.take(sent);
         List<ShardCommand> answers = new ArrayList<>();
         for (Effect.LanesWanted wanted : Harness.only(sent, Effect.LanesWanted.class)) {
-            answers.add(HeaderReader.answer(wanted, h.log::get).forGroup(Harness.TENANT, Harness.GROUP));
+            answers.add(HeaderReader.answer(wanted, index -> EntryMessages.of(h.log.get(index)))
+                    .forGroup(Harness.TENANT, Harness.GROUP));
         }
         return answers;
     }

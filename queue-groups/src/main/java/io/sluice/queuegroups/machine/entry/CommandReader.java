@@ -32,7 +32,7 @@ public final class CommandReader {
         this.end = entry.limit();
         this.known = end - start >= ShardEntry.HEADER_BYTES
                 && entry.get(start) == ShardEntry.VERSION
-                && entry.get(start + 1) == ShardEntry.KIND_COMMANDS;
+                && (entry.get(start + 1) == ShardEntry.KIND_COMMANDS || ShardEntry.isSealed(entry));
         this.damaged = !known;
         this.remainingCommands = known ? entry.getInt(start + 10) : 0;
         this.nextCommand = start + ShardEntry.HEADER_BYTES;
@@ -94,7 +94,8 @@ public final class CommandReader {
         }
         if (!known) {
             return "entry version " + entry.get(start) + ", kind " + entry.get(start + 1)
-                    + "; this release reads version " + ShardEntry.VERSION + ", kind " + ShardEntry.KIND_COMMANDS;
+                    + "; this release reads version " + ShardEntry.VERSION + ", kind " + ShardEntry.KIND_COMMANDS
+                    + " or " + ShardEntry.KIND_SEALED;
         }
         return !unknownType
                 ? null

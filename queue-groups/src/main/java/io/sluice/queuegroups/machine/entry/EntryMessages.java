@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
  * Where the messages of one log entry are, by ordinal: the messages of all its commands that hold some
  * ({@link MessageArea}), counted in order.
  *
- * <p>Immutable once made, safe for any thread; keeps the entry's buffer alive.
+ * <p>Safe for any thread; keeps the entry's buffer alive.
  */
 public final class EntryMessages {
     private final ByteBuffer entry;
@@ -15,14 +15,31 @@ public final class EntryMessages {
     /** Ordinals at which a new contiguous block starts, then the message count. */
     private final int[] blockStarts;
 
-    private EntryMessages(ByteBuffer entry, int[] positions, int[] blockStarts) {
+    private final Opener opener;
+
+    /** Makes the bodies between two positions of the entry readable, or throws. Safe for any thread. */
+    @FunctionalInterface
+    public interface Opener {
+        void open(int start, int end);
+    }
+
+    private EntryMessages(ByteBuffer entry, int[] positions, int[] blockStarts, Opener opener) {
+        this.opener = opener;
         this.entry = entry;
         this.positions = positions;
         this.blockStarts = blockStarts;
     }
 
-    /** Scans the entry once. */
+    /** Of an entry that is not sealed. */
     public static EntryMessages of(ByteBuffer entry) {
+        if (ShardEntry.isSealed(entry)) {
+            throw new IllegalStateException("a sealed entry must be read through LoggedMessages");
+        }
+        return of(entry, (start, end) -> {});
+    }
+
+    /** Scans the entry once. */
+    public static EntryMessages of(ByteBuffer entry, Opener opener) {
         IntArrayList positions = new IntArrayList();
         IntArrayList blocks = new IntArrayList();
         CommandReader reader = new CommandReader(entry);
@@ -39,7 +56,12 @@ public final class EntryMessages {
             }
         }
         blocks.add(positions.size());
-        return new EntryMessages(entry, positions.toIntArray(), blocks.toIntArray());
+        return new EntryMessages(entry, positions.toIntArray(), blocks.toIntArray(), opener);
+    }
+
+    /** Of the whole entry. */
+    public int sizeBytes() {
+        return entry.remaining();
     }
 
     public int count() {
@@ -78,6 +100,7 @@ public final class EntryMessages {
     private ByteBuffer view(int first, int last) {
         int start = positions[first];
         int end = positions[last] + 4 + entry.getInt(positions[last]);
+        opener.open(start, end);
         return entry.slice(start, end - start).asReadOnlyBuffer();
     }
 

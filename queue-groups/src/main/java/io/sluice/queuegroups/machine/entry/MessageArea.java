@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.entry;
 
 import io.sluice.protocol.MessageFormat;
+import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.command.ClaimCommand;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.ImportMessagesCommand;
@@ -19,7 +20,18 @@ import java.nio.ByteBuffer;
 public record MessageArea(int position, int count) {
     static final MessageArea NONE = new MessageArea(0, 0);
 
+    /** Whether commands of this type can have messages. */
+    public static boolean isIn(CommandType type) {
+        return switch (type) {
+            case PUBLISH, CLAIM, FORWARD, RELOCATE, IMPORT_MESSAGES, RESTORE_MESSAGES -> true;
+            default -> false;
+        };
+    }
+
     public static MessageArea of(CommandReader reader) {
+        if (!isIn(reader.type())) {
+            return NONE;
+        }
         try {
             return switch (reader.type()) {
                 case PUBLISH -> of(reader, PublishCommand.read(reader.payload()));

@@ -5,6 +5,8 @@ import io.sluice.queuegroups.api.Contention;
 import io.sluice.queuegroups.api.HeavyTenants;
 import io.sluice.queuegroups.machine.entry.ShardEntry;
 import io.sluice.queuegroups.machine.entry.ShardEntryWriter;
+import io.sluice.queuegroups.shard.seal.EntrySealer;
+import io.sluice.queuegroups.shard.seal.SealedBodyException;
 import io.vertx.core.Context;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -47,6 +49,7 @@ public final class Proposer {
     private final Limits limits;
     private final Listener listener;
     private final LongSupplier clockMs;
+    private EntrySealer sealer = EntrySealer.off();
     private int inFlightCount;
     /** Whether no further entry may be in flight, since {@link #changedNs}. */
     private boolean busy;
@@ -98,6 +101,11 @@ public final class Proposer {
         this.limits = limits;
         this.clockMs = clockMs;
         this.listener = listener;
+    }
+
+    /** Call it before the first command. */
+    public void sealWith(EntrySealer encrypting) {
+        sealer = encrypting;
     }
 
     /** Hands entries to the log as long as there are commands and room in flight. */
@@ -152,15 +160,25 @@ public final class Proposer {
         int room = batchBytes() - ShardEntry.HEADER_BYTES;
         int mostHeavyBytes = contention.isHigh() ? SMALL_BATCH_BYTES : Integer.MAX_VALUE;
         int heavyBytes = 0;
+        sealer.begin();
         Pending next = queue.poll(Integer.MAX_VALUE);
         while (next != null) {
-            commands.add(next);
+            if (sealer.admits(next.command())) {
+                commands.add(next);
+            } else {
+                failWithoutKey(next);
+            }
             int bytes = Math.max(LEAST_ROOM_BYTES, queue.entryBytes(next.command()));
             room -= bytes;
             heavyBytes += heavy.isHeavy(next.command().tenantId()) ? bytes : 0;
             next = heavyBytes < mostHeavyBytes ? queue.poll(room) : null;
         }
         return new Gathered(commands, Math.min(1, heavyBytes / (double) SMALL_BATCH_BYTES));
+    }
+
+    private void failWithoutKey(Pending pending) {
+        Throwable failure = new SealedBodyException("the tenant has no storage key on this node yet; retry");
+        context.runOnContext(now -> listener.completed(List.of(pending), new Entry(0, 0, 0, 0), failure));
     }
 
     private void append(Gathered gathered) {
@@ -210,12 +228,14 @@ public final class Proposer {
         for (Pending pending : commands) {
             sizeBytes += pending.command().sizeBytes();
         }
-        ShardEntryWriter writer = new ShardEntryWriter(ByteBuffer.allocate(sizeBytes));
+        ByteBuffer target = ByteBuffer.allocate(sizeBytes + sealer.trailerBytes());
+        ShardEntryWriter writer = new ShardEntryWriter(target);
         for (Pending pending : commands) {
             if (!writer.tryAdd(pending.command())) {
                 throw new IllegalStateException("a command does not fit where its size was counted");
             }
         }
-        return writer.finish(clockMs.getAsLong());
+        writer.finish(clockMs.getAsLong());
+        return sealer.seal(target);
     }
 }

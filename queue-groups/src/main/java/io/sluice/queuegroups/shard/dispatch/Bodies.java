@@ -1,8 +1,8 @@
 package io.sluice.queuegroups.shard.dispatch;
 
-import io.sluice.log.api.LogReader;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.machine.entry.EntryMessages;
+import io.sluice.queuegroups.shard.seal.LoggedMessages;
 import it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,7 +29,7 @@ public final class Bodies {
     /** One read takes no further entry once it has so many bytes. */
     static final int BATCH_BYTES = 64 << 10;
 
-    private final LogReader reader;
+    private final LoggedMessages reader;
     private final BodyReaders readers;
     private final EntryCache cache;
     /** Entries from disk have their own, so that a replay does not evict those of live traffic. */
@@ -37,7 +37,7 @@ public final class Bodies {
 
     private final Long2ObjectOpenHashMap<List<QueueGroupVerticle>> waiting = new Long2ObjectOpenHashMap<>();
 
-    public Bodies(LogReader reader, BodyReaders readers, long cacheBytes) {
+    public Bodies(LoggedMessages reader, BodyReaders readers, long cacheBytes) {
         this.reader = reader;
         this.readers = readers;
         this.cache = new EntryCache(cacheBytes);
@@ -50,7 +50,7 @@ public final class Bodies {
         EntryContent content = cache.get(index);
         content = content == null ? diskCache.get(index) : content;
         if (content == null) {
-            ByteBuffer entry = reader.cached(index);
+            EntryMessages entry = reader.cached(index);
             if (entry != null) {
                 content = EntryContent.of(entry);
                 cache.put(index, content);
@@ -141,8 +141,8 @@ public final class Bodies {
 
     /** An entry and the places of its messages. Immutable. */
     record EntryContent(EntryMessages messages, int sizeBytes) {
-        static EntryContent of(ByteBuffer entry) {
-            return new EntryContent(EntryMessages.of(entry), entry.remaining());
+        static EntryContent of(EntryMessages entry) {
+            return new EntryContent(entry, entry.sizeBytes());
         }
 
         ByteBuffer slice(int firstOrdinal, int count) {

@@ -1,12 +1,12 @@
 package io.sluice.queuegroups.shard.dispatch;
 
-import io.sluice.log.api.LogReader;
 import io.sluice.protocol.DeadLetterRoute;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.machine.entry.EntryMessages;
 import io.sluice.queuegroups.machine.queue.OutboxHead;
 import io.sluice.queuegroups.machine.store.DeadLetterOrigin;
+import io.sluice.queuegroups.shard.seal.LoggedMessages;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,12 +20,12 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class OutboxReader {
 
-    private final LogReader log;
+    private final LoggedMessages log;
     private final BodyReaders readers;
     private final int maxBytes;
 
     /** @param maxBytes of the messages of one command; a larger message travels alone */
-    public OutboxReader(LogReader log, BodyReaders readers, int maxBytes) {
+    public OutboxReader(LoggedMessages log, BodyReaders readers, int maxBytes) {
         this.log = log;
         this.readers = readers;
         this.maxBytes = maxBytes;
@@ -57,7 +57,7 @@ public final class OutboxReader {
                     take(log.read(ranges.element().index()));
                 }
                 while (!ranges.isEmpty()) {
-                    ByteBuffer cached = log.cached(ranges.element().index());
+                    EntryMessages cached = log.cached(ranges.element().index());
                     if (cached == null) {
                         long expectedBytes = (long) ranges.element().count() * messages.size() / Math.max(1, count);
                         readers.submit(new BodyReaders.Job(head.id().tenantId(), expectedBytes, () -> proceed(true)));
@@ -84,8 +84,7 @@ public final class OutboxReader {
         }
 
         /** Copies the next ranges that are in this entry, so that the entry need not stay in memory. */
-        private void take(ByteBuffer entry) {
-            EntryMessages stored = EntryMessages.of(entry);
+        private void take(EntryMessages stored) {
             long index = ranges.element().index();
             while (!ranges.isEmpty() && ranges.element().index() == index) {
                 MessageRange range = ranges.remove();

@@ -1,12 +1,12 @@
 package io.sluice.queuegroups.shard.dispatch;
 
-import io.sluice.log.api.LogReader;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.queuegroups.api.InspectedMessage;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.machine.entry.EntryMessages;
 import io.sluice.queuegroups.machine.queue.StoredMessage;
+import io.sluice.queuegroups.shard.seal.LoggedMessages;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
@@ -25,10 +25,10 @@ public final class PeekReader {
     private static final int MOST_BYTES = 1 << 20;
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
-    private final LogReader log;
+    private final LoggedMessages log;
     private final BodyReaders readers;
 
-    public PeekReader(LogReader log, BodyReaders readers) {
+    public PeekReader(LoggedMessages log, BodyReaders readers) {
         this.log = log;
         this.readers = readers;
     }
@@ -116,8 +116,8 @@ public final class PeekReader {
     }
 
     private EntryMessages entry(long index) throws IOException {
-        ByteBuffer cached = log.cached(index);
-        return EntryMessages.of(cached == null ? log.read(index) : cached);
+        EntryMessages cached = log.cached(index);
+        return cached == null ? log.read(index) : cached;
     }
 
     /** A copy, so that the answer does not keep the entry in memory. */

@@ -4,6 +4,7 @@ import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.shard.dispatch.Bodies.EntryContent;
 import io.sluice.queuegroups.shard.figures.GroupFigures;
+import io.sluice.queuegroups.shard.seal.SealedBodyException;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -149,8 +150,14 @@ public final class QueueGroupVerticle extends VerticleBase {
 
     /** Tells a consumer its messages. */
     void deliver(long origin, Effect.Deliver deliver, EntryContent content, DeliveryWindow window) {
+        ByteBuffer messages;
+        try {
+            messages = content.slice(deliver.firstOrdinal(), deliver.count());
+        } catch (SealedBodyException e) {
+            giveUp(origin, deliver, e);
+            return;
+        }
         figures.delivered(deliver);
-        ByteBuffer messages = content.slice(deliver.firstOrdinal(), deliver.count());
         window.sent(messages.remaining());
         tell(
                 origin,

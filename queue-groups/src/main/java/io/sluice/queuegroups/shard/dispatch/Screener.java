@@ -1,7 +1,6 @@
 package io.sluice.queuegroups.shard.dispatch;
 
 import io.sluice.log.api.DamagedLogException;
-import io.sluice.log.api.LogReader;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.machine.context.ScreenRequests;
 import io.sluice.queuegroups.machine.entry.EntryMessages;
@@ -9,6 +8,7 @@ import io.sluice.queuegroups.machine.subscription.ScreenTask;
 import io.sluice.queuegroups.shard.append.Pending;
 import io.sluice.queuegroups.shard.figures.NodeFigures;
 import io.sluice.queuegroups.shard.replica.ShardStateMachine;
+import io.sluice.queuegroups.shard.seal.LoggedMessages;
 import io.sluice.queuegroups.shard.xml.XmlMatcher;
 import io.vertx.core.Context;
 import it.unimi.dsi.fastutil.longs.LongOpenHashSet;
@@ -46,7 +46,7 @@ public final class Screener {
     private final LongOpenHashSet underWay = new LongOpenHashSet();
 
     /** @param damaged told when the log is not what was written */
-    public record Reads(LogReader log, BodyReaders readers, Consumer<DamagedLogException> damaged) {}
+    public record Reads(LoggedMessages log, BodyReaders readers, Consumer<DamagedLogException> damaged) {}
 
     public Screener(
             Context context, ShardStateMachine machine, Reads reads, NodeFigures figures, Consumer<Pending> propose) {
@@ -153,7 +153,7 @@ public final class Screener {
             if (index != entryIndex) {
                 entryIndex = index;
                 try {
-                    entry = EntryMessages.of(reads.log.read(index));
+                    entry = reads.log.read(index);
                 } catch (IllegalArgumentException released) {
                     entry = null;
                 }

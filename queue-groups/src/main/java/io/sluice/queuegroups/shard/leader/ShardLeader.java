@@ -15,6 +15,7 @@ import io.sluice.queuegroups.shard.append.Proposer;
 import io.sluice.queuegroups.shard.dispatch.EventOutbox;
 import io.sluice.queuegroups.shard.figures.ShardFigures;
 import io.sluice.queuegroups.shard.replica.ShardStateMachine;
+import io.sluice.queuegroups.shard.seal.EntrySealer;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.WorkerExecutor;
@@ -91,6 +92,11 @@ public final class ShardLeader implements Proposer.Listener, Recovery.Leader {
     /** Refuses publishes from now on for which a twin has no memory. */
     public void limitPublishes(Intake.Room room) {
         intake.limit(room);
+    }
+
+    /** Has bodies encrypted before they are logged. */
+    public void sealWith(EntrySealer sealer) {
+        proposer.sealWith(sealer);
     }
 
     /** Runs the task whenever an entry of this leader was applied. */

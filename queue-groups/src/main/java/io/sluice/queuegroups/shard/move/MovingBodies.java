@@ -1,8 +1,8 @@
 package io.sluice.queuegroups.shard.move;
 
-import io.sluice.log.api.LogReader;
 import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.machine.entry.EntryMessages;
+import io.sluice.queuegroups.shard.seal.LoggedMessages;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -10,11 +10,11 @@ import java.util.List;
 
 /** Reads messages of a group from the log that it leaves. One thread at a time, which may block. */
 final class MovingBodies {
-    private final LogReader reader;
+    private final LoggedMessages reader;
     private long entryIndex = -1;
     private EntryMessages entry = EntryMessages.of(ByteBuffer.allocate(0));
 
-    MovingBodies(LogReader reader) {
+    MovingBodies(LoggedMessages reader) {
         this.reader = reader;
     }
 
@@ -28,7 +28,7 @@ final class MovingBodies {
         int bytes = 0;
         for (MessageRange range : ranges) {
             if (range.index() != entryIndex) {
-                entry = EntryMessages.of(reader.read(range.index()));
+                entry = reader.read(range.index());
                 entryIndex = range.index();
             }
             ByteBuffer part = entry.slice(range.firstOrdinal(), range.count());

@@ -31,7 +31,7 @@ public final class HeaderReader {
     /** Log entries by their index. */
     @FunctionalInterface
     public interface Entries {
-        ByteBuffer read(long index) throws IOException;
+        EntryMessages read(long index) throws IOException;
     }
 
     public HeaderReader(Context context, Entries entries, Consumer<ShardCommand> propose) {
@@ -62,7 +62,7 @@ public final class HeaderReader {
         long index = 0;
         for (Map.Entry<Long, Stored> each : wanted.messages().entrySet()) {
             Stored range = each.getValue();
-            entry = entry != null && index == range.index() ? entry : EntryMessages.of(entries.read(range.index()));
+            entry = entry != null && index == range.index() ? entry : entries.read(range.index());
             index = range.index();
             while (from + lanes.size() < each.getKey()) {
                 lanes.add(0);

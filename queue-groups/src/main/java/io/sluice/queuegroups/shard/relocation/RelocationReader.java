@@ -1,11 +1,11 @@
 package io.sluice.queuegroups.shard.relocation;
 
-import io.sluice.log.api.LogReader;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.api.command.RelocateCommand;
 import io.sluice.queuegroups.machine.entry.EntryMessages;
 import io.sluice.queuegroups.machine.store.LiveRun;
+import io.sluice.queuegroups.shard.seal.LoggedMessages;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -28,7 +28,7 @@ final class RelocationReader {
     /** Bounds the work of one command. */
     private static final int MAX_OTHER_QUEUES = 256;
 
-    private final LogReader reader;
+    private final LoggedMessages reader;
     private final int maxCommandBytes;
     private final int version;
     private final List<Draft> drafts = new ArrayList<>();
@@ -50,7 +50,7 @@ final class RelocationReader {
     private record Copy(long endPlace, Draft draft) {}
 
     /** @param version the format version in force in the shard */
-    RelocationReader(LogReader reader, int maxCommandBytes, int version) {
+    RelocationReader(LoggedMessages reader, int maxCommandBytes, int version) {
         this.reader = reader;
         this.maxCommandBytes = maxCommandBytes;
         this.version = version;
@@ -104,7 +104,7 @@ final class RelocationReader {
         if (index != entryIndex) {
             entryIndex = index;
             try {
-                entry = EntryMessages.of(reader.read(index));
+                entry = reader.read(index);
             } catch (IllegalArgumentException released) {
                 entry = null;
             }

@@ -11,6 +11,7 @@ import io.sluice.queuegroups.machine.store.LiveRun;
 import io.sluice.queuegroups.shard.append.Pending;
 import io.sluice.queuegroups.shard.leader.ShardLeader;
 import io.sluice.queuegroups.shard.replica.ShardStateMachine;
+import io.sluice.queuegroups.shard.seal.LoggedMessages;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -43,7 +44,7 @@ public final class Relocator {
     private final ShardStateMachine machine;
     private final ShardLeader leader;
     private final Limits limits;
-    private final FatalLogError fatal;
+    private final Reads reads;
     private final LongOpenHashSet emptied = new LongOpenHashSet();
     private boolean working;
     private int stepsSinceSnapshot;
@@ -62,19 +63,22 @@ public final class Relocator {
      */
     public record Limits(long bytesPerStep, int maxCommandBytes, long segmentBytes) {}
 
+    /** @param fatal told when the log is not what was written */
+    public record Reads(LoggedMessages messages, FatalLogError fatal) {}
+
     public Relocator(
             Context context,
             ReplicatedLog log,
             ShardStateMachine machine,
             ShardLeader leader,
             Limits limits,
-            FatalLogError fatal) {
+            Reads reads) {
         this.context = context;
         this.log = log;
         this.machine = machine;
         this.leader = leader;
         this.limits = limits;
-        this.fatal = fatal;
+        this.reads = reads;
     }
 
     /**
@@ -158,7 +162,7 @@ public final class Relocator {
 
     private Future<?> move(List<LiveRun> runs) {
         return context.executeBlocking(
-                        () -> new RelocationReader(log.reader(), limits.maxCommandBytes(), machine.machineVersion())
+                        () -> new RelocationReader(reads.messages, limits.maxCommandBytes(), machine.machineVersion())
                                 .read(runs))
                 .compose(this::append);
     }
@@ -183,7 +187,7 @@ public final class Relocator {
 
     private void failed(Throwable failure) {
         if (failure instanceof DamagedLogException) {
-            fatal.onFatal(log.name(), failure);
+            reads.fatal.onFatal(log.name(), failure);
         }
         LOG.warn("{}: a sparse segment could not be emptied now, will try again: {}", log.name(), failure.getMessage());
     }

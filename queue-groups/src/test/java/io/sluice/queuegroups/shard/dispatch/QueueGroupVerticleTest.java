@@ -21,6 +21,7 @@ import io.sluice.queuegroups.machine.entry.ShardEntryWriter;
 import io.sluice.queuegroups.shard.RecordingMeters;
 import io.sluice.queuegroups.shard.figures.GroupFigures;
 import io.sluice.queuegroups.shard.figures.TenantShardFigures;
+import io.sluice.queuegroups.shard.seal.LoggedMessages;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.internal.ContextInternal;
@@ -73,7 +74,7 @@ class QueueGroupVerticleTest {
         return new Lanes(
                 () -> new DispatchLane(
                         new EventOutbox(vertx.eventBus(), 0, () -> 1, () -> 1, () -> Sharing.UNKNOWN),
-                        new Bodies(disk, readers, 1 << 20),
+                        new Bodies(new LoggedMessages(disk, tenantId -> null), readers, 1 << 20),
                         contention),
                 failures);
     }

@@ -11,6 +11,7 @@ import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.RelocateCommand;
 import io.sluice.queuegroups.machine.entry.ShardEntryWriter;
 import io.sluice.queuegroups.machine.store.LiveRun;
+import io.sluice.queuegroups.shard.seal.LoggedMessages;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -35,7 +36,7 @@ class RelocationReaderTest {
                 return entry;
             }
         };
-        return new RelocationReader(log, 1_000, version)
+        return new RelocationReader(new LoggedMessages(log, tenantId -> null), 1_000, version)
                 .read(List.of(new LiveRun(7, 1, 10, 5, 0, 1, 16), new LiveRun(7, 1, 11, 5, 0, 1, 16)));
     }
 

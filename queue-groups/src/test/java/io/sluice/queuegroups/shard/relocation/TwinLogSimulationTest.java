@@ -28,6 +28,7 @@ import io.sluice.queuegroups.machine.store.LiveRun;
 import io.sluice.queuegroups.shard.memory.MemoryRoom;
 import io.sluice.queuegroups.shard.memory.TwinLog;
 import io.sluice.queuegroups.shard.replica.ShardStateMachine;
+import io.sluice.queuegroups.shard.seal.LoggedMessages;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -132,8 +133,8 @@ class TwinLogSimulationTest {
 
     private void compact() throws IOException {
         for (SparseSegment sparse : log.sparseSegments()) {
-            for (ShardCommand command :
-                    new RelocationReader(log, 256 << 10, 3).read(live(sparse.firstIndex(), sparse.lastIndex()))) {
+            for (ShardCommand command : new RelocationReader(new LoggedMessages(log, tenantId -> null), 256 << 10, 3)
+                    .read(live(sparse.firstIndex(), sparse.lastIndex()))) {
                 if (losesRelocated) {
                     machine.apply(log.status().lastIndex() + 1, entry(command));
                     return;

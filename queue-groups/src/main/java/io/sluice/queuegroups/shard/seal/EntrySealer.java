@@ -1,0 +1,133 @@
+package io.sluice.queuegroups.shard.seal;
+
+import io.sluice.protocol.MessageFormat;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.machine.entry.CommandReader;
+import io.sluice.queuegroups.machine.entry.MessageArea;
+import io.sluice.queuegroups.machine.entry.ShardEntry;
+import io.sluice.queuegroups.shard.seal.SealTrailer.Span;
+import java.nio.ByteBuffer;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
+import javax.crypto.SecretKey;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one place where bodies are encrypted: in a packed entry, before the log gets it. For each entry call {@link
+ * #begin}, {@link #admits} for each command, then {@link #seal}.
+ *
+ * <p><em>Invariants:</em> no command or message changes its size or position, so a machine needs no key.
+ * <em>Confined to:</em> the shard's context.
+ */
+public final class EntrySealer {
+    /** A span ends with the message that reaches this. A reader of one message decrypts its whole span. */
+    private static final int LEAST_SPAN_BYTES = 16 << 10;
+
+    private static final int MOST_SPANS_OF_COMMAND = 64;
+    /** The largest trailer of an entry with one command. */
+    public static final int MOST_BYTES_FOR_ONE =
+            SealTrailer.FIXED_BYTES + MOST_SPANS_OF_COMMAND * SealTrailer.SPAN_BYTES;
+
+    private final BooleanSupplier enabled;
+    private final LongFunction<@Nullable SecretKey> tenantKeys;
+    private final SecureRandom random = new SecureRandom();
+    private final byte[] salt = new byte[SealTrailer.SALT_BYTES];
+    private final Map<Long, SecretKey> entryKeys = new HashMap<>();
+    private @Nullable SpanCipher cipher;
+    private boolean seals;
+    private int mostSpans;
+
+    public EntrySealer(BooleanSupplier enabled, LongFunction<@Nullable SecretKey> tenantKeys) {
+        this.enabled = enabled;
+        this.tenantKeys = tenantKeys;
+    }
+
+    /** Leaves every entry as it is. */
+    public static EntrySealer off() {
+        return new EntrySealer(() -> false, tenantId -> null);
+    }
+
+    /** How large a batch may be so that its trailer fits too, if each command counts as 256 bytes or more. */
+    public static int mostBatchBytes(int maxEntryBytes) {
+        return maxEntryBytes / 8 * 7;
+    }
+
+    public void begin() {
+        entryKeys.clear();
+        mostSpans = 0;
+        seals = enabled.getAsBoolean();
+        if (seals) {
+            random.nextBytes(salt);
+        }
+    }
+
+    /** False if the command must stay out of the entry, since its tenant has no key here, yet or any more. */
+    public boolean admits(ShardCommand command) {
+        if (!seals || !MessageArea.isIn(command.type())) {
+            return true;
+        }
+        if (!entryKeys.containsKey(command.tenantId())) {
+            SecretKey key = tenantKeys.apply(command.tenantId());
+            if (key == null) {
+                return false;
+            }
+            entryKeys.put(command.tenantId(), cipher().derive(key, salt));
+        }
+        mostSpans += Math.min(MOST_SPANS_OF_COMMAND, 1 + command.sizeBytes() / LEAST_SPAN_BYTES);
+        return true;
+    }
+
+    /** The room that {@link #seal} needs behind the admitted commands. */
+    public int trailerBytes() {
+        return mostSpans == 0 ? 0 : SealTrailer.FIXED_BYTES + mostSpans * SealTrailer.SPAN_BYTES;
+    }
+
+    /**
+     * Returns the entry for the log.
+     *
+     * @param target has a finished entry from 0 to its position, and {@link #trailerBytes} remaining
+     */
+    public ByteBuffer seal(ByteBuffer target) {
+        List<Span> spans = mostSpans == 0 ? List.of() : spans(target.slice(0, target.position()));
+        if (!spans.isEmpty()) {
+            for (Span span : spans) {
+                cipher().seal(target, span, Objects.requireNonNull(entryKeys.get(span.tenantId())));
+            }
+            ShardEntry.markSealed(target);
+            new SealTrailer(salt, spans).write(target);
+        }
+        return target.slice(0, target.position());
+    }
+
+    private static List<Span> spans(ByteBuffer entry) {
+        List<Span> spans = new ArrayList<>();
+        CommandReader command = new CommandReader(entry);
+        while (command.next()) {
+            MessageArea area = MessageArea.of(command);
+            int start = area.position();
+            int leastBytes = Math.max(LEAST_SPAN_BYTES, 1 + (command.payloadEnd() - start) / MOST_SPANS_OF_COMMAND);
+            int end = start;
+            for (int left = area.count(); left > 0; left--) {
+                end += MessageFormat.sizeBytes(entry, end);
+                if (end - start >= leastBytes || left == 1) {
+                    spans.add(new Span(command.tenantId(), start, end, new byte[SealTrailer.TAG_BYTES]));
+                    start = end;
+                }
+            }
+        }
+        return spans;
+    }
+
+    private SpanCipher cipher() {
+        if (cipher == null) {
+            cipher = new SpanCipher();
+        }
+        return cipher;
+    }
+}

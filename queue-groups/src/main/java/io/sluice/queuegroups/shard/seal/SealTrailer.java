@@ -1,0 +1,50 @@
+package io.sluice.queuegroups.shard.seal;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What follows the commands of a sealed entry, big-endian: for each span {@code u64 tenantId, u32 start, u32 end, 16
+ * bytes tag}, then {@code 16 bytes salt, u32 span count}.
+ *
+ * @param salt random, another one for each entry
+ * @param spans in the order of the entry
+ */
+record SealTrailer(byte[] salt, List<Span> spans) {
+    static final int SALT_BYTES = 16;
+    static final int TAG_BYTES = 16;
+    static final int SPAN_BYTES = 16 + TAG_BYTES;
+    static final int FIXED_BYTES = SALT_BYTES + 4;
+
+    /** Adjacent messages of one command, whose bodies are encrypted together. Positions count from the entry's start. */
+    record Span(long tenantId, int start, int end, byte[] tag) {}
+
+    void write(ByteBuffer out) {
+        for (Span span : spans) {
+            out.putLong(span.tenantId).putInt(span.start).putInt(span.end).put(span.tag);
+        }
+        out.put(salt).putInt(spans.size());
+    }
+
+    /** @throws SealedBodyException if the entry is too short for its trailer */
+    static SealTrailer read(ByteBuffer entry) {
+        int count = entry.getInt(entry.limit() - 4);
+        long start = entry.limit() - FIXED_BYTES - (long) count * SPAN_BYTES;
+        if (count <= 0 || start < 0) {
+            throw new SealedBodyException("an entry of " + entry.limit() + " bytes cannot have " + count + " spans");
+        }
+        ByteBuffer in = entry.duplicate().position((int) start);
+        List<Span> spans = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            spans.add(new Span(in.getLong(), in.getInt(), in.getInt(), take(in, TAG_BYTES)));
+        }
+        return new SealTrailer(take(in, SALT_BYTES), spans);
+    }
+
+    private static byte[] take(ByteBuffer in, int count) {
+        byte[] bytes = new byte[count];
+        in.get(bytes);
+        return bytes;
+    }
+}
