@@ -150,6 +150,7 @@ final class DefinitionFiles {
                 "tenant",
                 "account",
                 "suspended",
+                "protected",
                 "created",
                 "changed",
                 "groupCount",

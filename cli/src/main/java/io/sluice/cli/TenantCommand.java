@@ -112,13 +112,69 @@ final class TenantCommand extends CommandGroup {
     }
 
     @Command(
-            description = "Delete a tenant with all its queues and messages, for good.",
+            description = "Delete a tenant. Its name is free at once, and its data is kept for a grace period.",
             mixinStandardHelpOptions = true)
     void delete(
             @Mixin AdminOptions admin,
             @Parameters(paramLabel = "TENANT") String tenant,
+            @Option(names = "--keep", paramLabel = "TIME", description = "the grace period, up to 365d (default: 7d)")
+                    @Nullable
+                    String keep,
+            @Option(names = "--purge", description = "keep nothing; this cannot be undone") boolean purge,
             @Option(names = "--yes", required = true, description = "say that you mean it") boolean yes) {
-        admin.done(admin.api().delete(AdminApi.path("tenants", tenant)), "deleted " + tenant);
+        if (purge && keep != null) {
+            throw CliException.usage("--purge keeps nothing: give --keep or --purge, not both");
+        }
+        String grace = keep == null ? "" : "?keepMs=" + Durations.toMs("--keep", keep);
+        JsonNode answer = admin.api().delete(AdminApi.path("tenants", tenant) + (purge ? "?purge=true" : grace));
+        admin.done(answer, DeletedTenantOptions.describe(answer));
+    }
+
+    @Command(description = "List the deleted tenants that can be undeleted.", mixinStandardHelpOptions = true)
+    void deleted(@Mixin AdminOptions admin) {
+        List<TableColumn> columns = DeletedTenantOptions.columns(TableColumn.time("KEPT UNTIL", "keptUntil"));
+        admin.printer().rows("tenants", admin.api().all("/v1/deleted-tenants", "tenants"), columns);
+    }
+
+    @Command(description = "Restore a deleted tenant with its keys and messages.", mixinStandardHelpOptions = true)
+    void undelete(
+            @Mixin AdminOptions admin,
+            @Mixin DeletedTenantOptions which,
+            @Option(names = "--as", paramLabel = "NAME", description = "another name, if its own is taken") @Nullable
+                    String as) {
+        JsonNode answer = admin.api().post(which.path("undelete", as), null);
+        admin.done(answer, "undeleted " + answer.path("tenant").asText());
+    }
+
+    @Command(description = "Destroy the data of a deleted tenant now.", mixinStandardHelpOptions = true)
+    void purge(
+            @Mixin AdminOptions admin,
+            @Mixin DeletedTenantOptions which,
+            @Option(names = "--yes", required = true, description = "say that you mean it") boolean yes) {
+        JsonNode answer = admin.api().post(which.path("purge", null), null);
+        admin.done(answer, DeletedTenantOptions.describe(answer));
+    }
+
+    @Command(description = "List the receipts of purged tenants.", mixinStandardHelpOptions = true)
+    void receipts(@Mixin AdminOptions admin) {
+        List<TableColumn> columns =
+                DeletedTenantOptions.columns(TableColumn.time("PURGED", "purged"), TableColumn.of("REASON", "reason"));
+        admin.printer().rows("receipts", admin.api().all("/v1/purge-receipts", "receipts"), columns);
+    }
+
+    @Command(description = "Protect a tenant from deletion.", mixinStandardHelpOptions = true)
+    void protect(@Mixin AdminOptions admin, @Parameters(paramLabel = "TENANT") String tenant) {
+        admin.done(putProtection(admin, tenant, true), "protected " + tenant);
+    }
+
+    @Command(description = "Allow the deletion of a tenant again.", mixinStandardHelpOptions = true)
+    void unprotect(@Mixin AdminOptions admin, @Parameters(paramLabel = "TENANT") String tenant) {
+        admin.done(putProtection(admin, tenant, false), tenant + " can be deleted");
+    }
+
+    private static JsonNode putProtection(AdminOptions admin, String tenant, boolean on) {
+        ObjectNode body = AdminApi.JSON.createObjectNode().put("protected", on);
+        return admin.api().put(AdminApi.path("tenants", tenant, "protection"), body);
     }
 
     /** The body of an onboarding, from a file or from options. */

@@ -108,9 +108,21 @@ paths:
     delete:
       operationId: deleteTenant
       x-permission: operator
-      summary: Delete the tenant with everything it has
+      summary: Delete the tenant; its name is free at once, and its data is kept for a grace period
       parameters:
         - $ref: "#/components/parameters/Tenant"
+        - name: keepMs
+          in: query
+          description: The grace period, 7 days if not given.
+          schema:
+            type: integer
+            minimum: 1
+            maximum: 31536000000
+        - name: purge
+          in: query
+          description: Keep nothing.
+          schema:
+            type: boolean
       responses:
         "200":
           $ref: "#/components/responses/TenantDeleted"
@@ -125,9 +137,94 @@ paths:
       summary: The tenant without secrets and defaults, as a body for `putTenant` with `exact=true`
       parameters:
         - $ref: "#/components/parameters/Tenant"
+        - name: full
+          in: query
+          description: Operators also get `protected`, `logins` and `placement`, which have routes of their own.
+          schema:
+            type: boolean
       responses:
         "200":
           $ref: "#/components/responses/Definition"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/protection:
+    put:
+      operationId: putProtection
+      x-permission: operator
+      summary: Refuse or allow the deletion of the tenant
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/DryRun"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/Protection"
+      responses:
+        "200":
+          $ref: "#/components/responses/IdentityAnswer"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/deleted-tenants:
+    get:
+      operationId: listDeletedTenants
+      x-permission: operator
+      summary: Tenants that can be undeleted, the newest first
+      parameters:
+        - $ref: "#/components/parameters/Limit"
+        - $ref: "#/components/parameters/After"
+      responses:
+        "200":
+          $ref: "#/components/responses/FormerTenantPage"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/deleted-tenants/{tenant}/undelete:
+    post:
+      operationId: undeleteTenant
+      x-permission: operator
+      summary: Restore a deleted tenant with its keys and messages
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Account"
+        - name: as
+          in: query
+          description: Another name for it.
+          schema:
+            $ref: "#/components/schemas/Name"
+      responses:
+        "200":
+          $ref: "#/components/responses/TenantChanged"
+        "202":
+          $ref: "#/components/responses/TenantChanged"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/deleted-tenants/{tenant}/purge:
+    post:
+      operationId: purgeTenant
+      x-permission: operator
+      summary: End the grace period now
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Account"
+      responses:
+        "200":
+          $ref: "#/components/responses/TenantDeleted"
+        "202":
+          $ref: "#/components/responses/TenantDeleted"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/purge-receipts:
+    get:
+      operationId: listPurgeReceipts
+      x-permission: operator
+      summary: The last 10,000 purges, the newest first
+      parameters:
+        - $ref: "#/components/parameters/Limit"
+        - $ref: "#/components/parameters/After"
+      responses:
+        "200":
+          $ref: "#/components/responses/FormerTenantPage"
         default:
           $ref: "#/components/responses/Problem"
   /v1/tenants/{tenant}/suspend:
@@ -1558,6 +1655,13 @@ components:
       schema:
         type: string
         maxLength: 40
+    Account:
+      name: account
+      in: query
+      description: Needed if several deleted tenants had that name.
+      schema:
+        type: integer
+        minimum: 1
     TenantQuery:
       name: tenant
       in: query
@@ -1648,6 +1752,12 @@ components:
         application/json:
           schema:
             $ref: "#/components/schemas/TenantView"
+    FormerTenantPage:
+      description: One page.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/FormerTenantPage"
     TenantDeleted:
       description: "It is deleted; 202: decided, and `see` is where to look for the end."
       content:
@@ -1721,7 +1831,11 @@ components:
       content:
         application/json:
           schema:
-            $ref: "#/components/schemas/TenantPut"
+            anyOf:
+              - $ref: "#/components/schemas/TenantPut"
+              - description: With `full`.
+                type: object
+                additionalProperties: true
     FoundQueues:
       description: The first matches.
       content:
@@ -3107,6 +3221,9 @@ components:
         - type: object
           required: [limits, effectiveLimits, groups, keys]
           properties:
+            protected:
+              description: Missing unless the tenant is protected from deletion.
+              type: boolean
             limits:
               $ref: "#/components/schemas/LimitsView"
             effectiveLimits:
@@ -3140,6 +3257,58 @@ components:
       allOf:
         - $ref: "#/components/schemas/TenantView"
         - $ref: "#/components/schemas/Changes"
+    Protection:
+      type: object
+      additionalProperties: false
+      required: [protected]
+      properties:
+        protected:
+          type: boolean
+    FormerTenant:
+      description: A kept tenant, or the receipt of its purge. `messages` and `bytes` are missing if a shard was silent.
+      type: object
+      required: [tenant, account, deleted, deletedBy, groupCount, queueCount, keyCount]
+      properties:
+        tenant:
+          $ref: "#/components/schemas/Name"
+        account:
+          type: string
+        deletedBy:
+          type: string
+        purgedBy:
+          type: string
+        reason:
+          type: string
+        deleted:
+          $ref: "#/components/schemas/Time"
+        keptUntil:
+          $ref: "#/components/schemas/Time"
+        purged:
+          $ref: "#/components/schemas/Time"
+        groupCount:
+          type: integer
+        queueCount:
+          type: integer
+        keyCount:
+          type: integer
+        messages:
+          type: integer
+        bytes:
+          type: integer
+    FormerTenantPage:
+      type: object
+      required: [next]
+      properties:
+        tenants:
+          type: array
+          items:
+            $ref: "#/components/schemas/FormerTenant"
+        receipts:
+          type: array
+          items:
+            $ref: "#/components/schemas/FormerTenant"
+        next:
+          $ref: "#/components/schemas/NextName"
     TenantDeleted:
       allOf:
         - type: object
@@ -3149,6 +3318,10 @@ components:
               $ref: "#/components/schemas/Name"
             deleted:
               const: true
+            kept:
+              $ref: "#/components/schemas/FormerTenant"
+            receipt:
+              $ref: "#/components/schemas/FormerTenant"
         - $ref: "#/components/schemas/Changes"
     Usage:
       type: object

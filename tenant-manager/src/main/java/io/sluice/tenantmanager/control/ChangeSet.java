@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,7 @@ final class ChangeSet {
     Placements placements;
     Identities identities;
 
+    final List<Consumer<Offboarding>> offboarding = new ArrayList<>();
     final List<ShardTask> tasks = new ArrayList<>();
     final Set<Long> droppedTasks = new LinkedHashSet<>();
     final Set<Long> touchedGroups = new LinkedHashSet<>();
@@ -67,6 +69,10 @@ final class ChangeSet {
 
     long index() {
         return index;
+    }
+
+    String who() {
+        return who;
     }
 
     long timeMs() {
@@ -160,6 +166,7 @@ final class ChangeSet {
 
     /** Performs what was gathered. */
     void commit() {
+        offboarding.forEach(change -> change.accept(state.offboarding()));
         if (removed != null) {
             state.removeTenant(removed.name());
         }

@@ -125,6 +125,8 @@ public final class ControlMachine {
             return MoveRules.move(pending, move);
         } else if (command instanceof ControlCommand.CallOffMove callOff) {
             return MoveRules.callOff(pending, callOff);
+        } else if (command instanceof OffboardingCommand offboarding) {
+            return OffboardingRules.decide(pending, offboarding);
         }
         return decideNodes(pending, command);
     }
@@ -173,6 +175,7 @@ public final class ControlMachine {
     private static boolean isRoutine(ControlCommand command) {
         return command instanceof NodeCommand.EnterNode
                 || command instanceof ControlCommand.SealSecret
+                || command instanceof OffboardingCommand.SealKeptSecret
                 || command instanceof ControlCommand.ExpireKey;
     }
 

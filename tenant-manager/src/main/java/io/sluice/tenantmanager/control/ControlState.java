@@ -25,6 +25,7 @@ public final class ControlState {
     private final ConcurrentSkipListMap<String, Plan> plans = new ConcurrentSkipListMap<>();
     private final ConcurrentSkipListMap<Long, ShardTask> tasks = new ConcurrentSkipListMap<>();
     private final AuditLog audit = new AuditLog();
+    private final Offboarding offboarding = new Offboarding();
     private final AtomicLong queueCount = new AtomicLong();
     private volatile Counters counters = new Counters(0, 0, 0, 0);
     private volatile ClusterMap cluster = ClusterMap.EMPTY;
@@ -87,6 +88,10 @@ public final class ControlState {
 
     void identities(Identities changed) {
         identities = changed;
+    }
+
+    public Offboarding offboarding() {
+        return offboarding;
     }
 
     public Placements placements() {
@@ -159,7 +164,7 @@ public final class ControlState {
     /** That account, or the next one that no tenant has. */
     long freeAccount(long wanted) {
         long account = wanted;
-        while (accounts.contains(account)) {
+        while (accounts.contains(account) || offboarding.find(account) != null) {
             account = account == Bounds.LAST_ACCOUNT ? Bounds.FIRST_ACCOUNT : account + 1;
         }
         return account;
@@ -216,7 +221,8 @@ public final class ControlState {
                 new ArrayList<>(audit.records().values()),
                 cluster,
                 placements.equals(Placements.NONE) ? null : placements,
-                identities.equals(Identities.NONE) ? null : identities);
+                identities.equals(Identities.NONE) ? null : identities,
+                offboarding.image());
     }
 
     void load(Image image) {
@@ -229,6 +235,7 @@ public final class ControlState {
         image.plans().forEach(this::put);
         image.tasks().forEach(this::put);
         audit.load(image.audit());
+        offboarding.load(image.offboarding());
         counters = image.counters();
         cluster = image.cluster();
         placements = Objects.requireNonNullElse(image.placements(), Placements.NONE);
@@ -244,7 +251,8 @@ public final class ControlState {
             List<AuditRecord> audit,
             ClusterMap cluster,
             @Nullable Placements placements,
-            @Nullable Identities identities) {}
+            @Nullable Identities identities,
+            Offboarding.@Nullable Stored offboarding) {}
 
     /** Checks what always holds. @throws IllegalStateException with what does not */
     public void verify() {
@@ -270,6 +278,7 @@ public final class ControlState {
                         shard < cluster.replicas().size()
                                 && (use.tenant().isEmpty() || tenants.containsKey(use.tenant())),
                         "role of shard " + shard));
+        offboarding.kept().keySet().forEach(id -> check(ids.add(id), "deleted tenant is alive: " + id));
         int records = audit.records().size();
         check(records <= Bounds.AUDIT_RECORDS + Bounds.AUDIT_RECORDS_OF_TENANTS, "audit records " + records);
     }

@@ -65,6 +65,11 @@ public final class EntryCodec {
         PUT_PROVIDERS(IdentityCommand.PutProviders.class),
         PUT_TRUST(IdentityCommand.PutTrust.class),
         REVOKE_LOGIN(IdentityCommand.RevokeLogin.class),
+        PROTECT_TENANT(OffboardingCommand.ProtectTenant.class),
+        RETIRE_TENANT(OffboardingCommand.RetireTenant.class),
+        UNDELETE_TENANT(OffboardingCommand.UndeleteTenant.class),
+        PURGE_TENANT(OffboardingCommand.PurgeTenant.class),
+        SEAL_KEPT_SECRET(OffboardingCommand.SealKeptSecret.class),
         NOTE(ControlCommand.Note.class);
 
         private final Class<? extends ControlCommand> commandClass;

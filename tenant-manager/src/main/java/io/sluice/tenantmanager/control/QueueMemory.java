@@ -42,7 +42,7 @@ public final class QueueMemory {
     /** Changes nothing. */
     public Growth growth(ControlCommand command) {
         long named = NamedQueues.of(command).count();
-        long free = mostQueues - reserved.get() - state.queueCount();
+        long free = freeQueues();
         boolean plenty = free - named >= Bounds.QUEUES_PER_TENANT;
         if (named == 0 || (plenty && named <= FEW)) {
             return new Growth(named, null);
@@ -82,5 +82,10 @@ public final class QueueMemory {
     /** The command has its outcome. */
     public void release(Growth growth) {
         reserved.addAndGet(-growth.queueCount);
+    }
+
+    /** Deleted tenants do not count, since they are purged to make room. */
+    public long freeQueues() {
+        return mostQueues - reserved.get() - state.queueCount();
     }
 }

@@ -162,6 +162,22 @@ public final class RoleRules {
         }
     }
 
+    /** An undeleted tenant gets its dedicated shard back if that is free, and leaves the shards of others. */
+    static void reclaim(ChangeSet pending, TenantRecord tenant, int shard, boolean pinned) {
+        boolean free = pending.placements.of(shard).role() == ShardRole.SPARE
+                && !usedByOthers(pending.state(), tenant.name()).contains(shard);
+        if (free) {
+            assign(pending, shard, new Assignment(ShardRole.DEDICATED, tenant.name(), pinned));
+        }
+        boolean misplaced = tenant.groups().values().stream()
+                .map(group ->
+                        pending.placements.of(ShardNumbers.home(group.shard())).role())
+                .anyMatch(role -> role == ShardRole.DEDICATED || role == ShardRole.SPARE);
+        if (free || misplaced) {
+            PlacementRules.gather(pending, tenant);
+        }
+    }
+
     /** A node must stay while a placement names it. */
     static @Nullable Refused refuseRemoval(ControlState state, String node) {
         for (int shard : state.placements().shards().keySet()) {

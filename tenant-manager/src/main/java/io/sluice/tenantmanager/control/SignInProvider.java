@@ -43,8 +43,19 @@ public record SignInProvider(
     }
 
     SignInProvider without(String tenant) {
-        List<Grant> left =
-                grants.stream().filter(grant -> !tenant.equals(grant.tenant())).toList();
-        return new SignInProvider(issuer, clientId, audience, scope, nameClaim, groupsClaim, left, revoked);
+        return withGrants(
+                grants.stream().filter(grant -> !tenant.equals(grant.tenant())).toList());
+    }
+
+    /** With the grants for that tenant alone; null if it has none. */
+    @Nullable
+    SignInProvider only(String tenant) {
+        List<Grant> own =
+                grants.stream().filter(grant -> tenant.equals(grant.tenant())).toList();
+        return own.isEmpty() ? null : withGrants(own);
+    }
+
+    SignInProvider withGrants(List<Grant> replaced) {
+        return new SignInProvider(issuer, clientId, audience, scope, nameClaim, groupsClaim, replaced, revoked);
     }
 }

@@ -51,6 +51,11 @@ public record TenantRecord(
         return found;
     }
 
+    TenantRecord withName(String other) {
+        return new TenantRecord(
+                id, account, other, displayName, plan, limits, weight, suspended, keys, groups, createdMs, changedMs);
+    }
+
     TenantRecord withSuspended(boolean value, long nowMs) {
         return new TenantRecord(
                 id, account, name, displayName, plan, limits, weight, value, keys, groups, createdMs, nowMs);

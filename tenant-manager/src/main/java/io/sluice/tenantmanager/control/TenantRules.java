@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.control;
 
 import io.sluice.tenantmanager.control.ControlResult.Change;
 import io.sluice.tenantmanager.control.ControlResult.Refused;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -101,11 +102,31 @@ final class TenantRules {
         if (tenant == null) {
             return noTenant(delete.tenant());
         }
+        Refused refused = remove(pending, tenant);
+        if (refused == null) {
+            destroy(pending, tenant, tenant.groups().values());
+        }
+        return refused;
+    }
+
+    /** Ends a tenant for good. @param groups those that are still in their shards */
+    static void destroy(ChangeSet pending, TenantRecord tenant, Collection<GroupRecord> groups) {
+        groups.forEach(group -> pending.deleteGroup(tenant, group));
+        pending.offboarding.add(state -> state.forget(tenant.id()));
+    }
+
+    /** Frees the tenant's name, and leaves its data. */
+    static @Nullable Refused remove(ChangeSet pending, TenantRecord tenant) {
+        if (pending.state().offboarding().isProtected(tenant)) {
+            return Refused.conflict(
+                    "",
+                    "tenant '" + tenant.name() + "' is protected from deletion: run `sluice tenant unprotect "
+                            + tenant.name() + "` first");
+        }
         Refused moving = MoveRules.refuseWhileMoving(pending.state(), tenant);
         if (moving != null) {
             return moving;
         }
-        tenant.groups().values().forEach(group -> pending.deleteGroup(tenant, group));
         pending.removed = tenant;
         pending.identities = pending.identities.withoutTenant(tenant.name());
         RoleRules.release(pending, tenant.name());

@@ -114,7 +114,9 @@ public final class TenantDirectory implements Directory {
             return false;
         }
         TenantEntry entry = byId.get(tenantId);
-        return entry == null || entry.tenant().groups().values().stream().noneMatch(group -> group.id() == groupId);
+        return entry == null
+                ? !state.offboarding().mayReturn(tenantId)
+                : entry.tenant().groups().values().stream().noneMatch(group -> group.id() == groupId);
     }
 
     public boolean isCaughtUp() {
@@ -243,16 +245,10 @@ public final class TenantDirectory implements Directory {
 
     /** Takes over what the control shard now holds of a tenant. */
     public void update(String name) {
+        dropIfReplaced(name);
         TenantEntry before = byName.get(name);
         TenantRecord now = state.tenant(name);
         List<TenantChange> changes = new ArrayList<>();
-        if (before != null && (now == null || now.id() != before.tenant().id())) {
-            byName.remove(name);
-            byId.remove(before.tenant().id());
-            replaceSigners(before.signers(), List.of());
-            changes.add(new TenantChange.Deleted(before.tenant().id(), name));
-            before = null;
-        }
         if (now != null) {
             TenantEntry after = TenantEntry.of(now, state.effectiveLimits(now), secrets);
             replaceSigners(before == null ? List.of() : before.signers(), after.signers());
@@ -262,6 +258,18 @@ public final class TenantDirectory implements Directory {
         }
         changeCount.incrementAndGet();
         changes.forEach(this::tell);
+    }
+
+    private void dropIfReplaced(String name) {
+        TenantEntry before = byName.get(name);
+        TenantRecord now = state.tenant(name);
+        if (before != null && (now == null || now.id() != before.tenant().id())) {
+            byName.remove(name);
+            byId.remove(before.tenant().id());
+            replaceSigners(before.signers(), List.of());
+            changeCount.incrementAndGet();
+            tell(new TenantChange.Deleted(before.tenant().id(), name));
+        }
     }
 
     /** Those that stay can be found all the time. */
@@ -281,6 +289,8 @@ public final class TenantDirectory implements Directory {
         state.tenants().keySet().stream()
                 .filter(name -> !byName.containsKey(name))
                 .forEach(names::add);
+        // Removals come first: an undeleted tenant may have its id under another name.
+        names.forEach(this::dropIfReplaced);
         names.forEach(this::update);
     }
 

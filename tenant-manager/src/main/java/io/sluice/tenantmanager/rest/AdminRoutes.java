@@ -133,7 +133,6 @@ public final class AdminRoutes {
         handlers.put("putTenant", tenants::put);
         handlers.put("getDefinition", tenants::definition);
         handlers.put("patchTenant", tenants::patch);
-        handlers.put("deleteTenant", tenants::delete);
         handlers.put("suspendTenant", tenants::suspend);
         handlers.put("resumeTenant", tenants::resume);
         handlers.put("getUsage", tenants::usage);
@@ -312,6 +311,7 @@ public final class AdminRoutes {
         handlers.put("patchSubscription", subscriptions::patch);
         handlers.put("purgeSubscription", subscriptions::purge);
         handlers.put("seekSubscription", subscriptions::seek);
+        new OffboardingHandlers(state, changes, shards).addTo(handlers);
         LocalsHandlers locals = new LocalsHandlers(state, changes, shards);
         handlers.put("listPresences", locals::listPresences);
         handlers.put("deletePresence", locals::deletePresence);

@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.rest;
 
 import io.sluice.tenantmanager.control.AuditRecord;
 import io.sluice.tenantmanager.control.ControlState;
+import io.sluice.tenantmanager.control.OffboardingCommand;
 import io.sluice.tenantmanager.control.TenantRecord;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -26,7 +27,8 @@ final class TenantAudit {
         boolean operator = request.caller().isOperator();
         List<AuditRecord> records = state.audit().descendingMap().values().stream()
                 // Older ones are about an earlier tenant of this name.
-                .takeWhile(record -> record.timeMs() >= tenant.createdMs())
+                .takeWhile(record -> record.timeMs() >= state.offboarding().namedSinceMs(tenant))
+                .filter(record -> !record.action().equals(OffboardingCommand.PurgeTenant.ACTION))
                 .filter(record -> record.isAbout(tenant.name()) && (operator || isForTenant(record)))
                 .limit(request.intParameter("limit", DEFAULT_LIMIT))
                 .toList();

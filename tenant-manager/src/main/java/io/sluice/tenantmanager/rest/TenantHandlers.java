@@ -3,11 +3,13 @@ package io.sluice.tenantmanager.rest;
 import io.sluice.tenantmanager.admission.AdmissionControl;
 import io.sluice.tenantmanager.admission.Usage;
 import io.sluice.tenantmanager.control.Amount;
+import io.sluice.tenantmanager.control.ClientTrust;
 import io.sluice.tenantmanager.control.ControlCommand;
 import io.sluice.tenantmanager.control.ControlResult.Done;
 import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.control.LimitName;
 import io.sluice.tenantmanager.control.LimitSettings;
+import io.sluice.tenantmanager.control.ShardRole;
 import io.sluice.tenantmanager.control.TenantRecord;
 import io.sluice.tenantmanager.directory.KeyMaterial;
 import io.sluice.tenantmanager.spi.ClusterView;
@@ -26,6 +28,7 @@ final class TenantHandlers {
     private final DataShards shards;
     private final ClusterView cluster;
     private final KeyMaterial material = new KeyMaterial();
+    private final IdentityBodies identityBodies = new IdentityBodies();
 
     TenantHandlers(
             ControlState state,
@@ -54,8 +57,31 @@ final class TenantHandlers {
     void definition(Request request) {
         TenantRecord tenant = request.tenant(state);
         if (tenant != null) {
-            request.answer(200, TenantDeclarations.of(tenant));
+            JsonObject definition = TenantDeclarations.of(tenant);
+            boolean full = request.isTrue("full") && request.caller().isOperator();
+            request.answer(200, full ? definition.mergeIn(parts(tenant)) : definition);
         }
+    }
+
+    /** What has routes of its own, in the form that they take. */
+    private JsonObject parts(TenantRecord tenant) {
+        JsonObject parts = new JsonObject();
+        if (state.offboarding().isProtected(tenant)) {
+            parts.put("protected", true);
+        }
+        ClientTrust trust = state.identities().trustOf(tenant.name());
+        if (trust.jwt() != null || trust.ca() != null) {
+            parts.put("logins", identityBodies.view(trust));
+        }
+        int shard = state.placements().dedicatedTo(tenant.name());
+        if (shard >= 0) {
+            JsonObject placement = JsonObject.of("role", ShardRole.DEDICATED.label());
+            if (state.placements().of(shard).pinned()) {
+                placement.put("nodes", new JsonArray(state.cluster().replicas().get(shard)));
+            }
+            parts.put("placement", placement);
+        }
+        return parts;
     }
 
     void put(Request request) {
@@ -95,14 +121,6 @@ final class TenantHandlers {
                 shards.count(),
                 material.account());
         changes.run(request, command, this::now);
-    }
-
-    void delete(Request request) {
-        String name = request.path("tenant");
-        changes.run(
-                request,
-                new ControlCommand.DeleteTenant(name),
-                done -> new JsonObject().put("tenant", name).put("deleted", true));
     }
 
     void suspend(Request request) {

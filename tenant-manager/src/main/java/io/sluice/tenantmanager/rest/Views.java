@@ -43,7 +43,8 @@ final class Views {
     private Views() {}
 
     static JsonObject tenant(ControlState state, TenantRecord tenant) {
-        return summary(tenant)
+        JsonObject view = summary(tenant);
+        return (state.offboarding().isProtected(tenant) ? view.put("protected", true) : view)
                 .put("limits", limits(tenant.limits()))
                 .put("effectiveLimits", limits(state.effectiveLimits(tenant)))
                 .put("groups", array(tenant.groups().values(), Views::group))

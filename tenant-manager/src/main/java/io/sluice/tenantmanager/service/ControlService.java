@@ -54,6 +54,7 @@ public final class ControlService implements AutoCloseable {
     private final TaskWaiters waiters = new TaskWaiters(state);
     private final Reconciler reconciler;
     private final SecretUpkeep upkeep;
+    private final TenantPurger purger;
     private final Proposals proposals;
     private final LeaderWatch leaderWatch;
     private final ReplicatedLog log;
@@ -73,6 +74,7 @@ public final class ControlService implements AutoCloseable {
         this.reconciler = new Reconciler(vertx, state, parts.shards(), this::confirm, this::callOff);
         this.upkeep = new SecretUpkeep(
                 vertx, state, secrets, this::nowMs, command -> propose(command, AuditRecord.NODES, ""));
+        this.purger = new TenantPurger(parts, this, queueMemory);
         shard.listen(listener());
     }
 
@@ -111,12 +113,14 @@ public final class ControlService implements AutoCloseable {
             public void leading() {
                 reconciler.lead(true);
                 upkeep.lead(true);
+                purger.lead(true);
             }
 
             @Override
             public void following() {
                 reconciler.lead(false);
                 upkeep.lead(false);
+                purger.lead(false);
             }
         };
     }
@@ -250,6 +254,7 @@ public final class ControlService implements AutoCloseable {
         leaderWatch.close();
         reconciler.close();
         upkeep.close();
+        purger.close();
         proposals.close();
         log.close();
     }

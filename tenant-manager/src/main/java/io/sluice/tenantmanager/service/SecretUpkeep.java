@@ -6,6 +6,7 @@ import io.sluice.tenantmanager.control.ControlCommand.ExpireKey;
 import io.sluice.tenantmanager.control.ControlCommand.SealSecret;
 import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.control.Key;
+import io.sluice.tenantmanager.control.OffboardingCommand;
 import io.sluice.tenantmanager.control.TenantRecord;
 import io.sluice.tenantmanager.directory.SigningSecrets;
 import io.vertx.core.Context;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -114,6 +116,18 @@ final class SecretUpkeep implements AutoCloseable {
         expired.forEach(command -> perform(command, "it has expired"));
         ended.forEach(command -> perform(command, "the old secret has ended"));
         sealed.forEach(command -> perform(command, "the secret is encrypted with the cluster's new key"));
+        state.offboarding().kept().values().stream()
+                .flatMap(deleted -> sealKept(deleted.record()))
+                .limit(SEALED_AT_ONCE)
+                .forEach(command -> perform(command, "a deleted tenant's secret is encrypted with the new key"));
+    }
+
+    private Stream<ControlCommand> sealKept(TenantRecord tenant) {
+        List<SealSecret> due = new ArrayList<>();
+        tenant.keys().values().forEach(key -> key.secrets().forEach(secret -> sealAnew(tenant, key, secret, due)));
+        return due.stream()
+                .map(seal -> new OffboardingCommand.SealKeptSecret(
+                        tenant.name(), tenant.account(), seal.key(), seal.id(), seal.sealed()));
     }
 
     private void sealAnew(TenantRecord tenant, Key key, Key.Secret secret, List<SealSecret> due) {

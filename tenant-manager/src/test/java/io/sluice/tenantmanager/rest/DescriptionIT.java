@@ -110,7 +110,13 @@ class DescriptionIT {
             "POST /tenants/acme/keys {'name':'look','permissions':['consume:*/*'],'expiry':{'afterMs':600000}}",
             "GET /tenants/acme/audit",
             "GET /audit?limit=2",
-            "DELETE /tenants/acme");
+            "PUT /tenants/acme/protection {'protected':false}",
+            "DELETE /tenants/acme?keepMs=600000",
+            "GET /deleted-tenants",
+            "POST /deleted-tenants/acme/undelete",
+            "DELETE /tenants/acme",
+            "POST /deleted-tenants/acme/purge",
+            "GET /purge-receipts");
 
     @Test
     void everyRouteAnswersAsDescribed(Vertx vertx) throws Exception {

@@ -59,6 +59,6 @@ final class ClientDefaults implements Scenario.Measurement {
             medians.add("consumed, of what was confirmed", out / (double) in, Medians::percent);
             cpu.add(medians, "", in);
         }
-        String unused = server.node().admin("DELETE", "/v1/tenants/" + tenant, "");
+        String unused = server.node().admin("DELETE", "/v1/tenants/" + tenant + "?purge=true", "");
     }
 }

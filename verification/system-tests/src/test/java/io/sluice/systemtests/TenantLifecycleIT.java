@@ -215,7 +215,7 @@ class TenantLifecycleIT {
         long heldBytes = segmentBytes() - beforeBytes;
         assertThat(heldBytes).isGreaterThan(30L << 20);
 
-        admin("DELETE", "heavy", "");
+        admin("DELETE", "heavy?purge=true", "");
         Eventually.holds(
                 () -> segmentBytes() - beforeBytes < heldBytes / 2,
                 () -> "of " + heldBytes + " bytes nothing came back");

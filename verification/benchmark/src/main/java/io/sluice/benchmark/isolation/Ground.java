@@ -184,7 +184,7 @@ final class Ground implements AutoCloseable {
         for (Object each : admin("GET", "/v1/tenants", "").getJsonArray("tenants")) {
             String name = ((JsonObject) each).getString("tenant");
             if (!name.equals(tenant)) {
-                JsonObject unused = admin("DELETE", "/v1/tenants/" + name, "");
+                JsonObject unused = admin("DELETE", "/v1/tenants/" + name + "?purge=true", "");
             }
         }
     }

@@ -46,7 +46,7 @@ final class TenantDeletion implements Attack {
         if (!takesPart(target)) {
             return false;
         }
-        count("tenants deleted", operator.call("DELETE", path(), ""));
+        count("tenants deleted", operator.call("DELETE", path() + "?purge=true", ""));
         make();
         return true;
     }

@@ -1,0 +1,185 @@
+package io.sluice.tenantmanager.rest;
+
+import io.sluice.tenantmanager.control.ControlCommand;
+import io.sluice.tenantmanager.control.ControlResult.Done;
+import io.sluice.tenantmanager.control.ControlState;
+import io.sluice.tenantmanager.control.DeletedTenant;
+import io.sluice.tenantmanager.control.Offboarding;
+import io.sluice.tenantmanager.control.OffboardingCommand;
+import io.sluice.tenantmanager.control.PurgeReceipt;
+import io.sluice.tenantmanager.control.TenantContents;
+import io.sluice.tenantmanager.control.TenantRecord;
+import io.sluice.tenantmanager.service.ContentCounter;
+import io.sluice.tenantmanager.spi.DataShards;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Protects, deletes, undeletes and purges tenants. */
+final class OffboardingHandlers {
+    private static final long DEFAULT_KEEP_MS = TimeUnit.DAYS.toMillis(7);
+
+    private final ControlState state;
+    private final ChangeResponder changes;
+    private final ContentCounter counter;
+
+    OffboardingHandlers(ControlState state, ChangeResponder changes, DataShards shards) {
+        this.state = state;
+        this.changes = changes;
+        this.counter = new ContentCounter(shards);
+    }
+
+    void addTo(Map<String, Consumer<Request>> handlers) {
+        handlers.put("putProtection", this::protect);
+        handlers.put("deleteTenant", this::delete);
+        handlers.put("listDeletedTenants", this::list);
+        handlers.put("undeleteTenant", this::undelete);
+        handlers.put("purgeTenant", this::purge);
+        handlers.put("listPurgeReceipts", this::listReceipts);
+    }
+
+    private void protect(Request request) {
+        var command = new OffboardingCommand.ProtectTenant(
+                request.path("tenant"), request.body().getBoolean("protected"));
+        changes.run(request, command, done -> new JsonObject());
+    }
+
+    private void delete(Request request) {
+        boolean purge = request.isTrue("purge");
+        boolean timed = request.parameter("keepMs") != null;
+        if (purge && timed) {
+            throw new RequestReader.InvalidRequest("keepMs", "a purge keeps nothing: give keepMs or purge, not both");
+        }
+        String name = request.path("tenant");
+        TenantRecord known = state.tenant(name);
+        if (state.cluster().version() < Offboarding.SINCE && !timed) {
+            changes.run(request, new ControlCommand.DeleteTenant(name), done -> deleted(name, known, done));
+            return;
+        }
+        long keepMs = purge ? 0 : request.longParameter("keepMs", DEFAULT_KEEP_MS);
+        // The log decides whether it exists, since this replica may lag.
+        Future<Optional<TenantContents>> counted =
+                known == null ? Future.succeededFuture(Optional.empty()) : counter.count(known);
+        counted.onSuccess(contents -> changes.run(
+                request,
+                new OffboardingCommand.RetireTenant(name, keepMs, contents.orElse(null)),
+                done -> deleted(name, known, done)));
+    }
+
+    private JsonObject deleted(String name, @Nullable TenantRecord tenant, Done done) {
+        JsonObject answer = JsonObject.of("tenant", name, "deleted", true);
+        PurgeReceipt receipt = state.offboarding().receipts().get(done.index());
+        DeletedTenant kept = tenant == null ? null : state.offboarding().kept().get(tenant.id());
+        if (receipt != null) {
+            return answer.put("receipt", view(receipt));
+        }
+        return kept == null ? answer : answer.put("kept", view(kept));
+    }
+
+    private void list(Request request) {
+        TreeMap<String, DeletedTenant> byTime = new TreeMap<>();
+        for (DeletedTenant each : state.offboarding().kept().values()) {
+            byTime.put((Long.MAX_VALUE - each.deletedMs()) + "-" + each.record().account(), each);
+        }
+        request.answer(200, Pages.byName(request, "tenants", byTime, OffboardingHandlers::view));
+    }
+
+    private void listReceipts(Request request) {
+        TreeMap<String, PurgeReceipt> byTime = new TreeMap<>();
+        state.offboarding()
+                .receipts()
+                .forEach((sequence, each) -> byTime.put(Long.toString(Long.MAX_VALUE - sequence), each));
+        request.answer(200, Pages.byName(request, "receipts", byTime, OffboardingHandlers::view));
+    }
+
+    private void undelete(Request request) {
+        DeletedTenant deleted = find(request);
+        if (deleted != null) {
+            String name = request.parameter("as", deleted.record().name());
+            changes.run(
+                    request,
+                    new OffboardingCommand.UndeleteTenant(name, deleted.record().account()),
+                    done -> Views.tenant(state, Objects.requireNonNullElse(state.tenant(name), deleted.record())));
+        }
+    }
+
+    private void purge(Request request) {
+        DeletedTenant deleted = find(request);
+        if (deleted != null) {
+            TenantRecord tenant = deleted.record();
+            counter.count(tenant)
+                    .map(contents -> new OffboardingCommand.PurgeTenant(
+                            tenant.name(),
+                            tenant.account(),
+                            deleted.deletedMs(),
+                            PurgeReceipt.REQUESTED,
+                            contents.orElse(null)))
+                    .onSuccess(command -> changes.run(request, command, done -> deleted(tenant.name(), tenant, done)));
+        }
+    }
+
+    /** The one deleted tenant that the request means; null if the request was refused. */
+    private @Nullable DeletedTenant find(Request request) {
+        String name = request.path("tenant");
+        long account = request.longParameter("account", 0);
+        List<DeletedTenant> found = state.offboarding().kept().values().stream()
+                .filter(each -> each.record().name().equals(name))
+                .filter(each -> account == 0 || each.record().account() == account)
+                .toList();
+        if (found.size() == 1) {
+            return found.get(0);
+        }
+        request.refuse(
+                found.isEmpty()
+                        ? Problem.notFound(
+                                "no deleted tenant '" + name + "'" + (account == 0 ? "" : " with account " + account)
+                                        + " is kept: see `sluice tenant deleted` and `sluice tenant receipts`")
+                        : NodeHandlers.conflict(found.size() + " deleted tenants had the name '" + name
+                                + "': `sluice tenant deleted` lists them; choose one with --account or ?account="));
+        return null;
+    }
+
+    private static JsonObject view(DeletedTenant deleted) {
+        TenantRecord tenant = deleted.record();
+        return withContents(
+                deleted.contents(),
+                new JsonObject()
+                        .put("tenant", tenant.name())
+                        .put("account", Long.toString(tenant.account()))
+                        .put("deleted", Views.time(deleted.deletedMs()))
+                        .put("deletedBy", deleted.deletedBy())
+                        .put("keptUntil", Views.time(deleted.purgeMs()))
+                        .put("groupCount", tenant.groups().size())
+                        .put("queueCount", tenant.queueCount())
+                        .put("keyCount", tenant.keys().size()));
+    }
+
+    private static JsonObject view(PurgeReceipt receipt) {
+        return withContents(
+                receipt.contents(),
+                new JsonObject()
+                        .put("tenant", receipt.tenant())
+                        .put("account", Long.toString(receipt.account()))
+                        .put("deleted", Views.time(receipt.deletedMs()))
+                        .put("deletedBy", receipt.deletedBy())
+                        .put("purged", Views.time(receipt.purgedMs()))
+                        .put("purgedBy", receipt.purgedBy())
+                        .put("reason", receipt.reason())
+                        .put("groupCount", receipt.groupCount())
+                        .put("queueCount", receipt.queueCount())
+                        .put("keyCount", receipt.keyCount()));
+    }
+
+    private static JsonObject withContents(@Nullable TenantContents contents, JsonObject view) {
+        return contents == null
+                ? view
+                : view.put("messages", contents.messages()).put("bytes", contents.bytes());
+    }
+}

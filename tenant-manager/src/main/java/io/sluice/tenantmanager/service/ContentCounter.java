@@ -1,0 +1,81 @@
+package io.sluice.tenantmanager.service;
+
+import io.sluice.config.ShardNumbers;
+import io.sluice.queuegroups.api.LocalsPage;
+import io.sluice.queuegroups.api.QueueDetails;
+import io.sluice.queuegroups.api.QueueId;
+import io.sluice.queuegroups.api.QueueReports.Report;
+import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.tenantmanager.control.GroupRecord;
+import io.sluice.tenantmanager.control.TenantContents;
+import io.sluice.tenantmanager.control.TenantRecord;
+import io.sluice.tenantmanager.spi.DataShards;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** Asks the data shards what a tenant holds, one question at a time. Safe for any thread. */
+public final class ContentCounter {
+    private static final int QUEUES_A_QUESTION = 100;
+    private static final long WAIT_MS = 3_000;
+
+    private final DataShards shards;
+
+    public ContentCounter(DataShards shards) {
+        this.shards = shards;
+    }
+
+    /** Counts the groups on disk. Empty if a shard does not answer in time, which must not hold up a deletion. */
+    public Future<Optional<TenantContents>> count(TenantRecord tenant) {
+        Future<TenantContents> total = Future.succeededFuture(TenantContents.NONE);
+        for (GroupRecord group : tenant.groups().values()) {
+            if (group.ready() && !ShardNumbers.isTwin(group.shard())) {
+                List<QueueId> ids = group.queues().values().stream()
+                        .map(queue -> new QueueId(group.id(), queue.id()))
+                        .toList();
+                total = total.compose(sum -> addQueues(sum, group, ids)).compose(sum -> addLocals(sum, group, ""));
+            }
+        }
+        return total.timeout(WAIT_MS, TimeUnit.MILLISECONDS).map(Optional::of).otherwise(Optional.empty());
+    }
+
+    private Future<TenantContents> addQueues(TenantContents before, GroupRecord group, List<QueueId> ids) {
+        if (ids.isEmpty()) {
+            return Future.succeededFuture(before);
+        }
+        int end = Math.min(ids.size(), QUEUES_A_QUESTION);
+        return shards.stats(group.shard(), ids.subList(0, end)).compose(reports -> {
+            TenantContents sum = before;
+            for (Report report : reports.values()) {
+                sum = sum.plus(
+                        messages(report.details()), report.details().stats().bytes());
+            }
+            return addQueues(sum, group, ids.subList(end, ids.size()));
+        });
+    }
+
+    private Future<TenantContents> addLocals(TenantContents before, GroupRecord group, String after) {
+        LocalsPage.Query query = new LocalsPage.Query(group.id(), false, after, 0, QUEUES_A_QUESTION);
+        return shards.locals(group.shard(), query).map(LocalsPage::queues).compose(rows -> {
+            TenantContents sum = before;
+            for (LocalsPage.LocalQueueRow row : rows) {
+                sum = sum.plus(row.waiting() + row.unacked(), row.bytes());
+            }
+            return rows.size() < QUEUES_A_QUESTION
+                    ? Future.succeededFuture(sum)
+                    : addLocals(sum, group, rows.get(rows.size() - 1).name());
+        });
+    }
+
+    private static long messages(QueueDetails queue) {
+        QueueStats stats = queue.stats();
+        Long streamEnd = queue.figures().get("nextOffset");
+        return streamEnd != null
+                ? streamEnd - queue.figures().getOrDefault("firstOffset", 0L)
+                : stats.ready()
+                        + stats.delayed()
+                        + stats.unacked()
+                        + queue.figures().getOrDefault("retained", 0L);
+    }
+}

@@ -1,0 +1,106 @@
+package io.sluice.tenantmanager.service;
+
+import io.sluice.tenantmanager.control.AuditRecord;
+import io.sluice.tenantmanager.control.ControlResult;
+import io.sluice.tenantmanager.control.DeletedTenant;
+import io.sluice.tenantmanager.control.OffboardingCommand;
+import io.sluice.tenantmanager.control.QueueMemory;
+import io.sluice.tenantmanager.control.TenantRecord;
+import io.sluice.tenantmanager.spi.ClusterView;
+import io.sluice.tenantmanager.spi.TenantManagerEnvironment;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Purges deleted tenants by {@link PurgeChoice} while this node leads the control shard. Safe for any thread. */
+final class TenantPurger implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(TenantPurger.class);
+    private static final long LOOK_EVERY_MS = 1_000;
+    private static final int MOST_AT_ONCE = 32;
+    private static final long UNKNOWN_DISK_BYTES = Long.MAX_VALUE / 2;
+
+    private final TenantManagerEnvironment parts;
+    private final ControlService control;
+    private final QueueMemory memory;
+    private final AtomicBoolean busy = new AtomicBoolean();
+    private final long timer;
+    private volatile boolean leads;
+
+    TenantPurger(TenantManagerEnvironment parts, ControlService control, QueueMemory memory) {
+        this.parts = parts;
+        this.control = control;
+        this.memory = memory;
+        this.timer = parts.vertx().setPeriodic(LOOK_EVERY_MS, id -> look());
+    }
+
+    void lead(boolean now) {
+        leads = now;
+    }
+
+    private void look() {
+        if (!leads || control.state().offboarding().kept().isEmpty() || !busy.compareAndSet(false, true)) {
+            return;
+        }
+        parts.vertx()
+                .executeBlocking(this::choose, false)
+                .compose(chosen ->
+                        Future.join(chosen.stream().map(this::purge).toList()).map(chosen.size()))
+                .onComplete(count -> {
+                    busy.set(false);
+                    if (count.failed()) {
+                        LOG.warn(
+                                "the purge of a deleted tenant will be retried: {}",
+                                count.cause().toString());
+                    } else if (count.result() == MOST_AT_ONCE) {
+                        look();
+                    }
+                });
+    }
+
+    private List<PurgeChoice> choose() {
+        List<ClusterView.Node> nodes = parts.cluster().nodes().stream()
+                .filter(node -> node.alive() && node.freeDiskBytes() >= 0)
+                .toList();
+        PurgeChoice.Room room = new PurgeChoice.Room(
+                memory.freeQueues(),
+                Runtime.getRuntime().maxMemory(),
+                nodes.stream().mapToLong(ClusterView.Node::freeDiskBytes).reduce(UNKNOWN_DISK_BYTES, Math::min),
+                nodes.stream().anyMatch(ClusterView.Node::diskShort));
+        List<DeletedTenant> left =
+                new ArrayList<>(control.state().offboarding().kept().values());
+        List<PurgeChoice> chosen = new ArrayList<>();
+        while (chosen.size() < MOST_AT_ONCE) {
+            Optional<PurgeChoice> next = PurgeChoice.next(left, control.nowMs(), room);
+            if (next.isEmpty()) {
+                break;
+            }
+            chosen.add(next.get());
+            left.remove(next.get().tenant());
+        }
+        return chosen;
+    }
+
+    private Future<ControlResult> purge(PurgeChoice choice) {
+        TenantRecord tenant = choice.tenant().record();
+        LOG.info("purging deleted tenant {} (account {}): {}", tenant.name(), tenant.account(), choice.reason());
+        return new ContentCounter(parts.shards())
+                .count(tenant)
+                .map(contents -> new OffboardingCommand.PurgeTenant(
+                        tenant.name(),
+                        tenant.account(),
+                        choice.tenant().deletedMs(),
+                        choice.reason(),
+                        contents.orElse(null)))
+                .compose(command -> control.propose(command, AuditRecord.NODES, ""));
+    }
+
+    @Override
+    public void close() {
+        leads = false;
+        parts.vertx().cancelTimer(timer);
+    }
+}
