@@ -5,8 +5,10 @@ import io.sluice.log.api.LogMembers;
 import io.sluice.log.api.LogNode;
 import io.sluice.log.api.LogNodeOptions;
 import io.sluice.log.api.LogSeed;
+import io.sluice.log.api.OfflineLog;
 import io.sluice.log.raft.RaftLogNode;
 import io.sluice.log.raft.SeededLog;
+import io.sluice.log.raft.WorkingLog;
 import io.sluice.metrics.Meters;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,5 +30,15 @@ public final class LogNodes {
      */
     public static LogNode start(LogNodeOptions options, Meters meters, FatalLogError fatal) throws IOException {
         return RaftLogNode.start(options, meters, fatal);
+    }
+
+    /** Takes over a scratch folder that has the files of a {@link io.sluice.log.api.LogBackup.Image}. */
+    public static OfflineLog openImage(Path folder, long snapshotIndex, long lastIndex, long term) throws IOException {
+        return WorkingLog.ofImage(folder, snapshotIndex, lastIndex, term);
+    }
+
+    /** Copies a stopped replica into an empty scratch folder. All its entries count, committed or not. */
+    public static OfflineLog copyReplica(Path replica, Path scratch) throws IOException {
+        return WorkingLog.ofReplica(replica, scratch);
     }
 }

@@ -1,6 +1,7 @@
 package io.sluice.log;
 
 import io.sluice.log.api.LogReport;
+import io.sluice.log.raft.SnapshotFiles;
 import io.sluice.log.segment.SegmentVerifier;
 import io.sluice.log.spi.FileLayer;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.util.stream.Stream;
 
 /** Checks a data folder, or a copy of one, every record by its CRC; changes nothing. */
 public final class LogVerifier {
-    private static final String SNAPSHOT_PREFIX = "snapshot_";
 
     private LogVerifier() {}
 
@@ -26,7 +26,7 @@ public final class LogVerifier {
         try (Stream<Path> children = Files.list(dataDir)) {
             for (Path log : children.sorted().toList()) {
                 if (Files.isDirectory(log.resolve("segments"))) {
-                    reports.add(new SegmentVerifier(FileLayer.disk(), log, snapshotIndex(log)).verify());
+                    reports.add(new SegmentVerifier(FileLayer.disk(), log, SnapshotFiles.newestIndex(log)).verify());
                 }
             }
         }
@@ -34,20 +34,5 @@ public final class LogVerifier {
             throw new IOException(dataDir + " holds no log: expected folders such as control/segments in it");
         }
         return reports;
-    }
-
-    private static long snapshotIndex(Path log) throws IOException {
-        Path folder = log.resolve("snapshots");
-        if (!Files.isDirectory(folder)) {
-            return 0;
-        }
-        try (Stream<Path> snapshots = Files.list(folder)) {
-            return snapshots
-                    .map(path -> String.valueOf(path.getFileName()))
-                    .filter(name -> name.matches(SNAPSHOT_PREFIX + "\\d{1,18}"))
-                    .mapToLong(name -> Long.parseLong(name.substring(SNAPSHOT_PREFIX.length())))
-                    .max()
-                    .orElse(0);
-        }
     }
 }

@@ -1,6 +1,7 @@
 package io.sluice.log.api;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,16 @@ public interface LogNode extends AutoCloseable {
     /** The members of a log that is open here, or null. */
     default @Nullable LogMembership membership(String name) {
         return null;
+    }
+
+    /** Null unless that log is open here. */
+    default @Nullable LogBackup backup(String name) {
+        return null;
+    }
+
+    /** The voters of an open log as its own entries name them, also without a leader; empty where not known. */
+    default List<String> voters(String name) {
+        return List.of();
     }
 
     /** Closes a log, if it is open here, and deletes what there is of it: others hold it now. */

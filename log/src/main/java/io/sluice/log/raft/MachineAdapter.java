@@ -13,6 +13,7 @@ import io.sluice.log.api.LogStateMachine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 
 /**
  * JRaft's callbacks as the shard's machine wants them.
@@ -28,7 +29,8 @@ final class MachineAdapter implements StateMachine {
     /** Kept here, since asking consensus would wait for its lock, which it holds over a force of the disk. */
     private volatile String leader = "";
 
-    private volatile boolean leading;
+    private final ApplyPause pause = new ApplyPause(Duration.ofSeconds(1));
+    private volatile long leadingTerm;
     private volatile long appliedIndex;
     /** The log's own snapshot is loaded before it follows anyone. Later ones come from a leader. */
     private boolean hasFollowed;
@@ -43,7 +45,16 @@ final class MachineAdapter implements StateMachine {
     }
 
     boolean isLeading() {
-        return leading;
+        return leadingTerm != 0;
+    }
+
+    /** 0 while this replica does not lead. */
+    long leadingTerm() {
+        return leadingTerm;
+    }
+
+    ApplyPause pause() {
+        return pause;
     }
 
     /** Entries are on disk. */
@@ -73,6 +84,7 @@ final class MachineAdapter implements StateMachine {
             ByteBuffer entry = entries.getData().slice().asReadOnlyBuffer();
             int bytes = entry.remaining();
             disk.await(index);
+            pause.pass();
             try {
                 // Nothing in it: appended by a change of members for its own sake.
                 if (bytes > 0) {
@@ -120,12 +132,12 @@ final class MachineAdapter implements StateMachine {
     public void onLeaderStart(long term) {
         machine.onLeading(term);
         leader = self;
-        leading = true;
+        leadingTerm = term;
     }
 
     @Override
     public void onLeaderStop(Status status) {
-        leading = false;
+        leadingTerm = 0;
         follow("");
     }
 
@@ -152,14 +164,14 @@ final class MachineAdapter implements StateMachine {
 
     @Override
     public void onError(RaftException error) {
-        leading = false;
+        leadingTerm = 0;
         leader = "";
         fatal.report(error);
     }
 
     @Override
     public void onShutdown() {
-        leading = false;
+        leadingTerm = 0;
         leader = "";
     }
 }

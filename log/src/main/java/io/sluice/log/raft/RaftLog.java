@@ -1,6 +1,9 @@
 package io.sluice.log.raft;
 
 import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import io.sluice.log.api.LogReader;
 import io.sluice.log.api.LogStatus;
@@ -138,6 +141,13 @@ final class RaftLog implements ReplicatedLog {
     @Override
     public RaftMembership membership() {
         return membership;
+    }
+
+    List<String> voters() {
+        Configuration members = ((NodeImpl) node).getCurrentConf();
+        return members == null
+                ? List.of()
+                : members.listPeers().stream().map(PeerId::getIp).sorted().toList();
     }
 
     boolean isClosed() {

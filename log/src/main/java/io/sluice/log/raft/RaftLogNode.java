@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.sluice.config.LogSettings;
 import io.sluice.log.api.FatalLogError;
+import io.sluice.log.api.LogBackup;
 import io.sluice.log.api.LogMembers;
 import io.sluice.log.api.LogMembership;
 import io.sluice.log.api.LogNode;
@@ -87,9 +88,11 @@ public final class RaftLogNode implements LogNode {
     private final SnapshotPace sending;
     private final SnapshotPace receiving;
     private final SnapshotPace writing;
+    private final SnapshotPace backingUp;
+    private final Map<String, LogBackup> backups = new ConcurrentHashMap<>();
     private final PeerCalls calls;
     private final MemberDesk desk = new MemberDesk(this::replicaFile);
-    private final List<ReplicatedLog> logs = new CopyOnWriteArrayList<>();
+    private final List<RaftLog> logs = new CopyOnWriteArrayList<>();
     private final Map<String, Joining> joining = new HashMap<>();
     private final Set<Endpoint> identities = new LinkedHashSet<>();
     private volatile BiConsumer<String, String> removed = (log, why) -> {};
@@ -116,6 +119,7 @@ public final class RaftLogNode implements LogNode {
         long pace = options.settings().snapshotBytesPerSecond();
         this.sending = new SnapshotPace(pace, System::nanoTime);
         this.receiving = new SnapshotPace(pace, System::nanoTime);
+        this.backingUp = new SnapshotPace(pace, System::nanoTime);
         this.writing = new SnapshotPace(pace, System::nanoTime);
         NetServerOptions listen =
                 new NetServerOptions(options.server()).setHost(options.host()).setPort(options.raftPort());
@@ -265,6 +269,8 @@ public final class RaftLogNode implements LogNode {
             throw failure.openFailure();
         }
         logs.add(log);
+        BackupFiles links = new BackupFiles(folder, store, repairs, backingUp);
+        backups.put(name, new RaftBackup(options.clusterName(), log, node, adapter, links));
         disk.watch(log, store);
         desk.opened(name, new ReplicaAdmission(log.membership(), store::lastIndex));
         failure.opened();
@@ -326,11 +332,25 @@ public final class RaftLogNode implements LogNode {
     }
 
     @Override
+    public @Nullable LogBackup backup(String name) {
+        return backups.get(name);
+    }
+
+    @Override
+    public List<String> voters(String name) {
+        return logs.stream()
+                .filter(log -> log.name().equals(name))
+                .flatMap(log -> log.voters().stream())
+                .toList();
+    }
+
+    @Override
     public synchronized void drop(String name) throws IOException {
         Path folder = options.dataFolder().resolve(name);
         Optional.ofNullable(joining.remove(name)).ifPresent(Joining::close);
         desk.closed(name);
-        List<ReplicatedLog> dropped =
+        backups.remove(name);
+        List<RaftLog> dropped =
                 logs.stream().filter(log -> log.name().equals(name)).toList();
         dropped.forEach(ReplicatedLog::close);
         logs.removeAll(dropped);

@@ -76,11 +76,15 @@ public final class SeededLog implements LogSeed {
         flush();
         close();
         for (Path folder : folders) {
-            RaftMetaFile.saveUnvoted(new SmallFile(files, folder.resolve("vote")), TERM);
-            ReplicaFile replica = new ReplicaFile(files, folder);
-            replica.write(ReplicaFile.Stage.MEMBER, ReplicaFile.FIRST_INCARNATION);
-            replica.noteEntries();
+            makeMember(files, folder, TERM);
         }
+    }
+
+    static void makeMember(FileLayer files, Path folder, long term) throws IOException {
+        RaftMetaFile.saveUnvoted(new SmallFile(files, folder.resolve("vote")), term);
+        ReplicaFile replica = new ReplicaFile(files, folder);
+        replica.write(ReplicaFile.Stage.MEMBER, ReplicaFile.FIRST_INCARNATION);
+        replica.noteEntries();
     }
 
     @Override

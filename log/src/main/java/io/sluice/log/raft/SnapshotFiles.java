@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The files that a machine wrote for a snapshot. */
-final class SnapshotFiles {
+public final class SnapshotFiles {
+    private static final String SNAPSHOT_PREFIX = "snapshot_";
+
     private SnapshotFiles() {}
 
     /** Forces a file or a folder. */
@@ -33,5 +35,25 @@ final class SnapshotFiles {
                 .filter(Files::isRegularFile)
                 .map(file -> folder.relativize(file).toString())
                 .toList();
+    }
+
+    static Path folder(Path log, long index) {
+        return log.resolve("snapshots").resolve(SNAPSHOT_PREFIX + index);
+    }
+
+    /** 0 if the log has no snapshot. */
+    public static long newestIndex(Path log) throws IOException {
+        Path folder = log.resolve("snapshots");
+        if (!Files.isDirectory(folder)) {
+            return 0;
+        }
+        try (Stream<Path> snapshots = Files.list(folder)) {
+            return snapshots
+                    .map(path -> String.valueOf(path.getFileName()))
+                    .filter(name -> name.matches(SNAPSHOT_PREFIX + "\\d{1,18}"))
+                    .mapToLong(name -> Long.parseLong(name.substring(SNAPSHOT_PREFIX.length())))
+                    .max()
+                    .orElse(0);
+        }
     }
 }

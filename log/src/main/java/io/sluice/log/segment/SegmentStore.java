@@ -90,6 +90,14 @@ public final class SegmentStore implements AutoCloseable {
         return store;
     }
 
+    /** Makes the folder of a store without entries, whose first one will have that index. */
+    public static void createEmpty(FileLayer files, Path directory, long nextIndex) throws IOException {
+        files.createDirectories(directory);
+        IndexRange range = new IndexRange(new SmallFile(files, directory.resolve("range")));
+        range.setFirst(nextIndex);
+        range.save();
+    }
+
     private void recover() throws IOException {
         files.createDirectories(directory);
         pool.adopt(files.list(directory));

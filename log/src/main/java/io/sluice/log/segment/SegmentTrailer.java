@@ -22,12 +22,7 @@ final class SegmentTrailer {
 
     /** The content that the footer describes, or null when there is no valid seal: then the segment must be scanned. */
     static @Nullable SegmentContent read(LogFile file, SegmentHeader header) throws IOException {
-        ByteBuffer trailer = ByteBuffer.allocate(BYTES);
-        file.read(trailer, header.sizeBytes() - BYTES);
-        if (trailer.hasRemaining() || trailer.getInt(0) != MAGIC || trailer.getLong(8) != header.generation()) {
-            return null;
-        }
-        int at = trailer.getInt(4);
+        int at = sealOffset(file, header);
         if (at < SegmentHeader.BYTES || at > header.sizeBytes() - BYTES - RecordCodec.HEADER_BYTES) {
             return null;
         }
@@ -43,5 +38,15 @@ final class SegmentTrailer {
         }
         ByteBuffer body = seal.slice(RecordCodec.HEADER_BYTES, record.bodyLength());
         return codec.bodyCrc(body) == record.bodyCrc() ? SegmentContent.decode(body) : null;
+    }
+
+    /** Where the trailer says that the seal is; -1 without a trailer. */
+    static int sealOffset(LogFile file, SegmentHeader header) throws IOException {
+        ByteBuffer trailer = ByteBuffer.allocate(BYTES);
+        file.read(trailer, header.sizeBytes() - BYTES);
+        if (trailer.hasRemaining() || trailer.getInt(0) != MAGIC || trailer.getLong(8) != header.generation()) {
+            return -1;
+        }
+        return trailer.getInt(4);
     }
 }

@@ -91,6 +91,10 @@ public final class ShardMachine {
         return machine;
     }
 
+    Moves moves() {
+        return moves;
+    }
+
     Groups groups() {
         return groups;
     }

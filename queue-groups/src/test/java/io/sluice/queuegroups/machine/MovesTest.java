@@ -16,6 +16,7 @@ import io.sluice.queuegroups.api.MoveStatus;
 import io.sluice.queuegroups.api.MoveStatus.Stage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.SurvivingGroup;
 import io.sluice.queuegroups.api.command.AdoptGroupCommand;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.ForgetImportCommand;
@@ -387,5 +388,32 @@ class MovesTest {
         assertThat(refusal(to.apply(new AdoptGroupCommand(MOVE, image.state()).forGroup(TENANT, GROUP))))
                 .isEqualTo(ErrorCode.INTERNAL);
         assertThat(to.machine.moveStatus(GROUP, MOVE).stage()).isEqualTo(Stage.FORGOTTEN);
+    }
+
+    @Test
+    void recoveryBeforeTheAdoptionLeavesTheGroupWhereItWas() {
+        bring();
+
+        assertRecoveredIn(0);
+        assertThat(to.machine.liveBytes(0, Long.MAX_VALUE)).isZero();
+    }
+
+    @Test
+    void recoveryAfterTheAdoptionKeepsOnlyTheNewCopy() {
+        adopt();
+
+        assertRecoveredIn(1);
+        assertThat(from.machine.tenantOf(GROUP)).isZero();
+    }
+
+    private void assertRecoveredIn(int shard) {
+        assertThat(ShardAlignment.align(List.of(from.machine, to.machine)))
+                .extracting(SurvivingGroup::shard)
+                .containsExactly(shard);
+        from.restart();
+        to.restart();
+        Harness home = shard == 0 ? from : to;
+        home.apply(Harness.publish(1, epoch, 11, false, QUEUE, Harness.plain(200, 1)));
+        assertThat(home.machine.stats(GROUP, QUEUE).ready()).isEqualTo(8);
     }
 }

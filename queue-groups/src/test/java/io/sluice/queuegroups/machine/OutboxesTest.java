@@ -11,6 +11,7 @@ import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.DeleteGroupCommand;
@@ -141,5 +142,23 @@ class OutboxesTest {
         assertThat(ready(22)).isEqualTo(2);
         assertThat(shards.of(TARGET).machine.stats(TARGET, 22).counters().dropped(DropReason.OVERFLOW))
                 .isOne();
+    }
+
+    @Test
+    void recoveredOutboxThatIsBehindItsTargetLosesNoNewMessage() {
+        transact(21);
+        OutboxId id = shards.outboxes().get(0);
+        // The second message was added by an entry that the survivor lacks.
+        long first = shards.read(id, 1).firstPosition();
+        shards.send(
+                shards.of(TARGET), id, new ForwardCommand(21, GROUP, first, 2, Messages.encode(Harness.plain(0, 2))));
+
+        ShardAlignment.align(shards.shards.stream().map(shard -> shard.machine).toList());
+        shards.of(GROUP).restart();
+        shards.of(GROUP).nowMs += 1_000;
+        transact(21);
+        shards.forward(10);
+
+        assertThat(ready(21)).isEqualTo(3);
     }
 }

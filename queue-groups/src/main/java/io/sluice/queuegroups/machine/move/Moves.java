@@ -27,6 +27,7 @@ import io.sluice.queuegroups.machine.store.Run;
 import it.unimi.dsi.fastutil.longs.Long2ObjectLinkedOpenHashMap;
 import it.unimi.dsi.fastutil.longs.LongLinkedOpenHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -213,10 +214,33 @@ public final class Moves {
         }
         holds.remove(group.groupId());
         ends.put(group.groupId(), new End(moveId, Stage.LEFT));
+        sendAway(group);
+        return null;
+    }
+
+    /** Releases a group that another shard has. */
+    public void sendAway(GroupMachine group) {
         away.add(group.groupId());
         group.leave();
         groups.changed(group);
-        return null;
+    }
+
+    /** The id of the group's last move that ended here, or 0. */
+    public long lastEndedId(long groupId) {
+        End end = ends.get(groupId);
+        return end == null ? 0 : end.moveId();
+    }
+
+    /** For a recovery: held groups stay, and what has arrived of others is released. */
+    public void abandonAll() {
+        holds.forEach((groupId, hold) -> {
+            GroupMachine group = Objects.requireNonNull(groups.find(groupId));
+            group.resume();
+            groups.changed(group);
+        });
+        holds.clear();
+        arrivals.values().forEach(IncomingGroup::release);
+        arrivals.clear();
     }
 
     private @Nullable Refusal importState(CommandReader command, long moveId, @Nullable Stage ended) {

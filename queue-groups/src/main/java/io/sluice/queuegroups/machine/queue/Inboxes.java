@@ -39,7 +39,7 @@ public final class Inboxes {
     /** Returns how many of the first messages the queue has got, now or earlier. */
     public int take(Queue queue, ForwardCommand forward, MessageScanner scanner, ByteBuffer entry) {
         Inbox inbox = inboxes.find(forward.queueId());
-        long next = inbox == null ? 0 : inbox.nextPositions.getOrDefault(forward.fromGroupId(), 0L);
+        long next = nextPosition(forward.queueId(), forward.fromGroupId());
         int known = (int) Math.max(0, Math.min(forward.count(), next - forward.firstPosition()));
         if (known == forward.count() || queues.outboxes().isClosing(forward.queueId())) {
             return known;
@@ -116,6 +116,12 @@ public final class Inboxes {
         return (queue.isStream() || queue.overflow() == OverflowPolicy.DROP_OLDEST)
                 && queue.maxBytes() > 0
                 && single.run().bytes() > queue.maxBytes();
+    }
+
+    /** Messages of that sender below this position are repeats. */
+    public long nextPosition(long queueId, long fromGroupId) {
+        Inbox inbox = inboxes.find(queueId);
+        return inbox == null ? 0 : inbox.nextPositions.getOrDefault(fromGroupId, 0L);
     }
 
     void remove(long queueId) {

@@ -175,7 +175,8 @@ public final class Outboxes {
         return box.runs.messages();
     }
 
-    void release(long toQueueId, long endPosition) {
+    /** Releases the messages below a position. */
+    public void release(long toQueueId, long endPosition) {
         Box box = boxes.remove(toQueueId);
         if (box == null) {
             return;

@@ -1,0 +1,178 @@
+package io.sluice.log.raft;
+
+import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
+import io.sluice.log.api.LogMembers;
+import io.sluice.log.api.LogStateMachine;
+import io.sluice.log.api.OfflineLog;
+import io.sluice.log.segment.LinkedSegment;
+import io.sluice.log.segment.LogRecord;
+import io.sluice.log.segment.RecordType;
+import io.sluice.log.segment.SegmentInfo;
+import io.sluice.log.segment.SegmentOptions;
+import io.sluice.log.segment.SegmentStore;
+import io.sluice.log.segment.TrimmedSegments;
+import io.sluice.log.spi.FileLayer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.commons.io.FileUtils;
+
+/** {@link OfflineLog} over a segment store in a scratch folder. */
+public final class WorkingLog implements OfflineLog {
+    /** Former members may have held further elections. Their terms must stay below those of the new members. */
+    private static final long TERM_GAP = 1_000;
+
+    /** Nothing is appended, and existing segments tell their own size. */
+    private static final SegmentOptions NO_APPENDS = new SegmentOptions(64 << 10, 0, 0);
+
+    private final SegmentStore store;
+    private final Path state;
+    private final long snapshotIndex;
+    private final long lastIndex;
+    private final long lastTerm;
+
+    private WorkingLog(SegmentStore store, Path snapshot, long snapshotIndex, long lastIndex, long lastTerm) {
+        this.store = store;
+        this.state = snapshot.resolve(Snapshots.STATE_FOLDER);
+        this.snapshotIndex = snapshotIndex;
+        this.lastIndex = lastIndex;
+        this.lastTerm = lastTerm;
+    }
+
+    /** See {@code LogNodes.openImage}. */
+    public static OfflineLog ofImage(Path folder, long snapshotIndex, long lastIndex, long term) throws IOException {
+        Path segments = folder.resolve(PinnedSegments.FOLDER);
+        for (String name : FileLayer.disk().list(segments)) {
+            TrimmedSegments.expand(segments.resolve(name));
+        }
+        return new WorkingLog(openStore(folder), folder, snapshotIndex, lastIndex, term);
+    }
+
+    /** See {@code LogNodes.copyReplica}. */
+    public static OfflineLog ofReplica(Path replica, Path scratch) throws IOException {
+        Path segments = replica.resolve(PinnedSegments.FOLDER);
+        FileUtils.copyDirectory(
+                segments.toFile(), scratch.resolve(PinnedSegments.FOLDER).toFile());
+        SegmentStore store = openStore(scratch);
+        try {
+            long index = SnapshotFiles.newestIndex(replica);
+            Path snapshot = SnapshotFiles.folder(replica, index);
+            long term = index == 0 ? 0 : termOf(snapshot);
+            LogRecord joint = index < store.firstIndex() ? null : store.read(index);
+            LogRecord last = store.read(store.lastIndex());
+            adopt(store, snapshot, index, scratch);
+            // A replica that stopped while it installed a snapshot may have entries that contradict it.
+            return last == null || last.index() <= index || (joint != null && joint.term() != term)
+                    ? new WorkingLog(store, snapshot, index, index, term)
+                    : new WorkingLog(store, snapshot, index, last.index(), last.term());
+        } catch (IOException | RuntimeException e) {
+            store.close();
+            throw e;
+        }
+    }
+
+    private static long termOf(Path snapshot) throws IOException {
+        LocalSnapshotMetaTable table = new LocalSnapshotMetaTable(new RaftOptions());
+        Path file = snapshot.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE);
+        if (!table.loadFromFile(file.toString()) || !table.hasMeta()) {
+            throw new IOException(file + " cannot be read");
+        }
+        return table.getMeta().getLastIncludedTerm();
+    }
+
+    private static void adopt(SegmentStore store, Path snapshot, long index, Path scratch) throws IOException {
+        List<LinkedSegment> linked = PinnedSegments.read(snapshot);
+        if (linked == null) {
+            return;
+        }
+        List<SegmentInfo> held = store.upTo(index);
+        for (LinkedSegment segment : linked) {
+            if (held.stream()
+                    .noneMatch(own ->
+                            own.generation() == segment.generation() && own.lastIndex() >= segment.lastIndex())) {
+                String name = segment.fileName();
+                Files.copy(snapshot.resolve(PinnedSegments.FOLDER).resolve(name), scratch.resolve(name));
+            }
+        }
+        store.adopt(linked, scratch);
+        // Without the entries that the snapshot supersedes.
+        if (store.lastIndex() < index) {
+            store.truncatePrefix(index + 1);
+        }
+        store.keepOnly(linked, index);
+    }
+
+    private static SegmentStore openStore(Path log) throws IOException {
+        // Its background work only prepares and deletes spare files.
+        return SegmentStore.open(FileLayer.disk(), log.resolve(PinnedSegments.FOLDER), NO_APPENDS, failure -> {});
+    }
+
+    @Override
+    public long lastIndex() {
+        return lastIndex;
+    }
+
+    @Override
+    public long lastTerm() {
+        return lastTerm;
+    }
+
+    @Override
+    public void replay(LogStateMachine machine) throws IOException {
+        if (snapshotIndex > 0) {
+            machine.restore(state);
+        }
+        for (long index = snapshotIndex + 1; index <= lastIndex; index++) {
+            LogRecord record = store.readForward(index);
+            if (record == null) {
+                throw new IOException("entry " + index + " is missing");
+            }
+            if (record.type() == RecordType.DATA && record.body().hasRemaining()) {
+                machine.apply(index, record.body().slice());
+            }
+        }
+    }
+
+    @Override
+    public void writeReplicas(LogStateMachine machine, long index, LogMembers members, List<Path> folders)
+            throws IOException {
+        long term = lastTerm + TERM_GAP;
+        Configuration peers = Peers.configuration(members);
+        SnapshotMeta meta = SnapshotMeta.newBuilder()
+                .setLastIncludedIndex(index)
+                .setLastIncludedTerm(term)
+                .addAllPeers(peers.listPeers().stream().map(PeerId::toString).toList())
+                .addAllLearners(
+                        peers.listLearners().stream().map(PeerId::toString).toList())
+                .build();
+        for (Path folder : folders) {
+            writeSnapshot(machine, meta, SnapshotFiles.folder(folder, index));
+            SegmentStore.createEmpty(FileLayer.disk(), folder.resolve(PinnedSegments.FOLDER), index + 1);
+            SeededLog.makeMember(FileLayer.disk(), folder, term);
+            SnapshotFiles.forceAll(folder);
+        }
+    }
+
+    private void writeSnapshot(LogStateMachine machine, SnapshotMeta meta, Path snapshot) throws IOException {
+        machine.capture().write(Files.createDirectories(snapshot.resolve(Snapshots.STATE_FOLDER)), bytes -> {});
+        PinnedSegments.at(lastIndex, store, machine.livePins()).write(store, snapshot);
+        LocalSnapshotMetaTable table = new LocalSnapshotMetaTable(new RaftOptions());
+        table.setMeta(meta);
+        SnapshotFiles.forceAll(snapshot).forEach(name -> table.addFile(name, PinnedSegments.metaOf(name)));
+        if (!table.saveToFile(
+                snapshot.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE).toString())) {
+            throw new IOException("cannot write the list of files in " + snapshot);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        store.close();
+    }
+}

@@ -1,0 +1,56 @@
+package io.sluice.log.segment;
+
+import io.sluice.log.api.DamagedLogException;
+import io.sluice.log.spi.FileLayer;
+import io.sluice.log.spi.FileLayer.LogFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+
+/** Sealed segments without what follows their seal: padding, or old records of a recycled file. */
+public final class TrimmedSegments {
+    private TrimmedSegments() {}
+
+    /** The name under which a store finds these entries when it opens. */
+    public static String name(LinkedSegment segment) {
+        return InstalledName.of(segment);
+    }
+
+    /** The size of a sealed segment up to the end of its seal. */
+    public static long usedBytes(Path path) throws IOException {
+        try (LogFile file = FileLayer.disk().open(path, false)) {
+            SegmentHeader header = SegmentHeader.read(file, path);
+            int at = SegmentTrailer.sealOffset(file, header);
+            ByteBuffer bytes = ByteBuffer.allocate(RecordCodec.HEADER_BYTES);
+            file.read(bytes, Math.max(0, at));
+            RecordHeader seal = new RecordCodec(header.generation()).get(bytes.flip(), 0);
+            return seal != null && seal.type() == RecordType.SEAL
+                    ? (long) at + seal.totalBytes()
+                    : scan(file, path).endOffset();
+        }
+    }
+
+    /** Checks every record. */
+    public static void verify(Path path) throws IOException {
+        try (LogFile file = FileLayer.disk().open(path, false)) {
+            scan(file, path);
+        }
+    }
+
+    /** Checks a trimmed segment, and gives it back its size and trailer. */
+    public static void expand(Path path) throws IOException {
+        try (LogFile file = FileLayer.disk().open(path, true)) {
+            SegmentScanner.Result found = scan(file, path);
+            int sealBytes = RecordCodec.recordBytes(found.content().encode().remaining());
+            SegmentTrailer.write(file, SegmentHeader.read(file, path), found.endOffset() - sealBytes);
+        }
+    }
+
+    private static SegmentScanner.Result scan(LogFile file, Path path) throws IOException {
+        SegmentScanner.Result found = new SegmentScanner(file, SegmentHeader.read(file, path)).scan();
+        if (!found.sealed()) {
+            throw new DamagedLogException(path.toString(), found.endOffset(), "a record is not there as written");
+        }
+        return found;
+    }
+}

@@ -1,0 +1,34 @@
+package io.sluice.log.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class ApplyPauseTest {
+    @Test
+    void holdsTheApplyThreadUntilItsEnd() throws InterruptedException {
+        ApplyPause pause = new ApplyPause(Duration.ofHours(1));
+        pause.begin();
+        Thread applier = new Thread(pause::pass);
+        applier.start();
+        while (applier.isAlive() && applier.getState() != Thread.State.TIMED_WAITING) {
+            applier.join(1);
+        }
+
+        assertThat(applier.isAlive()).isTrue();
+        assertThat(pause.end()).isTrue();
+        applier.join();
+    }
+
+    @Test
+    void expiresAndThenSaysThatAnEntryPassed() {
+        ApplyPause pause = new ApplyPause(Duration.ofMillis(1));
+        pause.begin();
+        pause.pass();
+
+        assertThat(pause.end()).isFalse();
+    }
+}

@@ -1,0 +1,38 @@
+package io.sluice.queuegroups;
+
+import io.sluice.log.api.LogClock;
+import io.sluice.log.api.LogStateMachine;
+import io.sluice.queuegroups.api.SurvivingGroup;
+import io.sluice.queuegroups.machine.ShardAlignment;
+import io.sluice.queuegroups.machine.ShardMachine;
+import io.sluice.queuegroups.machine.context.MachineLimits;
+import io.sluice.queuegroups.shard.replica.ShardStateMachine;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The machines of all data shards while no node runs. <em>Confined to:</em> one thread. */
+public final class OfflineShards {
+    private final List<ShardStateMachine> machines = new ArrayList<>();
+
+    public OfflineShards(int count) {
+        for (int shard = 0; shard < count; shard++) {
+            machines.add(
+                    new ShardStateMachine(MachineLimits.DEFAULT, new LogClock("offline", () -> 0), System::nanoTime));
+        }
+    }
+
+    public LogStateMachine machine(int shard) {
+        return machines.get(shard);
+    }
+
+    /** The time of a shard's last entry; 0 if it has none. */
+    public long timeMs(int shard) {
+        return machines.get(shard).read(ShardMachine::timeMs);
+    }
+
+    /** For logs that end at different moments: ends all moves, and returns the groups that are left. */
+    public List<SurvivingGroup> align() {
+        return ShardAlignment.align(
+                machines.stream().map(each -> each.read(machine -> machine)).toList());
+    }
+}

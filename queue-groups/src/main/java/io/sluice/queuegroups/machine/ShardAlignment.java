@@ -1,0 +1,80 @@
+package io.sluice.queuegroups.machine;
+
+import io.sluice.protocol.LocalQueueIds;
+import io.sluice.queuegroups.api.OutboxId;
+import io.sluice.queuegroups.api.SurvivingGroup;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.group.GroupMachine;
+import io.sluice.queuegroups.machine.queue.Queue;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/**
+ * Makes the machines of all shards fit together although their logs end at different moments. It changes them without
+ * entries, so new snapshots must follow. <em>Confined to:</em> one thread, while no node runs.
+ */
+public final class ShardAlignment {
+    private final List<ShardMachine> shards;
+    private final Map<Long, Copy> copies = new TreeMap<>();
+
+    private record Copy(int shard, GroupMachine group, long lastMoveId) {}
+
+    private ShardAlignment(List<ShardMachine> shards) {
+        this.shards = shards;
+    }
+
+    /** Ends all moves, and returns the one copy that is left of each group. */
+    public static List<SurvivingGroup> align(List<ShardMachine> shards) {
+        ShardAlignment alignment = new ShardAlignment(shards);
+        for (int shard = 0; shard < shards.size(); shard++) {
+            alignment.chooseCopies(shard);
+        }
+        shards.forEach(alignment::advanceOutboxes);
+        return alignment.copies.values().stream().map(ShardAlignment::describe).toList();
+    }
+
+    /** The copy that has seen the later move counts. */
+    private void chooseCopies(int shard) {
+        ShardMachine machine = shards.get(shard);
+        machine.moves().abandonAll();
+        for (GroupMachine group : List.copyOf(machine.groups().all())) {
+            Copy copy = new Copy(shard, group, machine.moves().lastEndedId(group.groupId()));
+            Copy other = group.deleted() ? null : copies.putIfAbsent(group.groupId(), copy);
+            if (other != null) {
+                boolean newer = copy.lastMoveId() > other.lastMoveId();
+                Copy stale = newer ? other : copy;
+                copies.put(group.groupId(), newer ? copy : other);
+                shards.get(stale.shard()).moves().sendAway(stale.group());
+            }
+        }
+    }
+
+    /** An outbox that is behind its target would give new messages positions that the target drops as repeats. */
+    private void advanceOutboxes(ShardMachine machine) {
+        for (OutboxId id : machine.outboxes()) {
+            Copy target = copies.get(id.toGroupId());
+            GroupMachine source = Objects.requireNonNull(machine.groups().find(id.groupId()));
+            if (target != null) {
+                long next = target.group().queues().inboxes().nextPosition(id.toQueueId(), id.groupId());
+                source.queues().outboxes().release(id.toQueueId(), next);
+                machine.groups().changed(source);
+            }
+        }
+    }
+
+    private static SurvivingGroup describe(Copy copy) {
+        GroupMachine group = copy.group();
+        Map<Long, SurvivingGroup.Defined> queues = new TreeMap<>();
+        for (Queue queue : group.queues().all()) {
+            QueueDefinition defined = queue.definition();
+            if (!LocalQueueIds.isLocal(defined.queueId())) {
+                queues.put(
+                        defined.queueId(),
+                        new SurvivingGroup.Defined(defined.name(), defined.controlIndex(), queue.heldMessages()));
+            }
+        }
+        return new SurvivingGroup(copy.shard(), group.tenantId(), group.groupId(), group.name(), queues);
+    }
+}
