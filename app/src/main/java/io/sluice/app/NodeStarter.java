@@ -130,7 +130,7 @@ final class NodeStarter {
         reports.members(() -> tenants.clusterMap().members().size());
         reports.own().holds(() -> List.of(controlStatus(tenants.controlLog())));
         ClusterMap map = entry.enterCluster(vertx, tenants, cluster, data);
-        TenantLink link = new TenantLink(meters, tenants.directory(), tenants.admission());
+        TenantLink link = new TenantLink(meters, tenants.directory(), tenants.admission(), tenants.storageKeys());
         ShardFollower placed = new ShardFollower(data.path(), config.node().id(), logs);
         placed.follow(map);
         QueueGroups groups = startGroups(shardsIn(vertx, logs, meters, link, identity(map, data), placed), data, link);

@@ -12,6 +12,7 @@ import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.GroupDefinition;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.ShardUsage;
+import io.sluice.tenantmanager.api.StorageKeys;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.api.Verdict;
@@ -19,18 +20,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import javax.crypto.SecretKey;
+import org.jspecify.annotations.Nullable;
 
 /** What the shards ask and tell of tenants. A deleted tenant's series go with it. Safe for any thread. */
 final class TenantLink implements TenantLookup, UsageListener {
     private final Meters meters;
     private final Directory directory;
     private final Admission admission;
+    private final StorageKeys storageKeys;
 
     /** Admission must listen to the directory already: a gate that closes later would still count. */
-    TenantLink(Meters meters, Directory directory, Admission admission) {
+    TenantLink(Meters meters, Directory directory, Admission admission, StorageKeys storageKeys) {
         this.meters = meters;
         this.directory = directory;
         this.admission = admission;
+        this.storageKeys = storageKeys;
         directory.onChange(this::changed);
     }
 
@@ -132,5 +137,15 @@ final class TenantLink implements TenantLookup, UsageListener {
     public boolean isOverStorage(long tenantId) {
         return directory.tenant(tenantId) != null
                 && admission.gate(tenantId).checkPublish(1, 1, 0) instanceof Verdict.Refused;
+    }
+
+    @Override
+    public boolean encrypts() {
+        return storageKeys.isEnabled();
+    }
+
+    @Override
+    public @Nullable SecretKey storageKey(long tenantId) {
+        return storageKeys.of(tenantId);
     }
 }

@@ -29,7 +29,7 @@ class TenantLinkTest {
 
     @Test
     void removesTheSeriesOfATenantWhenItIsDeletedAndOnlyThen() {
-        new TenantLink(meters, directory, new NoAdmission());
+        new TenantLink(meters, directory, new NoAdmission(), null);
         meters.tenant("acme").counter("published", "Messages published").add(1);
         meters.tenant("other").counter("published", "Messages published").add(1);
 

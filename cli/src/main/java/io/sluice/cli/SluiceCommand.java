@@ -25,6 +25,7 @@ final class SluiceCommand implements Runnable {
             LoginsCommand.class,
             OperatorCommand.class,
             IdentityProviderCommand.class,
+            EncryptionAtRestCommand.class,
             ConnectionCommand.class,
             PresenceCommand.class,
             LocalQueueCommand.class,

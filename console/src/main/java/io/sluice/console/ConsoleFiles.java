@@ -42,6 +42,7 @@ public final class ConsoleFiles {
             "pages/dead-letters.js",
             "pages/definition.js",
             "pages/document.js",
+            "pages/encryption.js",
             "pages/events.js",
             "pages/exchanges.js",
             "pages/finding.js",

@@ -14,6 +14,7 @@ import io.sluice.tenantmanager.api.ClusterKeys;
 import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.QueueAdmin;
+import io.sluice.tenantmanager.api.StorageKeys;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.control.AuditRecord;
 import io.sluice.tenantmanager.control.ControlCommand;
@@ -252,6 +253,10 @@ public final class TenantManager implements AutoCloseable {
         ChangeRequests changes = new ChangeRequests(control, parts.shards());
         ClientRedrives redrives = new ClientRedrives(control.state(), new Redrives(changes, parts.shards()));
         return new ClientQueues(changes, control.directory(), parts.shards(), operations, redrives);
+    }
+
+    public StorageKeys storageKeys() {
+        return control.storageKeys();
     }
 
     public ClusterKeys keys() {

@@ -1403,6 +1403,70 @@ paths:
           $ref: "#/components/responses/OperatorMade"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/encryption:
+    get:
+      operationId: getEncryption
+      x-permission: operator
+      summary: Whether new message bodies are encrypted on disk, and which keys of the cluster are needed
+      responses:
+        "200":
+          description: The state of encryption at rest.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [enabled, clusterKeys]
+                properties:
+                  enabled:
+                    type: boolean
+                  clusterKeys:
+                    type: array
+                    description: The keys of the cluster's secret, in the order of this node's file.
+                    items:
+                      type: object
+                      required: [id, tenants]
+                      properties:
+                        id:
+                          type: string
+                        tenants:
+                          type: integer
+                          description: How many storage keys it wraps. Keep the key until this is 0.
+        default:
+          $ref: "#/components/responses/Problem"
+    put:
+      operationId: putEncryption
+      x-permission: operator
+      x-role: admin
+      summary: Switch the encryption of new message bodies on or off; stored messages stay readable
+      parameters:
+        - $ref: "#/components/parameters/DryRun"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [enabled]
+              properties:
+                enabled:
+                  type: boolean
+      responses:
+        "200":
+          description: The new state, and what has changed.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  enabled:
+                    type: boolean
+                  changes:
+                    type: array
+                    items:
+                      type: object
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/identity:
     get:
       operationId: getIdentity

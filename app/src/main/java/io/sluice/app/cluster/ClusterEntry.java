@@ -1,6 +1,7 @@
 package io.sluice.app.cluster;
 
 import com.hazelcast.core.HazelcastInstance;
+import io.sluice.app.folder.ClusterSecret;
 import io.sluice.app.folder.DataFolder;
 import io.sluice.app.grid.Grid;
 import io.sluice.app.grid.GridBuckets;
@@ -110,6 +111,9 @@ public final class ClusterEntry {
                 membership.enter(tenants, config.log().shards(), config.log().replicas(), lost.secret());
         // A hold comes too late for a node that joins with an empty folder.
         data.allow(map.version());
+        if (tenants.storageKeys().isEnabled()) {
+            ClusterSecret.warnIfBesideData(config.cluster().secretKey(), data.path());
+        }
         if (!membership.isAlone()) {
             follow(tenants, cluster);
         }

@@ -11,10 +11,14 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Finds the secret that the nodes of a cluster share. */
 public final class ClusterSecret {
     public static final String FILE = "cluster.secret";
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterSecret.class);
     /** A group may read it: so are secrets mounted in Kubernetes. */
     private static final Set<PosixFilePermission> TOO_OPEN = PosixFilePermissions.fromString("----w-rwx");
 
@@ -45,6 +49,14 @@ public final class ClusterSecret {
         } catch (IllegalArgumentException e) {
             throw new StartRefused(
                     "the cluster's secret in " + file.toAbsolutePath() + " can't be used: " + e.getMessage());
+        }
+    }
+
+    /** For a node that encrypts messages. @param configured path, or empty */
+    public static void warnIfBesideData(String configured, Path data) throws IOException {
+        if (Files.exists(data.resolve(FILE)) || Path.of(configured).toRealPath().startsWith(data.toRealPath())) {
+            LOG.warn("the cluster's secret is in the data folder, so a copy of that folder can be decrypted:"
+                    + " move the file to another volume, and set cluster.secretKey");
         }
     }
 

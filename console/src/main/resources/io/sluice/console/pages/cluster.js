@@ -5,6 +5,7 @@ import { call } from "../api.js";
 import { bytes, count, duration, percent } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
+import { encryption } from "./encryption.js";
 import { redeploy } from "./redeploy.js";
 
 export function cluster() {
@@ -16,7 +17,8 @@ export function cluster() {
         : nothing}`)}
     <p class="faint">
       To add a node, start it with this cluster's configuration and call <code>./sluice node add</code>.
-    </p>`;
+    </p>
+    ${encryption()}`;
 }
 
 function nodes({ nodes: all, leaving }) {

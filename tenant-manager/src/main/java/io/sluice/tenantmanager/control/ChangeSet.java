@@ -37,6 +37,7 @@ final class ChangeSet {
 
     Placements placements;
     Identities identities;
+    Encryption encryption;
 
     final List<Consumer<Offboarding>> offboarding = new ArrayList<>();
     final List<ShardTask> tasks = new ArrayList<>();
@@ -53,6 +54,7 @@ final class ChangeSet {
         this.who = who;
         this.placements = state.placements();
         this.identities = state.identities();
+        this.encryption = state.encryption();
     }
 
     /** For tasks that follow from the entry that was just applied. Their ids come after those of its own tasks. */
@@ -181,6 +183,7 @@ final class ChangeSet {
         }
         state.placements(placements);
         state.identities(identities);
+        state.encryption(encryption);
         droppedTasks.forEach(state::removeTask);
         tasks.forEach(state::put);
         if (placed > 0) {

@@ -52,7 +52,8 @@ final class ClusterRules {
             after = after.withoutSecrets();
             pending.changes.add(Change.create("secret of the cluster"));
         }
-        Refused refused = SecretRules.check(after, enter);
+        Refused unreadable = EncryptionRules.check(pending.encryption, enter);
+        Refused refused = unreadable != null ? unreadable : SecretRules.check(after, enter);
         if (refused != null) {
             return refused;
         }

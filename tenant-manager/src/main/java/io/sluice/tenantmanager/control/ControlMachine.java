@@ -146,6 +146,8 @@ public final class ControlMachine {
             return RoleRules.place(pending, place);
         } else if (command instanceof PlacementCommand.SetShardRole set) {
             return RoleRules.setRole(pending, set);
+        } else if (command instanceof EncryptionCommand encryption) {
+            return EncryptionRules.decide(pending, encryption);
         } else if (command instanceof ControlCommand.Note) {
             return null;
         }
@@ -175,6 +177,7 @@ public final class ControlMachine {
     private static boolean isRoutine(ControlCommand command) {
         return command instanceof NodeCommand.EnterNode
                 || command instanceof ControlCommand.SealSecret
+                || command instanceof EncryptionCommand.WrapKeys
                 || command instanceof OffboardingCommand.SealKeptSecret
                 || command instanceof ControlCommand.ExpireKey;
     }

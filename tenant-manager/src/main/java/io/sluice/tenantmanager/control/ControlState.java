@@ -31,6 +31,7 @@ public final class ControlState {
     private volatile ClusterMap cluster = ClusterMap.EMPTY;
     private volatile Placements placements = Placements.NONE;
     private volatile Identities identities = Identities.NONE;
+    private volatile Encryption encryption = Encryption.NONE;
 
     /**
      * @param lastIndex of the last entry applied
@@ -92,6 +93,14 @@ public final class ControlState {
 
     public Offboarding offboarding() {
         return offboarding;
+    }
+
+    public Encryption encryption() {
+        return encryption;
+    }
+
+    void encryption(Encryption changed) {
+        encryption = changed;
     }
 
     public Placements placements() {
@@ -222,6 +231,7 @@ public final class ControlState {
                 cluster,
                 placements.equals(Placements.NONE) ? null : placements,
                 identities.equals(Identities.NONE) ? null : identities,
+                encryption.isUnused() ? null : encryption,
                 offboarding.image());
     }
 
@@ -240,6 +250,7 @@ public final class ControlState {
         cluster = image.cluster();
         placements = Objects.requireNonNullElse(image.placements(), Placements.NONE);
         identities = Objects.requireNonNullElse(image.identities(), Identities.NONE);
+        encryption = Objects.requireNonNullElse(image.encryption(), Encryption.NONE);
     }
 
     /** @param placements and what follows: null while there are none, as in the formats before them */
@@ -252,6 +263,7 @@ public final class ControlState {
             ClusterMap cluster,
             @Nullable Placements placements,
             @Nullable Identities identities,
+            @Nullable Encryption encryption,
             Offboarding.@Nullable Stored offboarding) {}
 
     /** Checks what always holds. @throws IllegalStateException with what does not */

@@ -70,6 +70,8 @@ public final class EntryCodec {
         UNDELETE_TENANT(OffboardingCommand.UndeleteTenant.class),
         PURGE_TENANT(OffboardingCommand.PurgeTenant.class),
         SEAL_KEPT_SECRET(OffboardingCommand.SealKeptSecret.class),
+        SET_ENCRYPTION(EncryptionCommand.SetEncryption.class),
+        WRAP_KEYS(EncryptionCommand.WrapKeys.class),
         NOTE(ControlCommand.Note.class);
 
         private final Class<? extends ControlCommand> commandClass;

@@ -92,6 +92,7 @@ public final class AdminRoutes {
         handlers.put("listEvents", events::list);
         handlers.put("listTenantAudit", new TenantAudit(control.state())::list);
         new IdentityHandlers(control, changes).addTo(handlers);
+        new EncryptionHandlers(control, changes).addTo(handlers);
         Consumer<Request> age = request -> request.age(control.staleMs());
         handlers.replaceAll((operation, handler) -> age.andThen(handler));
         return vertx.executeBlocking(AdminRoutes::readDescription).compose(text -> {

@@ -15,6 +15,7 @@ import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.control.EntryCodec;
 import io.sluice.tenantmanager.control.QueueMemory;
 import io.sluice.tenantmanager.control.ShardTask;
+import io.sluice.tenantmanager.directory.KeyRing;
 import io.sluice.tenantmanager.directory.SigningSecrets;
 import io.sluice.tenantmanager.directory.TenantDirectory;
 import io.sluice.tenantmanager.spi.TenantManagerEnvironment;
@@ -54,6 +55,8 @@ public final class ControlService implements AutoCloseable {
     private final TaskWaiters waiters = new TaskWaiters(state);
     private final Reconciler reconciler;
     private final SecretUpkeep upkeep;
+    private final KeyRing storageKeys;
+    private final StorageKeyUpkeep keyUpkeep;
     private final TenantPurger purger;
     private final Proposals proposals;
     private final LeaderWatch leaderWatch;
@@ -75,7 +78,11 @@ public final class ControlService implements AutoCloseable {
         this.upkeep = new SecretUpkeep(
                 vertx, state, secrets, this::nowMs, command -> propose(command, AuditRecord.NODES, ""));
         this.purger = new TenantPurger(parts, this, queueMemory);
+        this.storageKeys = new KeyRing(state, parts.keys());
+        this.keyUpkeep =
+                new StorageKeyUpkeep(vertx, state, storageKeys, command -> propose(command, AuditRecord.NODES, ""));
         shard.listen(listener());
+        shard.listen(keyUpkeep);
     }
 
     /** As a group of one node. */
@@ -149,6 +156,10 @@ public final class ControlService implements AutoCloseable {
 
     public TenantDirectory directory() {
         return directory;
+    }
+
+    public KeyRing storageKeys() {
+        return storageKeys;
     }
 
     public SigningSecrets secrets() {
@@ -254,6 +265,7 @@ public final class ControlService implements AutoCloseable {
         leaderWatch.close();
         reconciler.close();
         upkeep.close();
+        keyUpkeep.following();
         purger.close();
         proposals.close();
         log.close();

@@ -46,6 +46,8 @@ class DescriptionIT {
             "DELETE /operators/ann",
             "PUT /identity {'origins':['http://127.0.0.1:1']}",
             "GET /identity",
+            "PUT /encryption {'enabled':false}",
+            "GET /encryption",
             "PUT /tenants/acme/logins {}",
             "POST /tenants/acme/logins/revoke {'claim':'sub=ann'}",
             "GET /tenants/acme/logins",

@@ -16,6 +16,7 @@ import picocli.CommandLine.Spec;
         subcommands = {
             ThroughputBench.class,
             LatencyBench.class,
+            EncryptionBench.class,
             BacklogBench.class,
             TenantsBench.class,
             CrashBench.class,

@@ -1,0 +1,46 @@
+// Encryption at rest: whether it is on, and which keys of the cluster are needed.
+
+import { html, nothing } from "../lit-html.js";
+import { call, me } from "../api.js";
+import { count } from "../format.js";
+import { reload, use } from "../store.js";
+import * as ui from "../ui.js";
+
+/** @typedef {{ id: string, tenants: number }} ClusterKey */
+
+export function encryption() {
+  return html`<h2>Encryption at rest</h2> ${ui.loaded(use("encryption", 2_000), view)}`;
+}
+
+/** @param {{ enabled: boolean, clusterKeys: ClusterKey[] }} status */
+function view({ enabled, clusterKeys }) {
+  /** @type {[string, (key: ClusterKey) => unknown, string?][]} */
+  const columns = [
+    ["Key of the cluster", (key) => html`<code>${key.id}</code>`],
+    ["Tenants", (key) => count(key.tenants), "number"],
+  ];
+  return html`<p>New message bodies are <strong>${enabled ? "encrypted" : "not encrypted"}</strong> on disk.
+      ${me.operatorRole === "admin"
+        ? html`<button ?disabled=${ui.busy("encryption")} @click=${change(!enabled)}>
+            Switch ${enabled ? "off" : "on"}…</button>`
+        : nothing}</p>
+    ${ui.trouble("encryption")}
+    ${clusterKeys.some((key) => key.tenants > 0) ? ui.table(columns, clusterKeys) : nothing}`;
+}
+
+/** @param {boolean} enabled */
+function change(enabled) {
+  return ui.act("encryption", async () => {
+    const sure = await ui.confirm({
+      title: enabled ? "Encrypt new messages?" : "Stop encrypting?",
+      action: enabled ? "Encrypt" : "Stop",
+      text: enabled
+        ? "Keep the cluster's secret outside the data folder, and keep a copy: without it, all data is lost."
+        : "New messages are stored as they are sent. Encrypted ones stay readable.",
+      typed: undefined,
+    });
+    if (!sure) return;
+    await call("PUT", "encryption", { enabled });
+    await reload("encryption");
+  });
+}

@@ -1,0 +1,95 @@
+package io.sluice.tenantmanager.directory;
+
+import io.sluice.tenantmanager.api.ClusterKeys;
+import io.sluice.tenantmanager.api.StorageKeys;
+import io.sluice.tenantmanager.control.ControlState;
+import io.sluice.tenantmanager.control.Encryption;
+import io.sluice.tenantmanager.control.Encryption.WrappedKey;
+import io.sluice.tenantmanager.control.EncryptionCommand.Wrapping;
+import io.sluice.tenantmanager.control.EncryptionRules;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.crypto.SecretKey;
+import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
+
+/** Makes, wraps and unwraps the storage keys of tenants. Unwrapped keys exist only in memory. Safe for any thread. */
+public final class KeyRing implements StorageKeys {
+    private static final String PURPOSE = "storage key";
+    private static final int KEY_BYTES = 32;
+
+    private final ControlState state;
+    private final ClusterKeys clusterKeys;
+    private final List<String> clusterKeyIds;
+    private final SecureRandom random = new SecureRandom();
+    private final Map<Long, SecretKey> unwrapped = new ConcurrentHashMap<>();
+
+    public KeyRing(ControlState state, ClusterKeys clusterKeys) {
+        this.state = state;
+        this.clusterKeys = clusterKeys;
+        this.clusterKeyIds = clusterKeys.ids();
+    }
+
+    @Override
+    public boolean isEnabled() {
+        return state.encryption().enabled();
+    }
+
+    @Override
+    public @Nullable SecretKey of(long tenantId) {
+        WrappedKey wrapped = state.encryption().keys().get(tenantId);
+        return wrapped == null ? null : unwrapped.computeIfAbsent(tenantId, id -> unwrap(id, wrapped));
+    }
+
+    /** Of this node's secret, in the order of its lines. */
+    public List<String> clusterKeyIds() {
+        return clusterKeyIds;
+    }
+
+    /** Drops the keys of purged tenants from memory. */
+    public void forgetDestroyed() {
+        unwrapped.keySet().retainAll(state.encryption().keys().keySet());
+    }
+
+    /** New keys for tenants that need one, then keys that are not under the cluster's first key. */
+    public List<Wrapping> due(int most) {
+        Encryption now = state.encryption();
+        List<Wrapping> due = new ArrayList<>();
+        for (long tenantId : now.enabled() ? EncryptionRules.keyHolders(state) : Set.<Long>of()) {
+            if (due.size() < most && !now.keys().containsKey(tenantId)) {
+                byte[] key = new byte[KEY_BYTES];
+                random.nextBytes(key);
+                due.add(new Wrapping(tenantId, null, wrap(tenantId, key)));
+            }
+        }
+        now.keys().forEach((tenantId, before) -> {
+            boolean wanted = due.size() < most && clusterKeyIds.indexOf(before.clusterKey()) > 0;
+            SecretKey key = wanted ? unwrap(tenantId, before) : null;
+            if (key != null) {
+                due.add(new Wrapping(tenantId, before, wrap(tenantId, key.getEncoded())));
+            }
+        });
+        return due;
+    }
+
+    /** Whether the control shard has accepted this secret for a node. Then all nodes know its first key. */
+    public boolean isAccepted() {
+        return state.cluster().members().stream()
+                .anyMatch(member -> member.secretIds().equals(clusterKeyIds));
+    }
+
+    private WrappedKey wrap(long tenantId, byte[] key) {
+        return new WrappedKey(
+                clusterKeyIds.get(0), Base64.getEncoder().encodeToString(clusterKeys.seal(PURPOSE, tenantId, key)));
+    }
+
+    private @Nullable SecretKey unwrap(long tenantId, WrappedKey wrapped) {
+        byte[] key = clusterKeys.open(PURPOSE, tenantId, Base64.getDecoder().decode(wrapped.sealed()));
+        return key == null ? null : new SecretKeySpec(key, "HmacSHA256");
+    }
+}
