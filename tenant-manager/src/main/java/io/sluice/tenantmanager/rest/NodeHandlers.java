@@ -9,7 +9,9 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Nodes that come and go, and new shards; answered once it is decided: {@code GET /v1/cluster} tells when everything is
@@ -35,7 +37,7 @@ final class NodeHandlers {
 
     void remove(Request request) {
         String node = request.path("node");
-        String log = logWithoutMajority(node);
+        String log = logWithoutMajority(state.cluster(), alive(), node);
         if (!log.isEmpty()) {
             request.refuse(conflict(
                     log + " would lose its majority: of its other replicas too few answer. Start those nodes first"));
@@ -79,21 +81,29 @@ final class NodeHandlers {
                 .put("see", "/v1/cluster");
     }
 
-    private String logWithoutMajority(String gone) {
-        Set<String> alive = alive();
-        for (ClusterView.Shard shard : cluster.shards()) {
-            List<String> voters = shard.replicas().stream()
-                    .filter(replica -> replica.role().equals("voter"))
-                    .map(ClusterView.Replica::node)
-                    .toList();
-            long left = voters.stream()
-                    .filter(voter -> !voter.equals(gone) && alive.contains(voter))
-                    .count();
-            if (voters.contains(gone) && left <= voters.size() / 2) {
-                return shard.name();
-            }
+    /**
+     * Asks the control state who votes: a leader's report is some seconds behind a change, and missing in an election.
+     * While a change is under way, the control shard refuses the next one.
+     *
+     * @return the name of such a log, or empty
+     */
+    static String logWithoutMajority(ClusterMap map, Set<String> alive, String gone) {
+        if (!map.unsettled().isEmpty()) {
+            return "";
         }
-        return "";
+        Predicate<List<String>> loses = voters -> voters.contains(gone)
+                && voters.stream()
+                                .filter(voter -> !voter.equals(gone) && alive.contains(voter))
+                                .count()
+                        <= voters.size() / 2;
+        if (loses.test(map.controlVoters())) {
+            return ClusterMap.CONTROL;
+        }
+        return IntStream.range(0, map.replicas().size())
+                .filter(shard -> loses.test(map.replicas().get(shard)))
+                .mapToObj(ClusterMap::log)
+                .findFirst()
+                .orElse("");
     }
 
     private Set<String> alive() {
