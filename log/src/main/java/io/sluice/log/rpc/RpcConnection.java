@@ -61,11 +61,12 @@ final class RpcConnection {
             return;
         }
         // A peer that shuts down may close the socket before it has a close handler, which is never called then.
-        socket.write(new RpcFrame(transport.clusterId(), id, false, request).encode())
-                .onFailure(broken -> {
-                    close();
-                    ended();
-                });
+        new RpcFrame(transport.clusterId(), id, false, request).writeTo(socket).addListener(written -> {
+            if (!written.isSuccess()) {
+                close();
+                ended();
+            }
+        });
     }
 
     /**

@@ -8,15 +8,17 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
-import io.netty.buffer.Unpooled;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
 import io.sluice.log.rpc.RpcRefusals.Reason;
 import io.sluice.vertxaccess.VertxSockets;
 import io.vertx.core.Handler;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.function.IntFunction;
 
 /**
  * One message between nodes:
@@ -30,19 +32,29 @@ record RpcFrame(long clusterId, long requestId, boolean isResponse, Message mess
     private static final int REST_BYTES = Long.BYTES + 2;
     static final int FIXED_BYTES = Long.BYTES + REST_BYTES;
 
-    Buffer encode() {
+    /** Encodes it at once into the buffer from which the system sends. Frames of one thread keep their order. */
+    ChannelFuture writeTo(NetSocket socket) {
+        ChannelHandlerContext channel = VertxSockets.handlerContext(socket);
+        return channel.writeAndFlush(encode(channel.alloc()::ioBuffer));
+    }
+
+    /** @param buffers makes a buffer of so many bytes */
+    ByteBuf encode(IntFunction<ByteBuf> buffers) {
         byte[] name = message.getClass().getName().getBytes(StandardCharsets.US_ASCII);
-        int length = FIXED_BYTES + name.length + message.getSerializedSize();
-        byte[] frame = new byte[Integer.BYTES + length];
-        ByteBuffer out =
-                ByteBuffer.wrap(frame).putInt(length).putLong(clusterId).putLong(requestId);
-        out.put((byte) (isResponse ? 1 : 0)).put((byte) name.length).put(name);
+        int messageBytes = message.getSerializedSize();
+        int length = FIXED_BYTES + name.length + messageBytes;
+        ByteBuf frame = buffers.apply(Integer.BYTES + length);
+        frame.writeInt(length).writeLong(clusterId).writeLong(requestId);
+        frame.writeBoolean(isResponse).writeByte(name.length).writeBytes(name);
         try {
-            message.writeTo(CodedOutputStream.newInstance(frame, out.position(), out.remaining()));
+            CodedOutputStream out = CodedOutputStream.newInstance(frame.nioBuffer(frame.writerIndex(), messageBytes));
+            message.writeTo(out);
+            out.flush();
         } catch (IOException e) {
+            frame.release();
             throw new IllegalStateException("a message is larger than its size says", e);
         }
-        return VertxSockets.wrap(Unpooled.wrappedBuffer(frame));
+        return frame.writerIndex(Integer.BYTES + length);
     }
 
     /** @param rest what follows the cluster id; the frame may refer to it */

@@ -225,7 +225,7 @@ public final class VertxRpcServer implements RpcServer {
     private record Context(SocketConnection connection, long requestId, long clusterId) implements RpcContext {
         @Override
         public void sendResponse(Object response) {
-            connection.socket().write(new RpcFrame(clusterId, requestId, true, (Message) response).encode());
+            var unused = new RpcFrame(clusterId, requestId, true, (Message) response).writeTo(connection.socket());
         }
 
         @Override

@@ -44,7 +44,7 @@ final class RpcFrameReaderTest {
                         false,
                         PingRequest.newBuilder().setSendTimestamp(4).build()));
         ByteBuf all = Unpooled.buffer();
-        sent.forEach(frame -> all.writeBytes(frame.encode().getBytes()));
+        sent.forEach(frame -> all.writeBytes(frame.encode(Unpooled::buffer)));
 
         while (all.isReadable()) {
             reader.read(all.readSlice(Math.min(pieceBytes, all.readableBytes())));

@@ -92,9 +92,15 @@ public record ShardCommand(
 
     /** Appends the log form to {@code target}, which must have {@link #sizeBytes()} remaining. */
     public void writeTo(ByteBuffer target) {
+        writeFrontTo(target);
+        target.put(tail.duplicate());
+    }
+
+    /** Appends the log form up to the {@link #tail()}. */
+    public void writeFrontTo(ByteBuffer target) {
         target.putInt(sizeBytes() - 4);
         target.put((byte) type.wire()).put((byte) layout).putShort((short) flags);
         target.putLong(tenantId).putLong(groupId).putLong(origin).putLong(sender);
-        target.put(head.duplicate()).put(tail.duplicate());
+        target.put(head.duplicate());
     }
 }

@@ -49,15 +49,16 @@ final class CommandWire implements LocalCodec.WireForm<CommandBatch> {
     }
 
     static void writeCommand(Buffer target, ShardCommand command) {
-        byte[] bytes = new byte[command.sizeBytes()];
-        command.writeTo(ByteBuffer.wrap(bytes));
-        target.appendBytes(bytes);
+        ByteBuffer front =
+                ByteBuffer.allocate(command.sizeBytes() - command.tail().remaining());
+        command.writeFrontTo(front);
+        WireBytes.append(target.appendBytes(front.array()), command.tail());
     }
 
     /** Null for a type that this release does not know. A layout that it does not know is for the leader to refuse. */
     static @Nullable ShardCommand readCommand(Buffer source, int position) {
         int size = 4 + source.getInt(position);
-        ByteBuffer bytes = ByteBuffer.wrap(source.getBytes(position, position + size));
+        ByteBuffer bytes = WireBytes.take(source, position, size);
         CommandType type = CommandType.find(bytes.get(4) & 0xFF);
         if (type == null) {
             return null;

@@ -172,7 +172,7 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
                         in.u64(),
                         in.u64(),
                         deadLetter(in),
-                        ByteBuffer.wrap(in.bytes(in.i32())),
+                        in.messages(),
                         in.at + Long.BYTES <= end ? in.u64() : 0,
                         in.at + Integer.BYTES <= end ? in.i32() : 0);
             case 3 -> new Settled(sender, in.i32(), in.u64());
@@ -246,9 +246,7 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
                 .appendInt(e.deliveryCount());
         out.appendLong(e.queueId()).appendLong(e.timestampMs()).appendLong(e.settledFrames());
         DeadLetterWire.write(out, e.deadLetter());
-        byte[] bytes = new byte[e.messages().remaining()];
-        e.messages().duplicate().get(bytes);
-        out.appendInt(bytes.length).appendBytes(bytes);
+        WireBytes.append(out.appendInt(e.messages().remaining()), e.messages());
         if (e.firstOffset() != 0 || e.failureCount() != 0) {
             out.appendLong(e.firstOffset());
         }
@@ -298,6 +296,12 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
         byte[] bytes(int length) {
             at += length;
             return source.getBytes(at - length, at);
+        }
+
+        ByteBuffer messages() {
+            int length = i32();
+            at += length;
+            return WireBytes.take(source, at - length, length);
         }
 
         String text() {
