@@ -1,7 +1,11 @@
 package io.sluice.app;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.queuegroups.GroupImages;
 import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.ExportAsk;
+import io.sluice.queuegroups.api.ExportPart;
+import io.sluice.queuegroups.api.ForeignImage;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
@@ -31,6 +35,7 @@ import io.sluice.queuegroups.api.command.SeekCommand;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.ReplyException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -188,5 +193,15 @@ final class RoutedShards implements DataShards {
     @Override
     public Future<RoutingPage> routing(int shard, RoutingPage.Wanted wanted) {
         return ask(router -> router.routing(shard, wanted));
+    }
+
+    @Override
+    public Future<ExportPart> export(int shard, ExportAsk step) {
+        return ask(router -> router.export(shard, step));
+    }
+
+    @Override
+    public ByteBuffer localize(ForeignImage image) {
+        return GroupImages.localize(image);
     }
 }

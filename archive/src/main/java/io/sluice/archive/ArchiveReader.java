@@ -20,6 +20,7 @@ public final class ArchiveReader {
     private final CRC32C checksum = new CRC32C();
     private final DataInputStream in;
     private final long timeMs;
+    private final long maxRecordBytes;
     private long recordStart;
     private long position;
 
@@ -28,6 +29,12 @@ public final class ArchiveReader {
      * @throws IOException if it is no archive, or one of a newer version
      */
     public ArchiveReader(InputStream source) throws IOException {
+        this(source, Layout.MAX_RECORD_BYTES);
+    }
+
+    /** @param maxRecordBytes keeps a damaged length from filling the heap */
+    public ArchiveReader(InputStream source, long maxRecordBytes) throws IOException {
+        this.maxRecordBytes = Math.min(maxRecordBytes, Layout.MAX_RECORD_BYTES);
         in = new DataInputStream(new BufferedInputStream(source, 1 << 16));
         if (!new String(checked(Layout.MAGIC.length()), StandardCharsets.US_ASCII).equals(Layout.MAGIC)) {
             throw new IOException("this is not an archive of tenants: it does not start with " + Layout.MAGIC);
@@ -57,7 +64,7 @@ public final class ArchiveReader {
         ByteBuffer head = ByteBuffer.wrap(checked(1 + Integer.BYTES));
         int kind = head.get() & 0xFF;
         int length = head.getInt();
-        if (length < 0 || length > Layout.MAX_RECORD_BYTES) {
+        if (length < 0 || length > maxRecordBytes) {
             throw damaged("its length is " + length);
         }
         byte[] payload = checked(length);
@@ -96,7 +103,8 @@ public final class ArchiveReader {
         return bytes;
     }
 
-    private IOException damaged(String problem) {
+    /** The error for a problem in the last record, with its place. */
+    public IOException damaged(String problem) {
         return new IOException(
                 "the archive is damaged in the record at byte " + recordStart + ": " + problem + "; make it again");
     }

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One record of an archive. Items name things, and have no ids, so they fit any cluster. Times are milliseconds since
+ * One record of an archive. Items name things, or use the ids of a manifest. Times are milliseconds since
  * 1970. The names of the components are the archive's format: never rename one.
  */
 public sealed interface Item {
@@ -83,6 +83,23 @@ public sealed interface Item {
             int count,
             ByteBuffer bytes)
             implements Item {}
+
+    /**
+     * Begins the export of a running tenant. For each group that it lists, {@link Bodies} and {@link ImagePart}s follow.
+     *
+     * @param format the {@link io.sluice.protocol.FormatVersion} that a reader must know
+     * @param json the tenant's definitions, as the control shard stores them
+     */
+    record Manifest(int format, ByteBuffer json) implements Item {}
+
+    /** Messages of a group, in the order of the log that held them. */
+    record Bodies(List<Range> ranges, ByteBuffer bytes) implements Item {}
+
+    /** Adjacent messages of a log entry, as the image of their group refers to them. */
+    record Range(long index, int firstOrdinal, int count) {}
+
+    /** The next bytes of a group's state. An empty part ends the group. */
+    record ImagePart(ByteBuffer bytes) implements Item {}
 
     /** Where messages are in their queue. The ordinal is in the archive. */
     enum State {

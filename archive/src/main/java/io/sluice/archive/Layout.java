@@ -10,6 +10,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The bytes of an archive's items. Safe for any thread. */
@@ -30,7 +31,12 @@ final class Layout {
             Item.Tenant.class,
             Item.Producer.class,
             Item.Content.class,
-            Item.Messages.class);
+            Item.Messages.class,
+            Item.Manifest.class,
+            Item.Bodies.class,
+            Item.ImagePart.class);
+
+    private static final int RANGE_BYTES = 16;
 
     private final ObjectMapper json = JsonMapper.builder()
             .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
@@ -44,6 +50,15 @@ final class Layout {
     }
 
     byte[] encode(Item item) throws IOException {
+        if (item instanceof Item.Manifest manifest) {
+            return endingWith(Integer.BYTES, manifest.json())
+                    .putInt(manifest.format())
+                    .array();
+        } else if (item instanceof Item.ImagePart part) {
+            return endingWith(0, part.bytes()).array();
+        } else if (item instanceof Item.Bodies bodies) {
+            return encodeBodies(bodies);
+        }
         return item instanceof Item.Messages messages ? encodeMessages(messages) : json.writeValueAsBytes(item);
     }
 
@@ -53,7 +68,15 @@ final class Layout {
             throw new IOException("unknown kind " + kind);
         }
         Class<? extends Item> type = KINDS.get(kind - 1);
-        return type == Item.Messages.class ? decodeMessages(ByteBuffer.wrap(payload)) : json.readValue(payload, type);
+        ByteBuffer in = ByteBuffer.wrap(payload);
+        if (type == Item.Manifest.class) {
+            return new Item.Manifest(in.getInt(), in.slice());
+        } else if (type == Item.ImagePart.class) {
+            return new Item.ImagePart(in);
+        } else if (type == Item.Bodies.class) {
+            return decodeBodies(in);
+        }
+        return type == Item.Messages.class ? decodeMessages(in) : json.readValue(payload, type);
     }
 
     private static byte[] encodeMessages(Item.Messages messages) throws IOException {
@@ -101,5 +124,31 @@ final class Layout {
         in.get(queue);
         return new Item.DeadLetter(
                 new String(queue, StandardCharsets.UTF_8), in.get(), in.getInt(), in.getInt(), in.getLong());
+    }
+
+    /** A payload whose head is yet to be written. */
+    private static ByteBuffer endingWith(int headBytes, ByteBuffer rest) {
+        return ByteBuffer.allocate(headBytes + rest.remaining())
+                .put(headBytes, rest, rest.position(), rest.remaining());
+    }
+
+    private static byte[] encodeBodies(Item.Bodies bodies) {
+        int count = bodies.ranges().size();
+        ByteBuffer out = ByteBuffer.allocate(
+                Integer.BYTES + count * RANGE_BYTES + bodies.bytes().remaining());
+        out.putInt(count);
+        bodies.ranges()
+                .forEach(range ->
+                        out.putLong(range.index()).putInt(range.firstOrdinal()).putInt(range.count()));
+        out.put(bodies.bytes().duplicate());
+        return out.array();
+    }
+
+    private static Item.Bodies decodeBodies(ByteBuffer in) {
+        List<Item.Range> ranges = new ArrayList<>();
+        for (int left = in.getInt(); left > 0; left--) {
+            ranges.add(new Item.Range(in.getLong(), in.getInt(), in.getInt()));
+        }
+        return new Item.Bodies(ranges, in.slice());
     }
 }

@@ -5,6 +5,7 @@ import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.EventExecutor;
 import io.sluice.gateway.api.Channels;
 import io.sluice.gateway.api.ClientNetwork;
+import io.sluice.vertxaccess.RequestProgress;
 import io.sluice.vertxaccess.VertxSockets;
 import io.vertx.core.http.HttpServerRequest;
 import java.net.InetSocketAddress;
@@ -157,6 +158,7 @@ public final class AcceptedSocket {
         Channel open = channel;
         if (open != null) {
             ReadSizes.bound(open, () -> HTTP_READ_BYTES);
+            RequestProgress.listen(open, () -> allow(REQUEST_MS));
         }
         SocketLimits.Entry own = entry;
         if (own != null) {

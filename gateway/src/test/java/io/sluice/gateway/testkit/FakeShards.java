@@ -4,6 +4,8 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.Contention;
+import io.sluice.queuegroups.api.ExportAsk;
+import io.sluice.queuegroups.api.ExportPart;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
@@ -313,6 +315,11 @@ public final class FakeShards implements ShardRouter {
     @Override
     public Future<LocalsPage> locals(int shard, LocalsPage.Query query) {
         return Future.succeededFuture(LocalsPage.EMPTY);
+    }
+
+    @Override
+    public Future<ExportPart> export(int shard, ExportAsk step) {
+        throw new UnsupportedOperationException("these shards have no images");
     }
 
     @Override

@@ -59,6 +59,9 @@ public interface ShardRouter {
     /** Exchanges or bindings of a group. */
     Future<RoutingPage> routing(int shard, RoutingPage.Wanted wanted);
 
+    /** One step of an export. Retries as {@link #define}. */
+    Future<ExportPart> export(int shard, ExportAsk step);
+
     /** One gateway loop's connection to all shards. Confined to the loop's context. */
     interface ShardPort {
         Origin origin();

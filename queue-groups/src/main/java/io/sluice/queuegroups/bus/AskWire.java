@@ -22,6 +22,7 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
     private static final byte SUBSCRIPTIONS = 7;
     private static final byte ROUTINGS = 12;
     private static final byte LOCALS = 8;
+    private static final byte EXPORTING = 21;
 
     @Override
     public void write(Buffer target, ShardAsk ask) {
@@ -36,6 +37,8 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
             RecordWire.LOCALS_QUERY.write(target.appendByte(LOCALS), locals.query());
         } else if (ask instanceof ShardAsk.Routings routings) {
             RecordWire.ROUTING_WANTED.write(target.appendByte(ROUTINGS), routings.wanted());
+        } else if (ask instanceof ShardAsk.Exporting exporting) {
+            RecordWire.EXPORT_ASK.write(target.appendByte(EXPORTING), exporting.step());
         } else if (ask instanceof ShardAsk.Versions) {
             target.appendByte(VERSIONS);
         } else if (ask instanceof ShardAsk.Move move) {
@@ -65,6 +68,7 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
             case STATS -> new ShardAsk.Stats(queues(source, position + 2));
             case LOCALS -> new ShardAsk.Locals(RecordWire.LOCALS_QUERY.read(source, position + 2));
             case ROUTINGS -> new ShardAsk.Routings(RecordWire.ROUTING_WANTED.read(source, position + 2));
+            case EXPORTING -> new ShardAsk.Exporting(RecordWire.EXPORT_ASK.read(source, position + 2));
             case VERSIONS -> new ShardAsk.Versions();
             case MOVE -> new ShardAsk.Move(order(source, position + 2));
             case MOVE_STATE -> new ShardAsk.MoveState(source.getLong(position + 2), source.getLong(position + 10));

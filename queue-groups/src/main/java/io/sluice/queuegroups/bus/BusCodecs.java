@@ -16,6 +16,7 @@ public final class BusCodecs {
     private static final String PEEKED = "sluice.peeked";
     private static final String ROUTING = "sluice.routing";
     private static final String LOCALS = "sluice.locals";
+    private static final String EXPORT = "sluice.export";
     private static final String SUBSCRIPTIONS = "sluice.subscriptions";
 
     private BusCodecs() {}
@@ -31,6 +32,7 @@ public final class BusCodecs {
         bus.registerCodec(new LocalCodec<>(PEEKED, RecordWire.PEEKED));
         bus.registerCodec(new LocalCodec<>(ROUTING, RecordWire.ROUTING));
         bus.registerCodec(new LocalCodec<>(LOCALS, RecordWire.LOCALS));
+        bus.registerCodec(new LocalCodec<>(EXPORT, RecordWire.EXPORT_PART));
         bus.registerCodec(new LocalCodec<>(SUBSCRIPTIONS, new SubscriptionsWire()));
     }
 
@@ -46,6 +48,7 @@ public final class BusCodecs {
                         MOVE_STATUS,
                         MOVE_PROGRESS,
                         PEEKED,
+                        EXPORT,
                         LOCALS,
                         SUBSCRIPTIONS)
                 .forEach(bus::unregisterCodec);
@@ -104,5 +107,10 @@ public final class BusCodecs {
     /** Options for a reply of {@link io.sluice.queuegroups.api.RoutingPage}. */
     public static DeliveryOptions forRouting() {
         return new DeliveryOptions().setCodecName(ROUTING);
+    }
+
+    /** Options for a reply of {@link io.sluice.queuegroups.api.ExportPart}. */
+    public static DeliveryOptions forExport() {
+        return new DeliveryOptions().setCodecName(EXPORT);
     }
 }

@@ -2,6 +2,8 @@ package io.sluice.queuegroups.bus;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.Contention;
+import io.sluice.queuegroups.api.ExportAsk;
+import io.sluice.queuegroups.api.ExportPart;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
@@ -129,6 +131,11 @@ public final class BusRouter implements ShardRouter {
     @Override
     public Future<RoutingPage> routing(int shard, RoutingPage.Wanted wanted) {
         return ask(shard, new ShardAsk.Routings(wanted), nowMs() + REQUEST_TIMEOUT_MS);
+    }
+
+    @Override
+    public Future<ExportPart> export(int shard, ExportAsk step) {
+        return ask(shard, new ShardAsk.Exporting(step), nowMs() + RETRY_FOR_MS);
     }
 
     private long nowMs() {

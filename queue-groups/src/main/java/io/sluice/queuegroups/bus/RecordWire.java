@@ -1,5 +1,7 @@
 package io.sluice.queuegroups.bus;
 
+import io.sluice.queuegroups.api.ExportAsk;
+import io.sluice.queuegroups.api.ExportPart;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.MoveStatus;
@@ -12,6 +14,8 @@ final class RecordWire<T> implements LocalCodec.WireForm<T> {
     static final RecordWire<LoopReport> LOOP_REPORT = new RecordWire<>(LoopReport.class);
     static final RecordWire<LocalsPage.Query> LOCALS_QUERY = new RecordWire<>(LocalsPage.Query.class);
     static final RecordWire<LocalsPage> LOCALS = new RecordWire<>(LocalsPage.class);
+    static final RecordWire<ExportAsk> EXPORT_ASK = new RecordWire<>(ExportAsk.class);
+    static final RecordWire<ExportPart> EXPORT_PART = new RecordWire<>(ExportPart.class);
     static final RecordWire<MoveStatus> MOVE_STATUS = new RecordWire<>(MoveStatus.class);
     static final RecordWire<MoveProgress> MOVE_PROGRESS = new RecordWire<>(MoveProgress.class);
     static final RecordWire<RoutingPage> ROUTING = new RecordWire<>(RoutingPage.class);

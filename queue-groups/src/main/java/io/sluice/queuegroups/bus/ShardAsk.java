@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.bus;
 
+import io.sluice.queuegroups.api.ExportAsk;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.Peek;
@@ -43,4 +44,7 @@ public sealed interface ShardAsk {
 
     /** The reply is that {@link RoutingPage}. */
     record Routings(RoutingPage.Wanted wanted) implements ShardAsk {}
+
+    /** The reply is an {@link io.sluice.queuegroups.api.ExportPart}. */
+    record Exporting(ExportAsk step) implements ShardAsk {}
 }

@@ -33,6 +33,7 @@ import io.sluice.queuegroups.machine.group.OriginSearch;
 import io.sluice.queuegroups.machine.group.QueueSearch;
 import io.sluice.queuegroups.machine.group.Screens;
 import io.sluice.queuegroups.machine.move.CopyPlan;
+import io.sluice.queuegroups.machine.move.GroupCapture;
 import io.sluice.queuegroups.machine.move.GroupImage;
 import io.sluice.queuegroups.machine.move.Moves;
 import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
@@ -45,11 +46,13 @@ import io.sluice.queuegroups.machine.state.StateCapture;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.LiveRun;
+import io.sluice.queuegroups.machine.store.PinTable;
 import io.sluice.queuegroups.machine.store.TenantUsage;
 import it.unimi.dsi.fastutil.longs.Long2IntLinkedOpenHashMap;
 import it.unimi.dsi.fastutil.longs.Long2IntMap;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -451,6 +454,15 @@ public final class ShardMachine {
     /** State of a held group, for its next shard; null if it is not held. Costs as much as its part of a snapshot. */
     public @Nullable GroupImage image(long groupId) {
         return moves.image(groupId);
+    }
+
+    /** Begins the image of a group that exists. */
+    public GroupCapture captureGroup(long groupId) {
+        return new GroupCapture(Objects.requireNonNull(groups.find(groupId)), scope);
+    }
+
+    public PinTable copyOfPins() {
+        return groups.pins().copy();
     }
 
     /** Live message bytes in the entries {@code [firstIndex, lastIndex]}; 0: none. May be more than there are. */

@@ -20,12 +20,14 @@ import io.sluice.queuegroups.bus.CommandBatch;
 import io.sluice.queuegroups.bus.LoopReport;
 import io.sluice.queuegroups.bus.ShardAsk;
 import io.sluice.queuegroups.machine.ShardMachine;
+import io.sluice.queuegroups.machine.entry.ShardEntry;
 import io.sluice.queuegroups.machine.queue.StoredMessage;
 import io.sluice.queuegroups.shard.append.Pending;
 import io.sluice.queuegroups.shard.dispatch.InternalAnswers;
 import io.sluice.queuegroups.shard.dispatch.PeekReader;
 import io.sluice.queuegroups.shard.leader.ShardLeader;
 import io.sluice.queuegroups.shard.move.GroupMover;
+import io.sluice.queuegroups.shard.move.ShardExports;
 import io.sluice.queuegroups.shard.seal.LoggedMessages;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -54,6 +56,7 @@ final class ShardRequests {
     private final ShardLeader leader;
     private final InternalAnswers internalAnswers;
     private final GroupMover mover;
+    private final ShardExports exports;
     private long nextInternalSender;
 
     ShardRequests(
@@ -79,6 +82,7 @@ final class ShardRequests {
                 env.log().batchBytes(),
                 env.clocks().steadyMs());
         this.mover = new GroupMover(here, env.groups().moveBytesPerSecond());
+        this.exports = new ShardExports(here, replica.machine(), env.groups().moveBytesPerSecond());
     }
 
     void received(Message<Object> message) {
@@ -107,6 +111,10 @@ final class ShardRequests {
             ask(machine -> machine.routing(routings.wanted()))
                     .onSuccess(page -> message.reply(page, BusCodecs.forRouting()))
                     .onFailure(failure -> fail(message, failure));
+        } else if (body instanceof ShardAsk.Exporting exporting) {
+            exports.answer(exporting.step())
+                    .onSuccess(part -> message.reply(part, BusCodecs.forExport()))
+                    .onFailure(failure -> fail(message, failure));
         } else if (body instanceof ShardAsk.Move move) {
             move(move.order(), message);
         } else if (body instanceof ShardAsk.MoveState state) {
@@ -120,6 +128,11 @@ final class ShardRequests {
                 || command.type() == CommandType.FORWARD;
         if (brings && leader.isShortOfDisk()) {
             message.fail(ErrorCode.UNAVAILABLE.wire(), "disk reserve: nodes are short of disk space");
+        } else if (command.type().movesGroup()
+                && command.sizeBytes() > node.env().log().maxEntryBytes() - ShardEntry.HEADER_BYTES) {
+            message.fail(
+                    ErrorCode.TOO_LARGE.wire(),
+                    command.sizeBytes() + " bytes do not fit into a log entry: raise log.maxEntryBytes");
         } else {
             logWithinMemory(command).onSuccess(message::reply).onFailure(failure -> fail(message, failure));
         }

@@ -1,5 +1,8 @@
 package io.sluice.tenantmanager.spi;
 
+import io.sluice.queuegroups.api.ExportAsk;
+import io.sluice.queuegroups.api.ExportPart;
+import io.sluice.queuegroups.api.ForeignImage;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
@@ -17,6 +20,7 @@ import io.sluice.queuegroups.api.command.PickMessagesCommand;
 import io.sluice.queuegroups.api.command.RedriveCommand;
 import io.sluice.queuegroups.api.command.SeekCommand;
 import io.vertx.core.Future;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -100,4 +104,10 @@ public interface DataShards {
 
     /** Exchanges or bindings of a group. */
     Future<RoutingPage> routing(int shard, RoutingPage.Wanted wanted);
+
+    /** One step of an export. */
+    Future<ExportPart> export(int shard, ExportAsk step);
+
+    /** Returns the image for this cluster. Blocks. @throws RuntimeException if it is not valid */
+    ByteBuffer localize(ForeignImage image);
 }

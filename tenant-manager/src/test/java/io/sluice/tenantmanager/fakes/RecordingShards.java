@@ -12,6 +12,9 @@ import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RedriveState;
 import io.sluice.protocol.RoutingChange;
+import io.sluice.queuegroups.api.ExportAsk;
+import io.sluice.queuegroups.api.ExportPart;
+import io.sluice.queuegroups.api.ForeignImage;
 import io.sluice.queuegroups.api.InspectedMessage;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveOrder;
@@ -309,5 +312,15 @@ public final class RecordingShards implements DataShards {
                 wanted.ofBindings()
                         ? new RoutingChange.Bind(BindingSpec.of("events", "paid", "#"))
                         : new RoutingChange.DeclareExchange(ExchangeSpec.of("events", ExchangeType.TOPIC)))));
+    }
+
+    @Override
+    public Future<ExportPart> export(int shard, ExportAsk step) {
+        throw new UnsupportedOperationException("these shards have no images");
+    }
+
+    @Override
+    public ByteBuffer localize(ForeignImage image) {
+        throw new UnsupportedOperationException("these shards have no images");
     }
 }

@@ -314,7 +314,11 @@ public record QueueDefinition(
 
     public static QueueDefinition restore(StateReader in) {
         QueueDefinition read = new QueueDefinition(
-                in.i64(), in.i64(), in.i64(), in.string(), QueueOptions.ofBytes(in.bytes(in.count())));
+                in.controlIndex(in.i64()),
+                in.queueId(in.i64()),
+                in.queueId(in.i64()),
+                in.string(),
+                QueueOptions.ofBytes(in.bytes(in.count())));
         read = in.version() >= 2 ? read.withFormerTtl(in.zigzag()) : read;
         return read.withOrderedLate(in.version() >= 3 && in.bool());
     }

@@ -210,7 +210,7 @@ public final class Exchanges {
             put(new ExchangeNode(in.varint(), ((RoutingChange.DeclareExchange) readChange(in)).exchange()));
         }
         for (int left = in.count(); left > 0; left--) {
-            put(new Binding(in.varint(), ((RoutingChange.Bind) readChange(in)).binding(), in.varint()));
+            put(new Binding(in.varint(), ((RoutingChange.Bind) readChange(in)).binding(), in.queueId(in.varint())));
         }
     }
 

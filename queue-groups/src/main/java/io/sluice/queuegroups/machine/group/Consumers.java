@@ -253,7 +253,7 @@ public final class Consumers {
     void read(StateReader in) {
         nextGraceEndMs = in.i64();
         for (int left = in.count(); left > 0; left--) {
-            Queue queue = queues.find(in.varint());
+            Queue queue = queues.find(in.queueId(in.varint()));
             long subscriptionId = in.varint();
             ClientKey client = ClientKey.read(in);
             Subscription subscription = queue == null ? null : queue.subscription(subscriptionId);

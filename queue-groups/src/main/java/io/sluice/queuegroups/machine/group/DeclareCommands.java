@@ -190,5 +190,8 @@ final class DeclareCommands {
         for (int left = in.count(); left > 0; left--) {
             dropped.put(ClientKey.read(in), in.varint());
         }
+        if (in.isImport()) {
+            dropped.clear();
+        }
     }
 }

@@ -433,7 +433,7 @@ public final class GroupMachine {
 
     public static GroupMachine read(StateReader in, GroupContext context) {
         GroupForm form = GroupForm.ofWire(in.u8());
-        GroupMachine group = new GroupMachine(context, form, in.varint(), in.string());
+        GroupMachine group = new GroupMachine(context, form, in.controlIndex(in.varint()), in.string());
         group.lastEpoch = in.i32();
         group.deleted = in.bool();
         group.dueMs = in.i64();

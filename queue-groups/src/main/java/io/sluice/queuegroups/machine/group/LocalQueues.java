@@ -245,7 +245,7 @@ final class LocalQueues {
     void read(StateReader in) {
         for (int left = in.count(); left > 0; left--) {
             add(new Rule(
-                    in.i64(),
+                    in.queueId(in.i64()),
                     in.string(),
                     LocalQueueSpec.of(in.u8(), in.varint(), in.bytes(in.count()), in.string()),
                     in.varint(),

@@ -31,7 +31,7 @@ final class OwnedSubscriptions {
         }
 
         static Owned read(StateReader in) {
-            return new Owned(in.varint(), in.varint(), in.string());
+            return new Owned(in.queueId(in.varint()), in.varint(), in.string());
         }
     }
 

@@ -135,7 +135,7 @@ final class Presence {
         presence.expiryMs = in.varint();
         presence.serial = in.varint();
         presence.resumed = in.bool();
-        presence.will = in.bool() ? new Will(in.varint(), in.varint(), new RunCodec().read(in)) : null;
+        presence.will = in.bool() ? new Will(in.queueId(in.varint()), in.varint(), new RunCodec().read(in)) : null;
         for (int left = in.count(); left > 0; left--) {
             presence.set(Collections.singletonMap(in.string(), in.string()));
         }

@@ -27,11 +27,18 @@ public final class GroupImage {
 
     /** @param version in force in the shard @param heldMs machine time at which it was held */
     static GroupImage of(GroupMachine group, int version, long heldMs) {
+        return of(version, write(group, version, heldMs).finish());
+    }
+
+    static StateWriter write(GroupMachine group, int version, long heldMs) {
         StateWriter out = new StateWriter();
         out.version(version);
         out.i64(heldMs);
         group.writeImage(out);
-        List<byte[]> parts = out.finish();
+        return out;
+    }
+
+    static GroupImage of(int version, List<byte[]> parts) {
         ByteBuffer all =
                 ByteBuffer.allocate(parts.stream().mapToInt(part -> part.length).sum());
         parts.forEach(all::put);
@@ -56,11 +63,7 @@ public final class GroupImage {
      * @throws RuntimeException where the two do not belong together
      */
     static GroupMachine adopt(IncomingGroup arrival, GroupState state, GroupContext context) {
-        StateReader in = new StateReader(arrival.read(state));
-        in.version(state.version());
-        context.shard().enter(context.shard().index(), in.i64());
-        GroupMachine group = GroupMachine.read(in, context);
-        Check.that(in.remaining() == 0, "more arrived than the group has");
+        GroupMachine group = read(new StateReader(arrival.read(state)), state.version(), context);
         Rehousing rehousing = new Rehousing(arrival.copies(), context.ledger());
         group.rewriteAll(rehousing);
         if (!rehousing.isComplete()) {
@@ -69,5 +72,17 @@ public final class GroupImage {
             throw new IllegalStateException("a message of the group did not arrive");
         }
         return group;
+    }
+
+    static GroupMachine read(StateReader in, int version, GroupContext context) {
+        in.version(version);
+        context.shard().enter(context.shard().index(), in.i64());
+        GroupMachine group = GroupMachine.read(in, context);
+        Check.that(in.remaining() == 0, "more arrived than the group has");
+        return group;
+    }
+
+    public DetachedGroup detach(long groupId) {
+        return new DetachedGroup(new StateReader(ByteBuffer.wrap(bytes)), state.version(), groupId);
     }
 }

@@ -9,7 +9,10 @@ import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps repeated messages out of those queues of a group that look for them, whatever their form. */
@@ -117,7 +120,9 @@ public final class Deduplication {
     /** After the queues were defined. */
     void read(StateReader in) {
         Check.same(queues.size(), in.count(), "queues that remember ids");
-        queues.forEach((queueId, repeats) -> {
+        Map<Long, Repeats> asStored = new TreeMap<>(Comparator.comparingLong(in::storedId));
+        queues.forEach(asStored::put);
+        asStored.forEach((queueId, repeats) -> {
             repeats.read(in);
             due.set(queueId, repeats.nextDueMs());
         });

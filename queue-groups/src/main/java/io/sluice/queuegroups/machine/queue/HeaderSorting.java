@@ -115,7 +115,7 @@ final class HeaderSorting {
     }
 
     static HeaderSorting read(StateReader in, GroupContext context, LaneSource lanes) {
-        HeaderSorting sorting = new HeaderSorting(context, lanes, in.varint(), in.varint());
+        HeaderSorting sorting = new HeaderSorting(context, lanes, in.controlIndex(in.varint()), in.varint());
         sorting.sortedPosition = in.varint();
         sorting.askMs = in.i64();
         lanes.awaitLanes(sorting.sortedPosition > 0);

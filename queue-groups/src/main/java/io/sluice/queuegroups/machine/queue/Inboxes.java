@@ -141,9 +141,9 @@ public final class Inboxes {
 
     void read(StateReader in) {
         for (int left = in.count(); left > 0; left--) {
-            Inbox inbox = new Inbox(in.varint(), new TreeMap<>());
+            Inbox inbox = new Inbox(in.queueId(in.varint()), new TreeMap<>());
             for (int senders = in.count(); senders > 0; senders--) {
-                inbox.nextPositions.put(in.varint(), in.varint());
+                inbox.nextPositions.put(in.groupId(in.varint()), in.varint());
             }
             inboxes.put(inbox.queueId, inbox);
         }

@@ -121,7 +121,7 @@ public final class Outboxes {
         return box == null ? 0 : Math.max(0, box.inheritedEnd - box.firstPosition);
     }
 
-    long waitingCount(long queueId) {
+    public long waitingCount(long queueId) {
         Box box = boxes.find(queueId);
         return box == null ? 0 : box.runs.messages();
     }
@@ -278,14 +278,26 @@ public final class Outboxes {
         freePosition = in.varint();
         for (int left = in.count(); left > 0; left--) {
             Box box = new Box(
-                    id(in.varint(), in.varint()),
+                    id(in.groupId(in.varint()), in.queueId(in.varint())),
                     in.varint(),
                     in.varint(),
                     in.varint(),
                     RunDeque.read(in),
                     in.bool() ? new DeadLetterRoute(in.string(), in.string(), in.string()) : null);
+            box = in.isImport() ? renumbered(box) : box;
             box.runs.forEach(context.ledger()::hold);
             boxes.put(box.id.toQueueId(), box);
         }
+    }
+
+    /** The id of an outbox for dead letters follows from the id of their queue. */
+    private Box renumbered(Box box) {
+        if (box.route == null) {
+            return box;
+        }
+        DeadLetterOrigin origin =
+                Objects.requireNonNull(Objects.requireNonNull(box.runs.first()).origin());
+        OutboxId id = id(context.groupId(), OutboxId.forExchange(origin.queueId(), box.route));
+        return new Box(id, box.firstPosition, box.inheritedEnd, box.closingUntilMs, box.runs, box.route);
     }
 }

@@ -458,7 +458,7 @@ public final class Queues implements DeadLetters {
 
     public void read(StateReader in) {
         for (int left = in.count(); left > 0; left--) {
-            deleted.add(in.varint());
+            deleted.add(in.queueId(in.varint()));
         }
         for (int left = in.count(); left > 0; left--) {
             Queue queue = readQueue(in);

@@ -250,7 +250,7 @@ final class Redrive {
     void read(StateReader in) {
         endPosition = in.varint();
         if (endPosition > 0) {
-            toQueueId = in.varint();
+            toQueueId = in.queueId(in.varint());
             perSecond = in.i32();
             nextPosition = in.varint();
             startedMs = in.varint();

@@ -2,6 +2,7 @@ package io.sluice.queuegroups.machine.state;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads what a {@link StateWriter} wrote, by a moving position.
@@ -10,10 +11,46 @@ import java.nio.charset.StandardCharsets;
  */
 public final class StateReader {
     private final ByteBuffer in;
+    private final @Nullable Renumbering renumbering;
     private int version = 1;
 
     public StateReader(ByteBuffer in) {
+        this(in, null);
+    }
+
+    /** @param renumbering set for a group that is imported */
+    public StateReader(ByteBuffer in, @Nullable Renumbering renumbering) {
         this.in = in;
+        this.renumbering = renumbering;
+    }
+
+    public boolean isImport() {
+        return renumbering != null;
+    }
+
+    /** A reader for bytes that this one has read. */
+    public StateReader nested(byte[] bytes) {
+        return new StateReader(ByteBuffer.wrap(bytes), renumbering);
+    }
+
+    /** Every id of a queue in the state of a group must pass through here. */
+    public long queueId(long stored) {
+        return renumbering == null ? stored : renumbering.queueId(stored);
+    }
+
+    /** The same for the id of a group. */
+    public long groupId(long stored) {
+        return renumbering == null ? stored : renumbering.groupId(stored);
+    }
+
+    /** The reverse of {@link #queueId}. */
+    public long storedId(long queueId) {
+        return renumbering == null ? queueId : renumbering.storedId(queueId);
+    }
+
+    /** An imported definition is older than all of this cluster. */
+    public long controlIndex(long stored) {
+        return isImport() ? 0 : stored;
     }
 
     /** The format version of what follows. */

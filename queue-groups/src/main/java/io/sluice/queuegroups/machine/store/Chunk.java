@@ -114,7 +114,7 @@ public record Chunk(
     static Chunk read(StateReader in) {
         byte[] data = in.bytes(in.count());
         ArrayList<Run> runs = new ArrayList<>();
-        RunCodec.readAll(new StateReader(ByteBuffer.wrap(data)), runs::add);
-        return of(data, runs);
+        RunCodec.readAll(in.nested(data), runs::add);
+        return in.isImport() ? seal(runs) : of(data, runs);
     }
 }

@@ -54,7 +54,7 @@ public record DeadLetterOrigin(
     }
 
     static DeadLetterOrigin read(StateReader in) {
-        long queueId = in.varint();
+        long queueId = in.queueId(in.varint());
         long subscriptionId = in.varint();
         int reason = in.u8();
         return new DeadLetterOrigin(

@@ -94,4 +94,15 @@ public final class PinTable {
             }
         }
     }
+
+    public PinTable copy() {
+        PinTable copy = new PinTable();
+        for (Page page : pages.values()) {
+            Page same = copy.page(page.number);
+            System.arraycopy(page.messages, 0, same.messages, 0, PAGE_BLOCKS);
+            System.arraycopy(page.bytes, 0, same.bytes, 0, PAGE_BLOCKS);
+            same.total = page.total;
+        }
+        return copy;
+    }
 }

@@ -260,6 +260,12 @@ public final class Pulls {
         return Math.min(endMs, waiting.dueMs(graceMs));
     }
 
+    /** What clients have returns without a failure. */
+    public void releaseAll() {
+        forgetAnswers();
+        subscription.settle(holder, Outcome.RELEASE, 0, 1, holder.lastTag());
+    }
+
     /** Drops what clients have. */
     public void purge() {
         checkedOut.takeBack(holder, 1, holder.lastTag(), lease -> {

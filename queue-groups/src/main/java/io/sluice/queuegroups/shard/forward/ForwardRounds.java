@@ -56,6 +56,9 @@ public final class ForwardRounds {
 
     private Future<Long> forward(OutboxHead head) {
         OutboxId id = head.id();
+        if (leader.pausesOutboxes(id.tenantId())) {
+            return Future.succeededFuture(0L);
+        }
         int shard = env.tenants().shardOf(id.tenantId(), id.toGroupId());
         Future<Long> answer = shard < 0
                 ? Future.succeededFuture(
@@ -68,7 +71,7 @@ public final class ForwardRounds {
             if (count == ForwardedCommand.TARGET_DELETED) {
                 return release(id, count).map(head.waitingCount());
             }
-            return count == 0
+            return count == 0 || leader.pausesOutboxes(id.tenantId())
                     ? Future.succeededFuture(0L)
                     : release(id, head.firstPosition() + count).map(count);
         });

@@ -254,4 +254,9 @@ public final class ShardLeader implements Proposer.Listener, Recovery.Leader {
     private void fail(ShardCommand command, ErrorCode code, String message) {
         outbox.add(command.origin(), ShardRefusals.failed(command, code, message));
     }
+
+    /** Whether an export has stopped the outboxes of the tenant. */
+    public boolean pausesOutboxes(long tenantId) {
+        return machine.exportHolds().pauses(tenantId);
+    }
 }

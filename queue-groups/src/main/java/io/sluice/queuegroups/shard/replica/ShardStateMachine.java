@@ -49,6 +49,7 @@ public final class ShardStateMachine implements LogStateMachine {
 
     private final LogClock clock;
     private final LongSupplier steadyNs;
+    private final ExportHolds exportHolds = new ExportHolds();
     /** Held by users of the machine. Fair, since readers could otherwise wait while entries follow each other. */
     private final ReentrantLock lock = new ReentrantLock(true);
 
@@ -271,7 +272,12 @@ public final class ShardStateMachine implements LogStateMachine {
 
     @Override
     public LivePins livePins() {
-        return machine::liveBytes;
+        return exportHolds.beside(machine::liveBytes);
+    }
+
+    /** Any thread. */
+    public ExportHolds exportHolds() {
+        return exportHolds;
     }
 
     /**
@@ -295,7 +301,7 @@ public final class ShardStateMachine implements LogStateMachine {
     }
 
     /** @param step answers whether another one is needed */
-    private void inSteps(BooleanSupplier step) {
+    public void inSteps(BooleanSupplier step) {
         while (read(now -> step.getAsBoolean())) {
             // Entries go on in between.
         }
@@ -368,7 +374,7 @@ public final class ShardStateMachine implements LogStateMachine {
 
     /** See {@link ShardMachine#fixedFrom}. Any thread. */
     public long fixedFrom() {
-        return fixedFrom;
+        return exportHolds.pinsAny() ? 0 : fixedFrom;
     }
 
     /** See {@link ShardMachine#fanOuts}. Any thread. */

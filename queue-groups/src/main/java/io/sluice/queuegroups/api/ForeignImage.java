@@ -1,0 +1,13 @@
+package io.sluice.queuegroups.api;
+
+import java.nio.ByteBuffer;
+import java.util.Map;
+
+/**
+ * The image of an exported group, with the ids that it gets in this cluster.
+ *
+ * @param groupId its new id
+ * @param newIds of all groups and queues of its tenant, by their old ids
+ * @param latestMs an image of a later time is refused, since it would put the clock of its shard forward
+ */
+public record ForeignImage(int version, ByteBuffer bytes, long groupId, Map<Long, Long> newIds, long latestMs) {}

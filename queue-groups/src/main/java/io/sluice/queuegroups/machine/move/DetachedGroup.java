@@ -1,0 +1,59 @@
+package io.sluice.queuegroups.machine.move;
+
+import io.sluice.queuegroups.api.ForeignImage;
+import io.sluice.queuegroups.machine.context.MachineLimits;
+import io.sluice.queuegroups.machine.context.ShardScope;
+import io.sluice.queuegroups.machine.group.GroupMachine;
+import io.sluice.queuegroups.machine.group.Groups;
+import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.state.Check;
+import io.sluice.queuegroups.machine.state.Renumbering;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.subscription.Pulls;
+import io.sluice.queuegroups.machine.subscription.Subscription;
+import java.util.List;
+
+/** A group that is read from its image, outside of any shard. <em>Confined to:</em> one thread at a time. */
+public final class DetachedGroup {
+    private final ShardScope scope = new ShardScope(MachineLimits.DEFAULT);
+    private final Groups groups = new Groups(scope);
+    private final GroupMachine group;
+
+    DetachedGroup(StateReader in, int version, long groupId) {
+        scope.raise(version);
+        group = GroupImage.read(in, version, groups.context(0, groupId));
+    }
+
+    /** See {@link CopyPlan#of}. */
+    public CopyPlan copyPlan(long from, int pieceBytes) {
+        return CopyPlan.of(group, from, pieceBytes);
+    }
+
+    /** Returns the image with its new ids, as if all its connections had ended. */
+    public static GroupImage localize(ForeignImage image) {
+        StateReader in = new StateReader(image.bytes().duplicate(), new Renumbering(image.newIds()));
+        DetachedGroup copy = new DetachedGroup(in, image.version(), image.groupId());
+        Check.that(copy.scope.nowMs() <= image.latestMs(), "its time is ahead of this cluster's clock");
+        copy.disconnect();
+        copy.groups.add(copy.group);
+        copy.groups.changed(copy.group);
+        copy.groups.verify(pins -> {});
+        return GroupImage.of(copy.group, image.version(), copy.scope.nowMs());
+    }
+
+    /** Unacked messages return without a failure. */
+    private void disconnect() {
+        group.loseProducers(client -> true);
+        group.presences().lose(client -> true);
+        for (Queue queue : group.queues().all()) {
+            for (Subscription subscription : List.copyOf(queue.subscriptions())) {
+                group.consumers().lose(queue, subscription, client -> true, 0);
+                Pulls pulls = subscription.pulls();
+                if (pulls != null) {
+                    pulls.releaseAll();
+                }
+            }
+        }
+        group.settleDue();
+    }
+}

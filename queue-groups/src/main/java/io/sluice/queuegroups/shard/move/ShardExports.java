@@ -1,0 +1,151 @@
+package io.sluice.queuegroups.shard.move;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.queuegroups.api.ExportAsk;
+import io.sluice.queuegroups.api.ExportPart;
+import io.sluice.queuegroups.machine.ShardMachine;
+import io.sluice.queuegroups.machine.move.GroupCapture;
+import io.sluice.queuegroups.shard.replica.ShardStateMachine;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.eventbus.ReplyFailure;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The exports that a shard's leader serves. They log nothing, and end with its term.
+ *
+ * <p><em>Confined to:</em> the shard's context.
+ */
+public final class ShardExports {
+    private static final int MOST_OPEN = 8;
+    private static final long LONGEST_PAUSE_MS = 10_000;
+    private static final long LONGEST_IDLE_MS = 120_000;
+
+    private final GroupMover.Here here;
+    private final Context context;
+    private final ShardStateMachine machine;
+    private final CopyPace pace;
+    private final Map<Long, OpenExport> exports = new HashMap<>();
+
+    private static final class OpenExport {
+        final long term;
+        long timer = -1;
+
+        @Nullable
+        Future<CapturedGroups> captured;
+
+        OpenExport(long term) {
+            this.term = term;
+        }
+    }
+
+    /** @param bytesPerSecond of all exports together */
+    public ShardExports(GroupMover.Here here, ShardStateMachine machine, long bytesPerSecond) {
+        this.here = here;
+        this.context = here.context();
+        this.machine = machine;
+        this.pace = new CopyPace(bytesPerSecond, here.steadyMs());
+    }
+
+    /** Fails with the code CONFLICT if the export has to begin again. */
+    public Future<ExportPart> answer(ExportAsk ask) {
+        long id = ask.exportId();
+        if (ask.step() == ExportAsk.Step.PAUSE && !exports.containsKey(id)) {
+            if (exports.size() >= MOST_OPEN) {
+                return Future.failedFuture(refusal("it serves " + MOST_OPEN + " exports already"));
+            }
+            OpenExport added = new OpenExport(machine.term());
+            exports.put(id, added);
+            machine.exportHolds().pause(id, ask.tenantId());
+            closeAfter(id, added, LONGEST_PAUSE_MS);
+        }
+        OpenExport export = exports.get(id);
+        if (export == null || export.term != machine.term()) {
+            close(id);
+            return Future.failedFuture(refusal("its leader changed, or the export timed out"));
+        }
+        return step(ask, export).recover(failure -> Future.failedFuture(refusal(String.valueOf(failure.getMessage()))));
+    }
+
+    private Future<ExportPart> step(ExportAsk ask, OpenExport export) {
+        Future<ExportPart> done = Future.succeededFuture(ExportPart.of(List.of()));
+        return switch (ask.step()) {
+            case PAUSE -> done;
+            case CAPTURE -> captured(ask, export).map(CapturedGroups::summary);
+            case RESUME -> {
+                machine.exportHolds().resume(ask.exportId());
+                closeAfter(ask.exportId(), export, LONGEST_IDLE_MS);
+                yield done;
+            }
+            case MESSAGES, IMAGE ->
+                Objects.requireNonNull(export.captured)
+                        .compose(groups -> context.executeBlocking(() -> groups.read(ask), false))
+                        .map(part -> new ExportPart(
+                                List.of(),
+                                part.ranges(),
+                                part.bytes(),
+                                pace.count(part.bytes().remaining())));
+            case CLOSE -> {
+                close(ask.exportId());
+                yield done;
+            }
+        };
+    }
+
+    private Future<CapturedGroups> captured(ExportAsk ask, OpenExport export) {
+        if (export.captured == null) {
+            export.captured = context.executeBlocking(() -> capture(ask), false);
+        }
+        return export.captured;
+    }
+
+    private CapturedGroups capture(ExportAsk ask) {
+        List<Long> groupIds = ask.groups().stream().map(ExportAsk.GroupRef::id).toList();
+        List<GroupCapture> captures = machine.read(now -> {
+            requireExportable(now, ask.tenantId(), groupIds);
+            machine.exportHolds().pin(ask.exportId(), now.copyOfPins()::liveBytes);
+            return groupIds.stream().map(now::captureGroup).toList();
+        });
+        captures.forEach(capture -> machine.inSteps(capture::step));
+        return new CapturedGroups(captures, new MovingBodies(here.reader().get()), here.pieceBytes());
+    }
+
+    private static void requireExportable(ShardMachine now, long tenantId, List<Long> groupIds) {
+        for (long groupId : groupIds) {
+            if (now.tenantOf(groupId) != tenantId) {
+                throw refusal("a group was moved or deleted");
+            }
+            if (now.quarantinedIndex(groupId) != 0) {
+                throw refusal("group " + now.queueAddress(groupId, 0) + " is quarantined");
+            }
+        }
+        if (now.outboxes().stream().anyMatch(id -> id.tenantId() == tenantId && !groupIds.contains(id.groupId()))) {
+            throw refusal("a deleted group still forwards messages");
+        }
+    }
+
+    private void closeAfter(long id, OpenExport export, long delayMs) {
+        context.owner().cancelTimer(export.timer);
+        export.timer = context.owner().setTimer(delayMs, fired -> close(id));
+    }
+
+    private void close(long id) {
+        OpenExport export = exports.remove(id);
+        if (export != null) {
+            context.owner().cancelTimer(export.timer);
+            machine.exportHolds().resume(id);
+            if (export.captured != null) {
+                export.captured.onComplete(ended -> machine.exportHolds().release(id));
+            }
+        }
+    }
+
+    private static ReplyException refusal(String reason) {
+        return new ReplyException(ReplyFailure.RECIPIENT_FAILURE, ErrorCode.CONFLICT.wire(), reason);
+    }
+}
