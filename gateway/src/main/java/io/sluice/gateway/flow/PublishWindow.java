@@ -24,7 +24,7 @@ public final class PublishWindow {
     static final int MIN = 4 * 1024;
     static final int START = 64 * 1024;
     static final int LEAST_BESIDE_LIGHT = 16 * 1024;
-    private static final long TARGET_NS = 10_000_000;
+    private static final long TARGET_NS = 30_000_000;
     private static final long TARGET_BESIDE_LIGHT_NS = 5_000_000;
 
     /** What a client may send beyond its credit before its connection ends. */

@@ -176,12 +176,12 @@ final class PublishWindowTest {
         PublishWindow window = window();
         exhaust(window, ONE_MS_NS, 4);
         long grown = window.window();
-        exhaust(window, 10 * ONE_MS_NS);
+        exhaust(window, 30 * ONE_MS_NS);
         assertThat(window.window()).isGreaterThanOrEqualTo(grown);
         grown = window.window();
-        exhaust(window, 12 * ONE_MS_NS);
+        exhaust(window, 32 * ONE_MS_NS);
         assertThat(window.window()).isEqualTo(grown / 2);
-        exhaust(window, 12 * ONE_MS_NS, 40);
+        exhaust(window, 32 * ONE_MS_NS, 40);
         assertThat(window.window()).isEqualTo(CreditBudget.ASSURED_BYTES);
     }
 
@@ -194,8 +194,8 @@ final class PublishWindowTest {
         exhaust(heavy, ONE_MS_NS);
         many.forEach(each -> exhaust(each, ONE_MS_NS));
 
-        exhaust(heavy, 12 * ONE_MS_NS, 10);
-        many.forEach(each -> exhaust(each, 12 * ONE_MS_NS, 10));
+        exhaust(heavy, 32 * ONE_MS_NS, 10);
+        many.forEach(each -> exhaust(each, 32 * ONE_MS_NS, 10));
 
         assertThat(heavy.window()).isEqualTo(4 * CreditBudget.ASSURED_BYTES);
         assertThat(many).extracting(PublishWindow::window).containsOnly((long) PublishWindow.START);
