@@ -65,6 +65,8 @@ class GrowIT {
             addNode();
             cluster.local().kill(DEAD);
             load.passes(500);
+            // The dead node may have led the control shard.
+            Eventually.holds(() -> refusal("n3").contains("\"changes\""), () -> refusal("n3"));
             remove("n3");
             awaitSettled("n3", false);
             assertThatThrownBy(() -> cluster.local().start(DEAD)).hasMessageContaining("it was removed");
