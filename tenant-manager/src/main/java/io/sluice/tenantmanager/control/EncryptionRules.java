@@ -16,7 +16,7 @@ public final class EncryptionRules {
 
     /** Ids of the tenants that may have messages in a shard. */
     public static Set<Long> keyHolders(ControlState state) {
-        Set<Long> ids = new LinkedHashSet<>();
+        Set<Long> ids = new LinkedHashSet<>(state.offboarding().kept().keySet());
         state.tenants().values().forEach(tenant -> ids.add(tenant.id()));
         return ids;
     }
