@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
@@ -147,5 +148,14 @@ final class TenantLink implements TenantLookup, UsageListener {
     @Override
     public @Nullable SecretKey storageKey(long tenantId) {
         return storageKeys.of(tenantId);
+    }
+
+    @Override
+    public void onDeleted(LongConsumer listener) {
+        directory.onChange(change -> {
+            if (change instanceof TenantChange.Deleted) {
+                listener.accept(change.tenantId());
+            }
+        });
     }
 }

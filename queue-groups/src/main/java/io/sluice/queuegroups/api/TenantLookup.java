@@ -2,6 +2,7 @@ package io.sluice.queuegroups.api;
 
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
@@ -70,4 +71,7 @@ public interface TenantLookup {
     default @Nullable SecretKey storageKey(long tenantId) {
         return null;
     }
+
+    /** Calls the listener with the id of each tenant that is deleted. Its groups may stay, and it may return. */
+    default void onDeleted(LongConsumer listener) {}
 }

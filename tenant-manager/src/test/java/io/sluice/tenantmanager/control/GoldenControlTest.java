@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocol.FormatVersion;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +33,11 @@ class GoldenControlTest {
         Stream<Path> releases = IntStream.rangeClosed(1, FormatVersion.NEWEST)
                 .filter(version -> version < FormatVersion.NEWEST || Files.exists(release(version)))
                 .mapToObj(GoldenControlTest::release);
-        return Stream.concat(releases, Stream.of(Path.of("src/test/resources/golden/identity-3")));
+        return Stream.concat(
+                releases,
+                Stream.of(new File("src/test/resources/golden").listFiles(File::isDirectory))
+                        .map(File::toPath)
+                        .sorted());
     }
 
     private static Path release(int version) {

@@ -205,6 +205,61 @@ class TenantLifecycleIT {
     }
 
     @Test
+    void anUndeletedTenantHasItsKeysAndMessagesAlsoUnderAnotherName() throws Exception {
+        String key = node.onboard("back", new JsonObject(), QUEUE);
+        admin("PUT", "back/groups/live", JsonObject.of("storage", "memory").encode());
+        node.define("back", "live/ping", new JsonObject());
+        try (SluiceClient client = node.connect("back", key);
+                Publisher publisher = client.publisher("orders");
+                Inbox inbox = Inbox.of(client, QUEUE, 5, 0)) {
+            await(publish(publisher, 50, 10));
+            inbox.next();
+            assertThat(admin("DELETE", "back", "").getJsonObject("kept").getLong("messages"))
+                    .isEqualTo(50);
+            Eventually.holds(() -> inbox.consumer().ended().isDone(), () -> "the consumer stays");
+        }
+        assertThat(node.local().admin("GET", "/metrics", "")).doesNotContain("tenant=\"back\"");
+        node.onboard("back", new JsonObject(), QUEUE);
+        String undelete = "/v1/deleted-tenants/back/undelete";
+        assertThatThrownBy(() -> node.local().admin("POST", undelete, "")).hasMessageContaining("--as");
+        node.local().admin("POST", undelete + "?as=former", "");
+        assertRefused("back", key, ErrorCode.UNAUTHENTICATED);
+        Eventually.holds(
+                () -> node.local().admin("GET", "/metrics", "").contains("sluice_ready{tenant=\"former\"} 50"),
+                () -> "its metrics do not return");
+        try (SluiceClient client = node.connect("former", key);
+                Inbox inbox = Inbox.of(client, QUEUE);
+                Publisher publisher = client.publisher("live");
+                Inbox live = Inbox.of(client, "live/ping")) {
+            assertThat(inbox.take(50)).hasSize(50);
+            publisher.publish("ping", Message.of("again")).get(60, TimeUnit.SECONDS);
+            assertThat(live.take(1)).containsExactly("again");
+        }
+    }
+
+    @Test
+    void aTenantWithoutProtectionIsPurgedAfterItsGracePeriod() throws Exception {
+        String key = node.onboard("brief", new JsonObject(), QUEUE);
+        node.define("brief", "orders/history", JsonObject.of("form", "stream"));
+        try (SluiceClient client = node.connect("brief", key);
+                Publisher publisher = client.publisher("orders")) {
+            await(publish(publisher, 7, 10));
+            publisher.publish("history", Message.of("one")).get(60, TimeUnit.SECONDS);
+        }
+        admin("PUT", "brief/protection", JsonObject.of("protected", true).encode());
+        assertThatThrownBy(() -> admin("DELETE", "brief?purge=true", "")).hasMessageContaining("protected");
+        admin("PUT", "brief/protection", JsonObject.of("protected", false).encode());
+        admin("DELETE", "brief?keepMs=1", "");
+        Eventually.holds(
+                () -> node.local().admin("GET", "/v1/purge-receipts", "").contains("brief"),
+                () -> "there is no receipt");
+        assertThat(node.local().admin("GET", "/v1/purge-receipts", ""))
+                .contains("grace period ended", "\"messages\":8,");
+        assertThatThrownBy(() -> node.local().admin("POST", "/v1/deleted-tenants/brief/undelete", ""))
+                .hasMessageContaining("404");
+    }
+
+    @Test
     void theDiskSpaceOfADeletedTenantComesBack() throws Exception {
         String key = node.onboard("heavy", new JsonObject(), QUEUE);
         long beforeBytes = segmentBytes();

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /** The meters of all tenants and what each holds over all shards that lead on this node. Safe for any thread. */
 public final class NodeFigures {
@@ -34,6 +35,22 @@ public final class NodeFigures {
         this.tenants = tenants;
         traffic.show(meters);
         lags.show(meters);
+        tenants.onDeleted(this::forget);
+    }
+
+    /** Its meters were removed. If it is undeleted, it needs new ones. */
+    private void forget(long tenantId) {
+        shown.remove(tenantId);
+        TenantShardFigures figures = byTenant.remove(tenantId);
+        if (figures != null) {
+            figures.holds(TenantHoldings.NONE);
+        }
+        changed.add(tenantId);
+    }
+
+    /** Gives the tenant's current name, which is empty while it is deleted. */
+    Supplier<String> currentName(long tenantId) {
+        return () -> tenants.name(tenantId);
     }
 
     /** Of all shards that this node holds, leading or not. */

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +52,11 @@ public final class QueueTraffic {
     }
 
     /** Which queue it is. @param address as its tenant names it */
-    record Place(int shard, String tenant, String address) {}
+    record Place(int shard, Supplier<String> tenant, String address) {
+        boolean hasTenant() {
+            return !tenant.get().isEmpty();
+        }
+    }
 
     private record Flow(Place place, QueueStats stats, long seenMs, Mark older, Mark newer) {
         double perSecond(long nowMs) {
@@ -125,6 +130,7 @@ public final class QueueTraffic {
     private List<Meters.Row> busiest(int most) {
         long nowMs = steadyMs.getAsLong();
         List<Map.Entry<Long, Flow>> busiest = flows.entrySet().stream()
+                .filter(entry -> entry.getValue().place.hasTenant())
                 .sorted(Comparator.comparingDouble((Map.Entry<Long, Flow> entry) ->
                                 entry.getValue().perSecond(nowMs) * (shown.contains(entry.getKey()) ? STAYS : 1))
                         .reversed())
@@ -145,7 +151,7 @@ public final class QueueTraffic {
         long waiting = stats.ready() + stats.delayed();
         double oldestMs = waiting + stats.unacked() == 0 ? 0 : stats.oldestAgeMs() + nowMs - flow.seenMs;
         return new Meters.Row(
-                List.of("tenant", flow.place.tenant, "queue", flow.place.address),
+                List.of("tenant", flow.place.tenant.get(), "queue", flow.place.address),
                 List.of(
                         (double) stats.accepted(),
                         (double) stats.left(),

@@ -145,7 +145,7 @@ public final class ShardFigures implements ChangeVisitor {
 
     private QueueTraffic.Place place(long tenantId, long groupId, long queueId) {
         String address = DroppedMessages.address(machine(), groupId, queueId);
-        return new QueueTraffic.Place(shard, node.nameOf(tenantId), address);
+        return new QueueTraffic.Place(shard, node.currentName(tenantId), address);
     }
 
     @Override

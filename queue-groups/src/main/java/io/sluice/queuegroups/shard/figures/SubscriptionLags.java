@@ -39,7 +39,7 @@ final class SubscriptionLags {
                     ? 0
                     : stats.oldestAgeMs() / 1e3 + (System.nanoTime() - seenNs) / 1e9;
             return new Meters.Row(
-                    List.of("tenant", place.tenant(), "queue", place.address(), "subscription", stats.name()),
+                    List.of("tenant", place.tenant().get(), "queue", place.address(), "subscription", stats.name()),
                     List.of((double) stats.lag(), (double) stats.missed(), (double) stats.lagBytes(), oldestS));
         }
     }
@@ -60,6 +60,7 @@ final class SubscriptionLags {
     private List<Meters.Row> furthestBehind(int most) {
         return byShard.values().stream()
                 .flatMap(topics -> topics.values().stream())
+                .filter(topic -> topic.place().hasTenant())
                 .flatMap(Topic::entries)
                 .sorted(Comparator.comparingLong((Entry entry) -> entry.stats.lag())
                         .reversed())

@@ -131,8 +131,7 @@ public final class TenantShardFigures {
         dwell.record(durationNs, count);
     }
 
-    /** Called by one thread. */
-    void holds(TenantHoldings now) {
+    synchronized void holds(TenantHoldings now) {
         holdings = now;
         if (!shown && !now.equals(TenantHoldings.NONE)) {
             shown = true;
