@@ -16,6 +16,13 @@ final class LimitTables {
             new TableColumn("ALLOWED", row -> allowed(row.path("limit"))),
             new TableColumn("NOW", LimitTables::now));
 
+    static final List<TableColumn> RULES = List.of(
+            TableColumn.of("SCOPE", "scope"),
+            TableColumn.of("LIMIT", "limit"),
+            new TableColumn("ALLOWED", row -> allowed(row.path("value"))),
+            new TableColumn("MODE", row -> row.path("observe").asBoolean() ? "observe" : "enforce"),
+            new TableColumn("UNTIL", row -> row.path("until").asText("-")));
+
     private LimitTables() {}
 
     /** A row for each limit. */

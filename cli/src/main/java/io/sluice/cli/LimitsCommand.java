@@ -3,11 +3,14 @@ package io.sluice.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** A tenant's limits. */
@@ -18,9 +21,12 @@ final class LimitsCommand extends CommandGroup {
             mixinStandardHelpOptions = true)
     void get(@Mixin AdminOptions admin, @Parameters(arity = "0..1", paramLabel = "TENANT") @Nullable String tenant) {
         String name = admin.tenant(tenant);
-        JsonNode limits = admin.api().get(AdminApi.path("tenants", name)).path("effectiveLimits");
+        JsonNode view = admin.api().get(AdminApi.path("tenants", name));
+        JsonNode limits = view.path("effectiveLimits");
         admin.printer().print(limits);
-        if (limits.isEmpty()) {
+        if (view.has("limitRules")) {
+            admin.say(name + " has limit rules too: see `sluice limits rules " + name + "`");
+        } else if (limits.isEmpty()) {
             admin.say(name + " has no limits");
         }
     }
@@ -30,6 +36,13 @@ final class LimitsCommand extends CommandGroup {
             mixinStandardHelpOptions = true)
     void set(
             @Mixin AdminOptions admin,
+            @Mixin LimitRuleOptions rule,
+            @Option(
+                            names = "--until",
+                            paramLabel = "TIME",
+                            description = "fall back at a time (2030-01-31T18:00:00Z), or after a while (2h)")
+                    @Nullable
+                    String until,
             @Parameters(
                             arity = "1..*",
                             paramLabel = "[TENANT] NAME=VALUE...",
@@ -41,6 +54,54 @@ final class LimitsCommand extends CommandGroup {
         ObjectNode body = JsonNodeFactory.instance.objectNode();
         body.set("limits", KeyValues.limits(limits));
         String tenant = admin.tenant(named ? words.get(0) : null);
-        admin.printer().print(admin.api().patch(AdminApi.path("tenants", tenant), body));
+        if (rule.isAnySet() || until != null) {
+            patchRules(admin, tenant, rule.body(KeyValues.limits(limits), until == null ? null : time(until)));
+        } else {
+            admin.printer().print(admin.api().patch(AdminApi.path("tenants", tenant), body));
+        }
+    }
+
+    @Command(
+            description = "List the limits of groups, queues and keys, and observed and temporary ones.",
+            mixinStandardHelpOptions = true)
+    void rules(@Mixin AdminOptions admin, @Parameters(arity = "0..1", paramLabel = "TENANT") @Nullable String tenant) {
+        printRules(admin, admin.api().get(AdminApi.path("tenants", admin.tenant(tenant))));
+    }
+
+    @Command(description = "End a temporary limit before its time.", mixinStandardHelpOptions = true)
+    void end(
+            @Mixin AdminOptions admin,
+            @Mixin LimitRuleOptions rule,
+            @Parameters(arity = "1..2", paramLabel = "[TENANT] NAME", hideParamSyntax = true) List<String> words) {
+        if (words.size() > 2) {
+            throw CliException.usage("name one limit");
+        }
+        ObjectNode limits = JsonNodeFactory.instance.objectNode().putNull(words.get(words.size() - 1));
+        patchRules(
+                admin,
+                admin.tenant(words.size() == 2 ? words.get(0) : null),
+                rule.body(limits, Instant.EPOCH.toString()));
+    }
+
+    private static String time(String until) {
+        return until.contains("-")
+                ? until
+                : Instant.now()
+                        .plusMillis(Durations.toMs("--until", until))
+                        .plusSeconds(1)
+                        .truncatedTo(ChronoUnit.SECONDS)
+                        .toString();
+    }
+
+    private static void patchRules(AdminOptions admin, String tenant, ObjectNode body) {
+        JsonNode answer = admin.api().patch(AdminApi.path("tenants", tenant, "limit-rules"), body);
+        printRules(admin, answer);
+        if (answer.path("changes").isEmpty()) {
+            admin.say("nothing has changed");
+        }
+    }
+
+    private static void printRules(AdminOptions admin, JsonNode tenant) {
+        admin.printer().rows("limitRules", tenant.withArrayProperty("limitRules"), LimitTables.RULES);
     }
 }

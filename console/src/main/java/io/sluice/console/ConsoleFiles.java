@@ -48,6 +48,7 @@ public final class ConsoleFiles {
             "pages/finding.js",
             "pages/history.js",
             "pages/keys.js",
+            "pages/limit-rules.js",
             "pages/limits.js",
             "pages/logins.js",
             "pages/messages.js",

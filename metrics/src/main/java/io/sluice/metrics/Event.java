@@ -40,7 +40,9 @@ public record Event(Kind kind, String tenant, String subject, String text, long 
         /** A shard serves nobody; counts seconds. */
         SHARD_WITHOUT_LEADER,
         /** The target queue of an outbox takes no messages; counts attempts. */
-        FORWARDING_STALLED;
+        FORWARDING_STALLED,
+        /** A limit that is only observed was exceeded; counts seconds. */
+        LIMIT_OBSERVED;
 
         /** As it appears in answers. */
         public String label() {

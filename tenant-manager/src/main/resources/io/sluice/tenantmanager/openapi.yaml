@@ -227,6 +227,28 @@ paths:
           $ref: "#/components/responses/FormerTenantPage"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/limit-rules:
+    patch:
+      operationId: patchLimitRules
+      x-permission: tenant
+      summary: Set or remove limits of groups, queues and keys, and observed or temporary limits
+      description: >-
+        Rules that are not named stay. A key needs `manage:` for each scope, and cannot exceed the tenant's limits. The
+        scope `tenant` is for operators.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/DryRun"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/LimitRulesPatch"
+      responses:
+        "200":
+          $ref: "#/components/responses/TenantAnswer"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/tenants/{tenant}/suspend:
     post:
       operationId: suspendTenant
@@ -2510,6 +2532,12 @@ components:
           $ref: "#/components/schemas/Name"
         limits:
           $ref: "#/components/schemas/Limits"
+        limitRules:
+          type: array
+          maxItems: 1100
+          description: Replaces the lasting rules. Temporary ones stay, and those that have ended are ignored.
+          items:
+            $ref: "#/components/schemas/LimitRule"
         weight:
           type: integer
           minimum: 1
@@ -2540,6 +2568,45 @@ components:
           type: integer
           minimum: 1
           maximum: 100
+    LimitRulesPatch:
+      type: object
+      additionalProperties: false
+      required: [limitRules]
+      properties:
+        limitRules:
+          type: array
+          minItems: 1
+          maxItems: 1100
+          items:
+            $ref: "#/components/schemas/LimitRule"
+    LimitRule:
+      type: object
+      additionalProperties: false
+      description: A rule is known by its scope, its limit, `observe`, and whether it has `until`.
+      required: [scope, limit, value]
+      properties:
+        scope:
+          type: string
+          description: "`tenant`, `group:GROUP`, `queue:GROUP/QUEUE` or `key:KEY`."
+          maxLength: 160
+          pattern: "^(tenant|(group|key):[a-z0-9._-]+|queue:[a-z0-9._-]+/[A-Za-z0-9._-]+)$"
+        limit:
+          type: string
+          description: Groups, queues and keys have the first four.
+          enum: [publish.messagesPerSecond, publish.bytesPerSecond, deliver.messagesPerSecond, deliver.bytesPerSecond,
+            operations.perSecond, connections, queues, groups, storageBytes, messageBytes, unackedMessages]
+        value:
+          description: A number, or rate and burst, or `unlimited`, or null to remove the rule.
+          anyOf:
+            - $ref: "#/components/schemas/Rate"
+            - $ref: "#/components/schemas/Quota"
+        observe:
+          type: boolean
+          description: Only report what the rule would do. An enforced limit stays in force.
+        until:
+          type: string
+          maxLength: 40
+          description: A time such as `2030-01-31T18:00:00Z`. Until then the rule takes the place of the lasting one.
     PlanPut:
       type: object
       additionalProperties: false
@@ -3292,6 +3359,11 @@ components:
               $ref: "#/components/schemas/LimitsView"
             effectiveLimits:
               $ref: "#/components/schemas/LimitsView"
+            limitRules:
+              type: array
+              description: Missing where there are none.
+              items:
+                $ref: "#/components/schemas/LimitRule"
             groups:
               type: array
               items:
@@ -3929,6 +4001,7 @@ components:
       type: string
       enum:
         - rate-reached
+        - limit-observed
         - quota-used-up
         - messages-dropped
         - dead-letters-refused

@@ -56,7 +56,7 @@ final class RabbitProducer implements HeldPublishers.Answers {
     /** Returns whether the gateway's frame was for the producer. */
     boolean accept(Frame frame) {
         if (frame instanceof Throttled throttled && throttled.limit().startsWith("publish")) {
-            reason = "the tenant is over its limit " + throttled.limit();
+            reason = "the " + throttled.scope().replace(':', ' ') + " is over its limit " + throttled.limit();
         }
         return publishers.accept(frame);
     }

@@ -16,6 +16,7 @@ const messages = (number) => several(number, "message");
 const seconds = (number) => `for ${duration(number * 1000)}`;
 const AMOUNTS = {
   "messages-dropped": messages, "dead-letters-refused": messages,
+  "limit-observed": seconds,
   "rate-reached": seconds, "node-lost": seconds, "disk-short": seconds, "shard-without-leader": seconds,
 };
 

@@ -8,6 +8,7 @@ import { tenantNow } from "../live.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
 import { activity } from "./activity.js";
+import { limitRules, overrides } from "./limit-rules.js";
 
 /** Which figure of the live sample a rate limits. */
 const FIGURES = {
@@ -17,13 +18,15 @@ const FIGURES = {
 
 const marks = new Map();
 
-export function limits({ tenant: name, limits: own, effectiveLimits: effective, plan, weight }) {
+export function limits(tenant) {
+  const { tenant: name, limits: own, effectiveLimits: effective, plan, weight } = tenant;
+  const lasting = (limit) => (limit in own ? "this tenant" : `plan ${plan}`);
   const usage = use(`tenants/${name}/usage`, 2_000);
   const now = tenantNow(name).tenant;
   const columns = [
     ["Limit", ([limit]) => limit],
     ["Value", ([limit]) => shown(limit, effective[limit])],
-    ["From", ([limit]) => (limit in own ? "this tenant" : `plan ${plan}`), "wide"],
+    ["From", ([limit]) => (overrides(tenant, limit) ? "a temporary rule" : lasting(limit)), "wide"],
     ["In use", ([limit, figures]) => inUse(limit, figures, effective[limit], now)],
     ...(isOperator() ? [["Change", ([limit]) => edit(name, limit, own, effective)]] : []),
   ];
@@ -32,7 +35,8 @@ export function limits({ tenant: name, limits: own, effectiveLimits: effective, 
     ${isOperator()
       ? html`<p class="faint">A number, or <code>unlimited</code>. Leave it empty for the value of the plan. Changes
           are in force at once, for connected clients too.</p>${planAndWeight(name, plan, weight)}`
-      : nothing}`;
+      : nothing}
+    ${limitRules(tenant, Object.keys(usage.data?.usage ?? {}))}`;
 }
 
 function planAndWeight(tenant, plan, weight) {

@@ -2,6 +2,10 @@ package io.sluice.gateway.flow;
 
 import io.sluice.gateway.spi.Timers;
 import io.sluice.tenantmanager.api.Admission.TenantGate;
+import io.sluice.tenantmanager.api.RuleGate;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 
 /**
  * What one tenant's sessions on one event loop share: the pauses that its rate limits ask for, and the publish bytes
@@ -16,11 +20,14 @@ public final class TenantFlow {
     public final Pace deliverPace;
     public final OperationPace operations;
     public final CreditBudget windows;
+    private final Timers timers;
+    private final Map<RuleGate, Pace> rulePaces = new LinkedHashMap<>();
 
     public TenantFlow(TenantGate gate, TenantFigures figures, CreditBudget windows, Timers timers) {
         this.gate = gate;
         this.figures = figures;
         this.windows = windows;
+        this.timers = timers;
         this.publishPace = new Pace(timers);
         this.deliverPace = new Pace(timers);
         this.operations = new OperationPace(gate, timers);
@@ -30,5 +37,12 @@ public final class TenantFlow {
     public void limitsChanged() {
         publishPace.reset();
         deliverPace.reset();
+        List<Pace> former = List.copyOf(rulePaces.values());
+        rulePaces.clear();
+        former.forEach(Pace::reset);
+    }
+
+    Pace paceOf(RuleGate rule) {
+        return rulePaces.computeIfAbsent(rule, any -> new Pace(timers));
     }
 }

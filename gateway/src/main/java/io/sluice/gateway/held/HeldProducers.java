@@ -76,6 +76,10 @@ public final class HeldProducers implements HeldPublishers {
         return bounds.bytes();
     }
 
+    boolean isHalfFull() {
+        return heldBytes > bounds.bytes() / 2;
+    }
+
     long nowNs() {
         return timers.nowNs();
     }
@@ -97,7 +101,8 @@ public final class HeldProducers implements HeldPublishers {
     /** @param share of the client if the publish may go in a batch, else null */
     void publish(Producer producer, HeldPublish publish, @Nullable ClientShare share) {
         HeldPublisher known = publishers.get(producer);
-        HeldPublisher publisher = known == null ? new HeldPublisher(this, connection, answers) : known;
+        HeldPublisher publisher =
+                known == null ? new HeldPublisher(this, producer.group(), connection, answers) : known;
         if (share == null) {
             publisher.submit(publish);
         } else {
@@ -147,7 +152,7 @@ public final class HeldProducers implements HeldPublishers {
         if (before != null) {
             before.reopened();
         }
-        open(new Opening(producer, new HeldPublisher(this, connection, answers), id, true));
+        open(new Opening(producer, new HeldPublisher(this, producer.group(), connection, answers), id, true));
         return null;
     }
 

@@ -1,8 +1,10 @@
 package io.sluice.gateway.held;
 
+import io.sluice.gateway.flow.RuleDemand;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;
+import io.sluice.gateway.spi.PublishRules;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.CloseProducer;
 import io.sluice.protocol.frame.Failure;
@@ -13,9 +15,9 @@ import io.sluice.protocol.frame.Reject;
 import io.sluice.protocol.frame.Unrouted;
 import it.unimi.dsi.fastutil.longs.Long2ObjectLinkedOpenHashMap;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +37,10 @@ final class HeldPublisher {
     private final HeldProducers owner;
     private final ClientConnection connection;
     private final HeldPublishers.Answers answers;
-    private final ArrayDeque<Held> held = new ArrayDeque<>();
+    private final String group;
+    private final HeldLines<Held> held = new HeldLines<>(this::queueOf, this::hasRate);
+    private final Runnable pump = this::pump;
+    private final Predicate<Held> withinRules = this::isWithinRules;
     private final Long2ObjectLinkedOpenHashMap<Held> unconfirmed = new Long2ObjectLinkedOpenHashMap<>();
     private final long createdNs;
     private boolean open;
@@ -50,7 +55,8 @@ final class HeldPublisher {
 
     private long creditLimit;
 
-    HeldPublisher(HeldProducers owner, ClientConnection connection, HeldPublishers.Answers answers) {
+    HeldPublisher(HeldProducers owner, String group, ClientConnection connection, HeldPublishers.Answers answers) {
+        this.group = group;
         this.owner = owner;
         this.connection = connection;
         this.answers = answers;
@@ -69,20 +75,38 @@ final class HeldPublisher {
         answersOf(one).rejected(one.publish, code, message, retryAfterMs);
     }
 
+    /** Empty for a publish that must keep its place among all others. */
+    private String queueOf(Held one) {
+        List<Publish.Section> sections = one.publish.sections();
+        ByteBuffer message = one.publish.message();
+        return one.publish.sequence() != 0 || sections.isEmpty()
+                ? ""
+                : RuleDemand.queueOf(group, sections.get(0), message, message.position());
+    }
+
+    private boolean hasRate(String queue) {
+        PublishRules rules = connection.publishRules();
+        return rules != null && rules.pacesQueue(queue);
+    }
+
+    private boolean isWithinRules(Held one) {
+        PublishRules rules = connection.publishRules();
+        return rules == null || one.publish.reject() || !rules.holds(group, one.publish, pump);
+    }
+
     boolean isIdle() {
         return held.isEmpty() && unconfirmed.isEmpty();
     }
 
     /** Holds a publish at least until the end of the turn. */
     void gather(HeldPublish publish, ClientShare share) {
-        held.addLast(new Held(publish, 0, share));
+        held.add(new Held(publish, 0, share));
         share.hold(publish.heldBytes());
         pumpLater();
     }
 
     void drop(ClientShare share) {
-        held.stream().filter(each -> share.equals(each.share)).forEach(each -> share.hold(-each.publish.heldBytes()));
-        held.removeIf(each -> share.equals(each.share));
+        held.removeAll(each -> share.equals(each.share)).forEach(each -> share.hold(-each.publish.heldBytes()));
     }
 
     boolean isOpen() {
@@ -91,19 +115,28 @@ final class HeldPublisher {
 
     void submit(HeldPublish publish) {
         boolean numbered = publish.sequence() != 0;
-        if (open && held.isEmpty() && !pumpScheduled && mayGo(publish)) {
-            send(new Held(publish, 0, null));
+        Held one = new Held(publish, 0, null);
+        if (open && held.hasNothingBefore(one) && !pumpScheduled && mayGo(publish) && isWithinRules(one)) {
+            send(one);
+        } else if (owner.isHalfFull() && held.hasOwnLine(one)) {
+            // The other half is for queues without a rate.
+            answers.rejected(publish, ErrorCode.THROTTLED, overRate(one), owner.refuse());
         } else if ((!open || numbered || !publish.reject()) && owner.hold(publish)) {
-            held.addLast(new Held(publish, owner.nowNs(), null));
+            held.add(new Held(publish, owner.nowNs(), null));
+            held.sort(connection.publishRules() != null);
         } else if (numbered) {
             // It may be stored already, and its number stays free if it is not.
             String full = owner.maxHeldBytes() + " bytes of this connection's publishes wait already: publish seq "
                     + publish.sequence() + " and all after it again";
             answers.rejected(publish, ErrorCode.UNAVAILABLE, full, owner.refuse());
         } else {
-            String over = "the tenant is over its publish rate";
-            answers.rejected(publish, ErrorCode.THROTTLED, over, owner.refuse());
+            answers.rejected(publish, ErrorCode.THROTTLED, overRate(one), owner.refuse());
         }
+    }
+
+    private String overRate(Held one) {
+        String wider = connection.publishRules() == null ? "the tenant" : "the tenant, group or key";
+        return (hasRate(queueOf(one)) ? "queue " + queueOf(one) : wider) + " is over its publish rate";
     }
 
     private boolean mayGo(HeldPublish publish) {
@@ -135,19 +168,22 @@ final class HeldPublisher {
 
     private void pump() {
         pumpScheduled = false;
-        while (open && !held.isEmpty() && mayGo(held.element().publish)) {
-            if (held.element().share != null && connection.batchRoom().count() == 0) {
+        for (Held next = next(); next != null && mayGo(next.publish); next = next()) {
+            if (next.share != null && connection.batchRoom().count() == 0) {
                 pumpScheduled = true;
                 owner.afterRest(this::pump);
                 return;
             }
-            send(release());
+            send(release(held.remove()));
         }
         closeWhenSent();
     }
 
-    private Held release() {
-        Held first = held.remove();
+    private @Nullable Held next() {
+        return open ? held.choose(connection.publishRules() != null, withinRules) : null;
+    }
+
+    private Held release(Held first) {
         if (first.share == null) {
             owner.released(first.publish);
         } else {
@@ -158,9 +194,9 @@ final class HeldPublisher {
 
     /** Rejects what is held since then or longer. */
     void rejectHeldSince(long ns) {
-        while (!held.isEmpty() && held.element().share == null && held.element().sinceNs - ns <= 0) {
-            String over = "the tenant is over its publish rate, or the node has much to do";
-            reject(release(), ErrorCode.THROTTLED, over, owner.refuse());
+        for (Held late : held.removeAll(each -> each.share == null && each.sinceNs - ns <= 0)) {
+            String over = overRate(late) + ", or the node has much to do";
+            reject(release(late), ErrorCode.THROTTLED, over, owner.refuse());
         }
         closeWhenSent();
     }
@@ -202,22 +238,33 @@ final class HeldPublisher {
         int mostBytes = connection.maxMessageBytes();
         List<HeldPublish> batch = new ArrayList<>();
         batch.add(first);
-        ClientConnection.BatchRoom room = connection.batchRoom();
+        ClientConnection.BatchRoom room = room(first);
         long limit = isPlain(first, mostBytes)
                 ? Math.min(creditLimit, sent - first.cost() + Math.min(BATCH_BYTES, room.bytes()))
                 : 0;
-        while (!held.isEmpty() && batch.size() < room.count()) {
-            HeldPublish next = held.element().publish;
+        for (Held head = held.peek(); head != null && batch.size() < room.count(); head = held.peek()) {
+            HeldPublish next = head.publish;
             if (sent + next.cost() > limit
                     || !isPlain(next, mostBytes)
                     || next.flags() != first.flags()
                     || !next.target().equals(first.target())) {
                 break;
             }
-            number(release());
+            number(release(held.remove()));
             batch.add(next);
         }
         return batch;
+    }
+
+    private ClientConnection.BatchRoom room(HeldPublish first) {
+        ClientConnection.BatchRoom room = connection.batchRoom();
+        PublishRules rules = connection.publishRules();
+        if (rules == null) {
+            return room;
+        }
+        ClientConnection.BatchRoom step = rules.step(group, first);
+        return new ClientConnection.BatchRoom(
+                Math.min(room.count(), step.count()), Math.min(room.bytes(), step.bytes()));
     }
 
     private static boolean isPlain(HeldPublish publish, int mostBytes) {
@@ -289,9 +336,10 @@ final class HeldPublisher {
 
     /** Whether to ask again. The clients of a sender may have no way to hear of a refusal, and wait instead. */
     boolean opensAgainAfter(Failure failure) {
+        Held first = held.choose(false, any -> true);
         return failure.code().retryable()
-                && !held.isEmpty()
-                && held.element().share != null
+                && first != null
+                && first.share != null
                 && owner.nowNs() - createdNs < OPEN_PATIENCE_NS;
     }
 
@@ -311,7 +359,7 @@ final class HeldPublisher {
 
     private void rejectHeld(ErrorCode code, String message, int retryAfterMs) {
         while (!held.isEmpty()) {
-            reject(release(), code, message, retryAfterMs);
+            held.removeAll(any -> true).forEach(one -> reject(release(one), code, message, retryAfterMs));
         }
     }
 }

@@ -4,6 +4,7 @@ import io.sluice.gateway.flow.Refusal;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientLink;
 import io.sluice.gateway.spi.Login;
+import io.sluice.gateway.spi.PublishRules;
 import io.sluice.gateway.spi.SubscriptionPlace;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.protocol.ErrorCode;
@@ -338,6 +339,11 @@ final class Connection implements ClientConnection {
                         ? 0
                         : batchOf(tenant.limits().publishMessages()),
                 batchOf(tenant.limits().publishBytes()));
+    }
+
+    @Override
+    public @Nullable PublishRules publishRules() {
+        return session != null && state == State.OPEN && session.rules().applyToPublishes() ? session.rules() : null;
     }
 
     private static long batchOf(Limits.@Nullable Rate rate) {

@@ -75,7 +75,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         this.queue = queue;
         this.sender = scope.shards.senders().addSecretly(this::on);
         this.commands = new ConsumerCommands(scope.shards, scope.principal.tenantId(), queue, sender);
-        this.missing = new MissingDeliveries(scope, commands);
+        this.missing = new MissingDeliveries(scope, queue, commands);
         this.deliveries = missing.deliveries();
         this.settles = new SettleBatcher(commands, 0);
         this.timer = new RetransmissionTimer(scope.shards.retransmissions(), this, OVERDUE_SWEEPS);

@@ -1,12 +1,17 @@
 package io.sluice.gateway.session;
 
+import io.sluice.gateway.flow.SessionRules;
 import io.sluice.gateway.memory.MemoryAccount;
+import io.sluice.gateway.shards.QueueRef;
+import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.protocol.frame.Deliver;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
 import io.sluice.tenantmanager.api.Limits;
+import io.sluice.tenantmanager.api.RuleGate;
 import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.api.Verdict;
 import java.util.ArrayDeque;
+import java.util.List;
 
 /**
  * Deliveries on their way to one consumer's client. They are held while the client does not read or its tenant is over
@@ -16,6 +21,7 @@ import java.util.ArrayDeque;
  */
 final class Deliveries {
     private final SessionScope scope;
+    private final QueueRef queue;
     private final MemoryAccount memory;
     private final Runnable drained;
     private final Runnable pump = this::pump;
@@ -28,8 +34,9 @@ final class Deliveries {
     private long unackedCount;
 
     /** @param drained told when the client has taken all and reads on */
-    Deliveries(SessionScope scope, Runnable drained) {
+    Deliveries(SessionScope scope, QueueRef queue, Runnable drained) {
         this.scope = scope;
+        this.queue = queue;
         this.memory = scope.peer.memory().unsent();
         this.drained = drained;
     }
@@ -120,21 +127,26 @@ final class Deliveries {
                 scope.flow.deliverPace.await(pump);
                 return;
             }
-            sendNext();
+            List<RuleGate> rules = scope.rules.deliverGates(queue.group(), queue.queue());
+            if (scope.rules.holds(rules, pump)) {
+                return;
+            }
+            sendNext(rules);
         }
         if (isDrained()) {
             drained.run();
         }
     }
 
-    private void sendNext() {
+    private void sendNext(List<RuleGate> rules) {
         Delivered next = held.removeFirst();
-        int most = atOnce(next);
+        int most = rules.isEmpty() ? atOnce(next) : Math.min(atOnce(next), oneStep(next, rules));
         if (next.count() > most) {
             held.addFirst(Runs.from(next, next.firstTag() + most));
             next = Runs.until(next, next.firstTag() + most);
         }
         int bytes = next.messages().remaining();
+        SessionRules.take(rules, next.count(), bytes);
         Verdict verdict = scope.flow.gate.takeDeliver(next.count(), bytes);
         if (verdict instanceof Verdict.Paced paced) {
             scope.flow.deliverPace.pause(paced);
@@ -182,7 +194,14 @@ final class Deliveries {
         return (int) Math.max(1, Math.min(run.count(), most));
     }
 
+    private static int oneStep(Delivered run, List<RuleGate> rules) {
+        ClientConnection.BatchRoom step = SessionRules.step(rules);
+        long byBytes = step.bytes() * run.count() / Math.max(1, run.messages().remaining());
+        return (int) Math.max(1, Math.min(step.count(), byBytes));
+    }
+
     void close() {
+        scope.rules.forget(pump);
         held.forEach(delivered -> memory.give(delivered.messages().remaining()));
         held.clear();
         unreserve();

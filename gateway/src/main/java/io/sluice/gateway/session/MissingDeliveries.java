@@ -3,6 +3,7 @@ package io.sluice.gateway.session;
 import io.sluice.gateway.memory.MemoryWaiters;
 import io.sluice.gateway.memory.MemoryWaiters.Waiter;
 import io.sluice.gateway.shards.ConsumerCommands;
+import io.sluice.gateway.shards.QueueRef;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.ShardEvent.ConsumerState;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
@@ -36,8 +37,8 @@ final class MissingDeliveries {
     private long nextBytes;
     private int nextCount = 1;
 
-    MissingDeliveries(SessionScope scope, ConsumerCommands commands) {
-        this.deliveries = new Deliveries(scope, this::readOn);
+    MissingDeliveries(SessionScope scope, QueueRef queue, ConsumerCommands commands) {
+        this.deliveries = new Deliveries(scope, queue, this::readOn);
         this.commands = commands;
         this.waiters = scope.peer.memory().waiters();
     }

@@ -1,9 +1,11 @@
 package io.sluice.gateway.session;
 
+import io.sluice.gateway.flow.SessionRules;
 import io.sluice.gateway.shards.PullReceive;
 import io.sluice.gateway.shards.PullReceives;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.shards.Route;
+import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.frame.Receive;
@@ -11,6 +13,7 @@ import io.sluice.protocol.frame.Received;
 import io.sluice.protocol.frame.Received.Item;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
+import io.sluice.tenantmanager.api.RuleGate;
 import io.sluice.tenantmanager.api.Verdict;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -27,6 +30,7 @@ final class PendingReceive implements PullReceive.Client {
     private final QueueRef queue;
     private final int requestId;
     private final Runnable answered;
+    private final Runnable ask = this::ask;
     private @Nullable PullReceive asked;
     private boolean cancelled;
 
@@ -44,7 +48,7 @@ final class PendingReceive implements PullReceive.Client {
             return;
         }
         boolean paused = scope.flow.deliverPace.paused();
-        if (paused && wanted.waitMs() == 0) {
+        if (wanted.waitMs() == 0 && (paused || scope.rules.pauseOf(rules()) != null)) {
             answer(List.of());
             return;
         }
@@ -57,18 +61,30 @@ final class PendingReceive implements PullReceive.Client {
                     ErrorCode.THROTTLED,
                     PullReceives.MOST_OF_TENANT + " pull receives of this tenant wait here already; answer them first");
         } else if (paused) {
-            scope.flow.deliverPace.await(opened::start);
+            scope.flow.deliverPace.await(ask);
         } else {
-            opened.start();
+            ask();
         }
     }
 
+    private void ask() {
+        if (asked != null && !scope.rules.holds(rules(), ask)) {
+            asked.start();
+        }
+    }
+
+    private List<RuleGate> rules() {
+        return scope.rules.deliverGates(queue.group(), queue.queue());
+    }
+
     private PullReceive.Wish wish(Receive wanted, long presence) {
+        ClientConnection.BatchRoom step = SessionRules.step(rules());
+        int mostBytes = (int) Math.min(MOST_BYTES, step.bytes());
         return new PullReceive.Wish(
                 queue.queueId(),
                 wanted.spec().withPresence(presence),
-                Math.min(wanted.maxMessages(), Receive.MAX_MESSAGES),
-                wanted.maxBytes() == 0 ? MOST_BYTES : Math.min(wanted.maxBytes(), MOST_BYTES),
+                Math.min(wanted.maxMessages(), (int) Math.min(Receive.MAX_MESSAGES, step.count())),
+                wanted.maxBytes() == 0 ? mostBytes : Math.min(wanted.maxBytes(), mostBytes),
                 Math.min(wanted.waitMs(), Receive.MAX_WAIT_MS),
                 wanted.leaseMs() == 0 ? Receive.DEFAULT_LEASE_MS : Math.min(wanted.leaseMs(), Receive.MAX_LEASE_MS),
                 scope.link.hasVisibilityTimeouts() && scope.loop.directory().version() >= 2);
@@ -76,6 +92,7 @@ final class PendingReceive implements PullReceive.Client {
 
     void cancel() {
         cancelled = true;
+        scope.rules.forget(ask);
         if (asked != null) {
             asked.cancel();
         }
@@ -97,6 +114,7 @@ final class PendingReceive implements PullReceive.Client {
             refused(ErrorCode.THROTTLED, "the node is short of memory, and this tenant's clients hold much of it");
             return false;
         }
+        SessionRules.take(rules(), count, bytes);
         if (count > 0 && scope.flow.gate.takeDeliver(count, bytes) instanceof Verdict.Paced paced) {
             scope.flow.deliverPace.pause(paced);
             scope.tellDeliverThrottled();
@@ -112,6 +130,7 @@ final class PendingReceive implements PullReceive.Client {
     }
 
     private void answer(List<Item> items) {
+        scope.rules.forget(ask);
         answered.run();
         scope.link.send(new Received(requestId, items));
     }

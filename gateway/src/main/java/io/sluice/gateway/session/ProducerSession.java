@@ -3,6 +3,7 @@ package io.sluice.gateway.session;
 import io.sluice.gateway.flow.PublishAdmission;
 import io.sluice.gateway.flow.PublishWindow;
 import io.sluice.gateway.flow.Refusal;
+import io.sluice.gateway.flow.RuleDemand;
 import io.sluice.gateway.shards.ProducerCloser;
 import io.sluice.gateway.shards.ProducerLog;
 import io.sluice.gateway.shards.RetransmissionTimer;
@@ -62,6 +63,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
     private final Runnable grant = this::grant;
     private final Runnable raiseCredit = this::raiseCredit;
     private final PublishAdmission admission;
+    private final PacedPublishes paced;
     private State state = State.OPENING;
     /** Another one for each attempt to open: the answer to an earlier attempt names an epoch that is fenced by then. */
     private long sender;
@@ -92,6 +94,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
         this.sender = scope.shards.senders().add(this::on);
         this.name = request.producerName().isEmpty() ? scope.shards.anonymousProducer(sender) : request.producerName();
         this.admission = new PublishAdmission(scope.flow, scope.loop.timers(), request.rejectOverRate());
+        this.paced = new PacedPublishes(scope, group.name(), this::mayWait, this::pass);
         this.timer = new RetransmissionTimer(scope.shards.retransmissions(), this, OVERDUE_SWEEPS);
         this.log = log(0, 0, 0);
         open();
@@ -177,6 +180,23 @@ final class ProducerSession implements RetransmissionTimer.Requester {
                     + handle);
             return;
         }
+        paced.add(publish, withinCredit);
+    }
+
+    private boolean mayWait(Publish publish) {
+        return !rejectsOverRate(publish)
+                && log.takes(publish.firstSequence())
+                && target.check(publish).refusal() == null;
+    }
+
+    private boolean rejectsOverRate(Publish publish) {
+        return (publish.flags() & Publish.REJECT_OVER_RATE) != 0 || admission.rejects();
+    }
+
+    private void pass(Publish publish, boolean withinCredit) {
+        int count = publish.sequenceCount();
+        long bytes = publish.messages().remaining();
+        long cost = publish.cost();
         if (!log.takes(publish.firstSequence())) {
             outOfSequence(publish, count, cost);
         } else if (!withinCredit) {
@@ -207,9 +227,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
         }
         // A tenant that is over its storage quota must still be able to ack.
         if (refusal == null && bytes > 0) {
-            boolean reject = (publish.flags() & Publish.REJECT_OVER_RATE) != 0;
-            refusal =
-                    admission.take(publish.count(), bytes, checked.largestBytes(), reject, target.onlyDeletes(publish));
+            refusal = takeTokens(publish, bytes, checked.largestBytes());
         }
         long cost = publish.cost();
         if (refusal == null) {
@@ -222,6 +240,19 @@ final class ProducerSession implements RetransmissionTimer.Requester {
             scope.flow.operations.charge(1);
             log.skip(count, cost, refusal);
         }
+    }
+
+    private @Nullable Refusal takeTokens(Publish publish, long bytes, int largestBytes) {
+        boolean reject = rejectsOverRate(publish);
+        RuleDemand demand = scope.rules.applyToPublishes() ? scope.rules.demand(group.name(), publish) : null;
+        Refusal refusal = demand != null && reject ? demand.refusal() : null;
+        if (refusal == null) {
+            refusal = admission.take(publish.count(), bytes, largestBytes, reject, target.onlyDeletes(publish));
+        }
+        if (refusal == null && demand != null) {
+            demand.take();
+        }
+        return refusal;
     }
 
     private void on(ShardEvent event) {
@@ -324,7 +355,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
             return;
         }
         log.flush();
-        if (state == State.CLOSING && log.isIdle()) {
+        if (state == State.CLOSING && log.isIdle() && paced.isEmpty()) {
             leave();
             finish();
         } else {
@@ -346,7 +377,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
     }
 
     private void raiseCredit(long most) {
-        if (takesCredit() && window.raise(most) && state == State.OPEN) {
+        if (takesCredit() && window.raise(Math.min(most, paced.mostCredit())) && state == State.OPEN) {
             scope.link.send(new PublishCredit(handle, window.limit()));
         }
     }
@@ -365,7 +396,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
     }
 
     private boolean takesCredit() {
-        return (state == State.OPENING || state == State.OPEN) && scope.peer.writable();
+        return (state == State.OPENING || state == State.OPEN) && scope.peer.writable() && paced.isEmpty();
     }
 
     /** The client publishes no more. */
@@ -426,6 +457,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
         log.end();
         window.close();
         admission.close();
+        paced.close();
         scope.flow.publishPace.forget(grant);
         handles.closed(this, handle);
     }

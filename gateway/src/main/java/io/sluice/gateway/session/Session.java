@@ -2,6 +2,7 @@ package io.sluice.gateway.session;
 
 import io.sluice.gateway.flow.Pace;
 import io.sluice.gateway.flow.Prefetch;
+import io.sluice.gateway.flow.SessionRules;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.KeySyntax;
@@ -79,6 +80,10 @@ final class Session {
         this.replies = new ReplySession(scope);
         this.routing = new RoutingSession(scope);
         this.durabilities = new DurabilityNotices(scope);
+    }
+
+    SessionRules rules() {
+        return scope.rules;
     }
 
     private int nextHandle() {
@@ -387,7 +392,8 @@ final class Session {
         }
         heldBy(scope.flow.publishPace, producers.size() > 0, reasons);
         heldBy(scope.flow.deliverPace, consumers.size() > 0, reasons);
-        return reasons;
+        scope.rules.paces().forEach(pace -> heldBy(pace, true, reasons));
+        return reasons.stream().distinct().toList();
     }
 
     private static void heldBy(Pace pace, boolean concerns, List<String> reasons) {

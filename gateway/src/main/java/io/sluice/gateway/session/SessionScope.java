@@ -2,6 +2,7 @@ package io.sluice.gateway.session;
 
 import io.sluice.gateway.flow.Pace;
 import io.sluice.gateway.flow.Refusal;
+import io.sluice.gateway.flow.SessionRules;
 import io.sluice.gateway.flow.TenantFlow;
 import io.sluice.gateway.shards.ShardLink;
 import io.sluice.gateway.spi.ClientLink;
@@ -21,6 +22,7 @@ final class SessionScope {
     final ShardLink shards;
     final Principal principal;
     final TenantFlow flow;
+    final SessionRules rules;
     final ClientLink link;
     final Peer peer;
     final ConsumerIds consumerIds;
@@ -39,6 +41,7 @@ final class SessionScope {
         this.shards = loop.shards();
         this.principal = link.checksTopics() ? opened.principal().withAllTopics() : opened.principal();
         this.flow = opened.flow();
+        this.rules = new SessionRules(flow, principal.keyName(), link::send);
         this.link = link;
         this.peer = link.peer();
         this.consumerIds = opened.consumerIds();

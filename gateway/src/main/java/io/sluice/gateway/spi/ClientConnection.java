@@ -66,6 +66,11 @@ public interface ClientConnection {
         return Future.succeededFuture(Optional.empty());
     }
 
+    /** Null while the client has no session, or its tenant has no such rates. */
+    default @Nullable PublishRules publishRules() {
+        return null;
+    }
+
     /** The size of a batch. Its first message may exceed the bytes. */
     record BatchRoom(long count, long bytes) {}
 

@@ -117,6 +117,11 @@ public record HeldPublish(
         return target.queue();
     }
 
+    /** With their counts and sizes. */
+    public List<Publish.Section> sections() {
+        return transaction == null ? List.of(target.resized(1, bytes())) : transaction.sections;
+    }
+
     public boolean reject() {
         return (flags & Publish.REJECT_OVER_RATE) != 0;
     }

@@ -14,6 +14,7 @@ import io.sluice.tenantmanager.api.Limits;
 import io.sluice.tenantmanager.api.Permissions;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.QueueView;
+import io.sluice.tenantmanager.api.ScopedLimit;
 import io.sluice.tenantmanager.api.ShardUsage;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.api.TenantView;
@@ -55,7 +56,9 @@ public final class FakeTenants implements Directory, Admission {
                 Map.of("created", queue(base + CREATED), "paid", queue(base + PAID), "secret", queue(base + 3));
         GroupView group = new GroupView(GROUP + base, "orders", GroupForm.WORK, 0, queues);
         views.put(
-                tenantId, new TenantView(tenantId, name, account(tenantId), false, 1, limits, Map.of("orders", group)));
+                tenantId,
+                new TenantView(
+                        tenantId, name, account(tenantId), false, 1, limits, Map.of("orders", group), List.of()));
         gates.put(tenantId, new FakeGate());
         return this;
     }
@@ -86,9 +89,25 @@ public final class FakeTenants implements Directory, Admission {
     private FakeTenants limit(long tenantId, Limits limits) {
         views.computeIfPresent(
                 tenantId,
-                (id, view) ->
-                        new TenantView(id, view.name(), view.account(), false, view.weight(), limits, view.groups()));
+                (id, view) -> new TenantView(
+                        id, view.name(), view.account(), false, view.weight(), limits, view.groups(), view.rules()));
         return this;
+    }
+
+    /** Replaces the tenant's rules, and tells the listeners. Only the real admission applies them. */
+    public void rules(long tenantId, ScopedLimit... rules) {
+        views.computeIfPresent(
+                tenantId,
+                (id, view) -> new TenantView(
+                        id,
+                        view.name(),
+                        view.account(),
+                        false,
+                        view.weight(),
+                        view.limits(),
+                        view.groups(),
+                        List.of(rules)));
+        change(new TenantChange.Updated(tenantId));
     }
 
     /** Its group is in another shard from now on. */
@@ -108,7 +127,8 @@ public final class FakeTenants implements Directory, Admission {
                     view.suspended(),
                     view.weight(),
                     view.limits(),
-                    Map.of("orders", moved));
+                    Map.of("orders", moved),
+                    view.rules());
         });
         return new TenantChange.Updated(tenantId);
     }

@@ -53,7 +53,10 @@ public final class AdmissionControl implements Admission {
         }
         TenantMeters tenantMeters = meters.tenant(tenant.name());
         Buckets buckets = Buckets.open(source, tenantId, tenant.limits(), tenant.suspended(), null);
-        Gate gate = new Gate(tenant.name(), buckets, source, new GateMeters(tenantMeters));
+        RulesInForce rules = new RulesInForce(
+                source, new RuleReport.Sink(tenant.name(), tenantMeters, meters.events(), source::nowNs));
+        rules.follow(tenant);
+        Gate gate = new Gate(tenant.name(), buckets, source, new GateMeters(tenantMeters), rules);
         tenantMeters.gauge("sluice.connections", "Client connections now", gate.quotas()::connectionsHere);
         gate.quotas().reported(reports.of(tenantId));
         return gate;
@@ -121,6 +124,7 @@ public final class AdmissionControl implements Admission {
                 gate.close();
                 return null;
             }
+            gate.rules().follow(tenant);
             Buckets before = gate.buckets();
             if (!before.limits().equals(tenant.limits()) || before.suspended() != tenant.suspended()) {
                 gate.replace(Buckets.open(source, id, tenant.limits(), tenant.suspended(), before));

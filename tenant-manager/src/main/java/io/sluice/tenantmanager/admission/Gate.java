@@ -3,6 +3,7 @@ package io.sluice.tenantmanager.admission;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.api.Admission.TenantGate;
 import io.sluice.tenantmanager.api.Limits;
+import io.sluice.tenantmanager.api.RuleGates;
 import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.spi.TokenSource;
 import io.sluice.tenantmanager.spi.TokenSource.TokenBucket;
@@ -25,18 +26,20 @@ final class Gate implements TenantGate {
     private final GateMeters meters;
     private final OperationRate operations;
     private final Quotas quotas;
+    private final RulesInForce rules;
     private volatile Buckets buckets;
     private volatile PublishRates publishRates;
     private volatile boolean gone;
 
-    Gate(String tenant, Buckets buckets, TokenSource source, GateMeters meters) {
+    Gate(String tenant, Buckets buckets, TokenSource source, GateMeters meters, RulesInForce rules) {
         this.tenant = tenant;
         this.buckets = buckets;
         this.publishRates = PublishRates.of(tenant, buckets);
         this.source = source;
         this.meters = meters;
         this.operations = new OperationRate(tenant, source);
-        this.quotas = new Quotas(tenant, meters);
+        this.quotas = new Quotas(tenant, meters, rules);
+        this.rules = rules;
     }
 
     String tenant() {
@@ -55,6 +58,21 @@ final class Gate implements TenantGate {
     void close() {
         gone = true;
         buckets.close();
+        rules.close();
+    }
+
+    RulesInForce rules() {
+        return rules;
+    }
+
+    @Override
+    public RuleGates publishRules() {
+        return rules.publish();
+    }
+
+    @Override
+    public RuleGates deliverRules() {
+        return rules.deliver();
     }
 
     Quotas quotas() {
@@ -225,12 +243,15 @@ final class Gate implements TenantGate {
         Verdict verdict = operations.take(buckets, count);
         if (verdict instanceof Verdict.Refused) {
             meters.refused(OperationRate.LIMIT);
+        } else {
+            rules.observeOperations(count);
         }
         return verdict;
     }
 
     @Override
     public Verdict chargeOperations(int count) {
+        rules.observeOperations(count);
         Verdict verdict = operations.charge(buckets, count);
         if (verdict instanceof Verdict.Paced paced) {
             meters.throttledUntil(paced.limit(), source.nowNs(), paced.waitNs());

@@ -3,6 +3,7 @@ package io.sluice.tenantmanager.admission;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.api.Limits;
 import io.sluice.tenantmanager.api.Verdict;
+import io.sluice.tenantmanager.control.LimitName;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -15,13 +16,15 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Quotas {
     private final String tenant;
     private final GateMeters meters;
+    private final RulesInForce rules;
     private final AtomicLong connections = new AtomicLong();
     private final AtomicLong reservedUnacked = new AtomicLong();
     private volatile ReportedUsage reported = ReportedUsage.NONE;
 
-    Quotas(String tenant, GateMeters meters) {
+    Quotas(String tenant, GateMeters meters, RulesInForce rules) {
         this.tenant = tenant;
         this.meters = meters;
+        this.rules = rules;
     }
 
     void reported(ReportedUsage now) {
@@ -61,6 +64,7 @@ final class Quotas {
             connections.decrementAndGet();
             return refuse("connections", most, now - 1, "close a connection or raise the limit");
         }
+        rules.observe(LimitName.CONNECTIONS, now);
         return Verdict.ADMITTED;
     }
 
@@ -84,6 +88,9 @@ final class Quotas {
         if (most >= 0 && bytes > 0 && stored + bytes > most) {
             return refuse("storageBytes", most, stored, "consume, purge or raise the limit");
         }
+        rules.observe(LimitName.MESSAGE_BYTES, largestBytes);
+        // Without a largest message, the caller only asks whether there is room.
+        rules.observe(LimitName.STORAGE_BYTES, bytes > 0 && largestBytes > 0 ? stored + bytes : 0);
         return Verdict.ADMITTED;
     }
 
@@ -99,6 +106,7 @@ final class Quotas {
                     now - count,
                     "a prefetch of " + count + " does not fit: ask for less, or raise the limit");
         }
+        rules.observe(LimitName.UNACKED_MESSAGES, now * part);
         return Verdict.ADMITTED;
     }
 
@@ -109,6 +117,7 @@ final class Quotas {
     Verdict checkUnacked(Limits limits) {
         long most = limits.unackedMessages();
         long used = reported.unackedMessages();
+        rules.observe(LimitName.UNACKED_MESSAGES, used + 1);
         return most >= 0 && used >= most
                 ? refuse("unackedMessages", most, used, "settle messages, or raise the limit")
                 : Verdict.ADMITTED;

@@ -59,6 +59,16 @@ public interface Admission {
             return false;
         }
 
+        /** Publish rates that the caller must apply beside the tenant's own. */
+        default RuleGates publishRules() {
+            return RuleGates.NONE;
+        }
+
+        /** The same for deliveries. */
+        default RuleGates deliverRules() {
+            return RuleGates.NONE;
+        }
+
         /** Takes the tokens of a delivery, going into debt; the answer's wait is how long to hold the next one back. */
         Verdict takeDeliver(int messages, long bytes);
 

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.api;
 
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -8,6 +9,7 @@ import java.util.Map;
  * @param account 12 digits that name the tenant to clients of AWS protocols; never changed
  * @param weight share in the fair append, 1–100
  * @param groups by name
+ * @param rules the limits in force beside {@code limits}
  */
 public record TenantView(
         long tenantId,
@@ -16,4 +18,5 @@ public record TenantView(
         boolean suspended,
         int weight,
         Limits limits,
-        Map<String, GroupView> groups) {}
+        Map<String, GroupView> groups,
+        List<ScopedLimit> rules) {}

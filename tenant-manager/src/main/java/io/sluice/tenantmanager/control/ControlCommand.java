@@ -52,7 +52,9 @@ public interface ControlCommand {
             implements ControlCommand {
         @Override
         public int since() {
-            return groups.stream().mapToInt(GroupSpec::since).max().orElse(1);
+            return Math.max(
+                    limits.rules() == null ? 1 : LimitRule.SINCE,
+                    groups.stream().mapToInt(GroupSpec::since).max().orElse(1));
         }
 
         @Override

@@ -82,6 +82,14 @@ public final class ControlMachine {
     }
 
     private static @Nullable Refused decide(ChangeSet pending, ControlCommand command) {
+        if (command instanceof LimitCommand limits) {
+            return LimitRuleChanges.decide(pending, limits);
+        }
+        Refused refused = decideTenant(pending, command);
+        return refused != null ? refused : LimitRuleChanges.follow(pending, command);
+    }
+
+    private static @Nullable Refused decideTenant(ChangeSet pending, ControlCommand command) {
         if (command instanceof ControlCommand.PutTenant put) {
             return TenantRules.put(pending, put);
         } else if (command instanceof ControlCommand.SuspendTenant suspend) {
@@ -177,6 +185,7 @@ public final class ControlMachine {
     private static boolean isRoutine(ControlCommand command) {
         return command instanceof NodeCommand.EnterNode
                 || command instanceof ControlCommand.SealSecret
+                || command instanceof LimitCommand.ExpireRules
                 || command instanceof EncryptionCommand.WrapKeys
                 || command instanceof OffboardingCommand.SealKeptSecret
                 || command instanceof ControlCommand.ExpireKey;

@@ -72,6 +72,8 @@ public final class EntryCodec {
         SEAL_KEPT_SECRET(OffboardingCommand.SealKeptSecret.class),
         SET_ENCRYPTION(EncryptionCommand.SetEncryption.class),
         WRAP_KEYS(EncryptionCommand.WrapKeys.class),
+        PATCH_LIMIT_RULES(LimitCommand.PatchRules.class),
+        EXPIRE_LIMIT_RULES(LimitCommand.ExpireRules.class),
         NOTE(ControlCommand.Note.class);
 
         private final Class<? extends ControlCommand> commandClass;

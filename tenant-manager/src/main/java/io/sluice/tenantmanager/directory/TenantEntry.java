@@ -65,7 +65,8 @@ record TenantEntry(TenantRecord tenant, TenantView view, List<Credential> creden
                 tenant.suspended(),
                 tenant.weight(),
                 effective.toLimits(),
-                Collections.unmodifiableMap(groups));
+                Collections.unmodifiableMap(groups),
+                effective.toScopedLimits());
         return new TenantEntry(tenant, view, List.copyOf(credentials), List.copyOf(signers));
     }
 

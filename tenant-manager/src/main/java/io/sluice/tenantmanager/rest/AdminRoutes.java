@@ -134,6 +134,7 @@ public final class AdminRoutes {
         handlers.put("putTenant", tenants::put);
         handlers.put("getDefinition", tenants::definition);
         handlers.put("patchTenant", tenants::patch);
+        handlers.put("patchLimitRules", tenants::patchLimitRules);
         handlers.put("suspendTenant", tenants::suspend);
         handlers.put("resumeTenant", tenants::resume);
         handlers.put("getUsage", tenants::usage);

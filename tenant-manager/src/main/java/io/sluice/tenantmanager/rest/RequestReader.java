@@ -77,7 +77,7 @@ final class RequestReader {
         return new LimitPatch(replace, set, remove, overRate == null ? null : overRate.equals("reject"));
     }
 
-    private static Amount amount(LimitName name, Object value) {
+    static Amount amount(LimitName name, Object value) {
         if (value instanceof Number number) {
             return name.isRate() ? Amount.rate(number.longValue()) : Amount.quota(number.longValue());
         }
@@ -180,7 +180,7 @@ final class RequestReader {
         return json == null ? null : new Key.Expiry(json.getLong("afterMs"), json.getString("reason", ""));
     }
 
-    private static void unique(Set<String> names, String name, String field) {
+    static void unique(Set<String> names, String name, String field) {
         if (!names.add(name)) {
             throw new InvalidRequest(field, "'" + name + "' is named twice: name it once");
         }

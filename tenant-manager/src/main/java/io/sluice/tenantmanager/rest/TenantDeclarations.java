@@ -32,6 +32,7 @@ final class TenantDeclarations {
         if (!limits.isEmpty()) {
             json.put("limits", limits);
         }
+        LimitRuleBodies.addTo(json, tenant);
         List<Key> keys = tenant.keys().values().stream()
                 .filter(key -> key.expiry() == null)
                 .toList();

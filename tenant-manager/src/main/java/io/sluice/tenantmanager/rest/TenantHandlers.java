@@ -7,6 +7,7 @@ import io.sluice.tenantmanager.control.ClientTrust;
 import io.sluice.tenantmanager.control.ControlCommand;
 import io.sluice.tenantmanager.control.ControlResult.Done;
 import io.sluice.tenantmanager.control.ControlState;
+import io.sluice.tenantmanager.control.LimitCommand;
 import io.sluice.tenantmanager.control.LimitName;
 import io.sluice.tenantmanager.control.LimitSettings;
 import io.sluice.tenantmanager.control.ShardRole;
@@ -96,7 +97,8 @@ final class TenantHandlers {
                 request.path("tenant"),
                 body.getString("displayName"),
                 body.getString("plan"),
-                reader.limits(body, exact || request.isTrue("replace")),
+                reader.limits(body, exact || request.isTrue("replace"))
+                        .withRules(LimitRuleBodies.declared(body, before, exact)),
                 body.getInteger("weight"),
                 exact ? TenantDeclarations.complete(before, groups) : groups,
                 reader.keys(body),
@@ -121,6 +123,20 @@ final class TenantHandlers {
                 shards.count(),
                 material.account());
         changes.run(request, command, this::now);
+    }
+
+    void patchLimitRules(Request request) {
+        TenantRecord tenant = request.tenant(state);
+        if (tenant == null) {
+            return;
+        }
+        LimitCommand.PatchRules patch = LimitRuleBodies.patch(tenant.name(), request.body());
+        Problem problem = LimitRuleAccess.check(request.caller(), tenant, state.effectiveLimits(tenant), patch);
+        if (problem == null) {
+            changes.run(request, patch, this::now);
+        } else {
+            request.refuse(problem);
+        }
     }
 
     void suspend(Request request) {

@@ -43,7 +43,7 @@ final class Views {
     private Views() {}
 
     static JsonObject tenant(ControlState state, TenantRecord tenant) {
-        JsonObject view = summary(tenant);
+        JsonObject view = LimitRuleBodies.addTo(summary(tenant), tenant);
         return (state.offboarding().isProtected(tenant) ? view.put("protected", true) : view)
                 .put("limits", limits(tenant.limits()))
                 .put("effectiveLimits", limits(state.effectiveLimits(tenant)))

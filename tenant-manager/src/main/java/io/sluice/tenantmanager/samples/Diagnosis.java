@@ -63,6 +63,7 @@ final class Diagnosis {
         return quarantined()
                 .or(this::refused)
                 .or(this::heldBack)
+                .or(this::heldByRule)
                 .orElseGet(
                         () -> Finding.of(Kind.FINE, "Nothing holds " + name + " back", "It is within all its limits."));
     }
@@ -186,6 +187,17 @@ final class Diagnosis {
                             "",
                             limit.getKey().label());
                 });
+    }
+
+    private Optional<Finding> heldByRule() {
+        return most(tenant -> tenant.get(Figure.HELD_BY_RULES))
+                .map(tenant -> new Finding(
+                        Kind.TENANT_HELD_BACK,
+                        "A group, queue or key of " + tenant.tenant() + " is at its limit",
+                        "The tenant's events and its limit rules show which one.",
+                        tenant.tenant(),
+                        "",
+                        ""));
     }
 
     private Finding fine() {

@@ -33,7 +33,8 @@ enum Figure {
     LOG_WAIT_MS(Kind.EVENTS, "sluice_log_wait_ms_total"),
     LOG_COMMANDS(Kind.EVENTS, "sluice_log_commands_total"),
     LOG_BYTES(Kind.EVENTS, "sluice_log_bytes_total"),
-    QUARANTINED_GROUPS(Kind.LEVEL, "sluice_quarantined_groups");
+    QUARANTINED_GROUPS(Kind.LEVEL, "sluice_quarantined_groups"),
+    HELD_BY_RULES(Kind.EVENTS, "sluice_limit_enforced_total");
 
     static final int COUNT = values().length;
 

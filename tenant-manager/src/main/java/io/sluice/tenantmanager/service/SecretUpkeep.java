@@ -6,6 +6,8 @@ import io.sluice.tenantmanager.control.ControlCommand.ExpireKey;
 import io.sluice.tenantmanager.control.ControlCommand.SealSecret;
 import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.control.Key;
+import io.sluice.tenantmanager.control.LimitCommand;
+import io.sluice.tenantmanager.control.LimitRule;
 import io.sluice.tenantmanager.control.OffboardingCommand;
 import io.sluice.tenantmanager.control.TenantRecord;
 import io.sluice.tenantmanager.directory.SigningSecrets;
@@ -22,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends keys that expire and old secrets of rotated keys when their time has come. Encrypts secrets anew that an older
+ * Ends keys that expire, old secrets of rotated keys and temporary limits on time. Encrypts secrets anew that an older
  * key of the cluster has encrypted. Where this node leads the control shard, it proposes so, and the log decides for
  * all nodes. While there is nothing to wait for, no timer runs.
  *
@@ -93,6 +95,7 @@ final class SecretUpkeep implements AutoCloseable {
         List<EndSecret> ended = new ArrayList<>();
         List<SealSecret> sealed = new ArrayList<>();
         for (TenantRecord tenant : state.tenants().values()) {
+            nextMs = Math.min(nextMs, endLimits(tenant, now));
             for (Key key : tenant.keys().values()) {
                 if (key.expiresMs() <= now) {
                     expired.add(new ExpireKey(tenant.name(), key.name()));
@@ -128,6 +131,22 @@ final class SecretUpkeep implements AutoCloseable {
         return due.stream()
                 .map(seal -> new OffboardingCommand.SealKeptSecret(
                         tenant.name(), tenant.account(), seal.key(), seal.id(), seal.sealed()));
+    }
+
+    /** Returns when to look at the tenant's temporary limits again. */
+    private long endLimits(TenantRecord tenant, long now) {
+        long firstMs = tenant.limits().allRules().stream()
+                .filter(LimitRule::isTemporary)
+                .mapToLong(LimitRule::untilMs)
+                .min()
+                .orElse(Long.MAX_VALUE);
+        if (firstMs > now) {
+            return firstMs;
+        }
+        propose.apply(new LimitCommand.ExpireRules(tenant.name()))
+                .onFailure(failure ->
+                        LOG.warn("a limit of tenant {} could not be ended yet: {}", tenant.name(), failure.toString()));
+        return now + LONGEST_WAIT_MS;
     }
 
     private void sealAnew(TenantRecord tenant, Key key, Key.Secret secret, List<SealSecret> due) {

@@ -153,7 +153,7 @@ class ClusterQuotaTest {
         @Override
         public @Nullable TenantView tenant(long tenantId) {
             return tenantId == TENANT
-                    ? new TenantView(TENANT, "acme", "123456789012", false, 1, LIMITS, Map.of())
+                    ? new TenantView(TENANT, "acme", "123456789012", false, 1, LIMITS, Map.of(), List.of())
                     : null;
         }
 

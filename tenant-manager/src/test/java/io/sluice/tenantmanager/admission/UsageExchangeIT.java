@@ -55,7 +55,7 @@ class UsageExchangeIT {
 
         @Override
         public @Nullable TenantView tenant(long tenantId) {
-            return new TenantView(tenantId, "acme", "123456789012", false, 1, LIMITS, Map.of());
+            return new TenantView(tenantId, "acme", "123456789012", false, 1, LIMITS, Map.of(), List.of());
         }
 
         @Override

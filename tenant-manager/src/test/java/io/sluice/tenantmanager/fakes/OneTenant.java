@@ -7,6 +7,7 @@ import io.sluice.tenantmanager.api.KnownKey;
 import io.sluice.tenantmanager.api.Limits;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.api.TenantView;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ public final class OneTenant implements Directory {
     }
 
     public static TenantView view(Limits limits, boolean suspended) {
-        return new TenantView(1, "acme", "123456789012", suspended, 1, limits, Map.of());
+        return new TenantView(1, "acme", "123456789012", suspended, 1, limits, Map.of(), List.of());
     }
 
     @Override

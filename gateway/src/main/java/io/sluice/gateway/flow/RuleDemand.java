@@ -1,0 +1,97 @@
+package io.sluice.gateway.flow;
+
+import io.sluice.protocol.ExchangeSpec;
+import io.sluice.protocol.MappedNames;
+import io.sluice.protocol.MessageFormat;
+import io.sluice.protocol.Routing;
+import io.sluice.protocol.frame.Publish;
+import io.sluice.tenantmanager.api.LimitScopes;
+import io.sluice.tenantmanager.api.RuleGate;
+import io.sluice.tenantmanager.api.RuleGates;
+import io.sluice.tenantmanager.api.Verdict;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The tokens that a publish needs of each rule. */
+public final class RuleDemand {
+    private final RuleGates rules;
+    private final Map<RuleGate, Long> tokens = new LinkedHashMap<>();
+
+    /** @param group of the producer @param messages of all sections, validated */
+    RuleDemand(RuleGates rules, String key, String group, List<Publish.Section> sections, ByteBuffer messages) {
+        this.rules = rules;
+        int at = messages.position();
+        for (Publish.Section section : sections) {
+            int slash = section.queue().indexOf('/');
+            String target = slash < 0 ? group : section.queue().substring(0, slash);
+            add(rules.aboveQueues(key, target), section.count(), section.bytes());
+            Routing routing = section.routing();
+            if (routing == null) {
+                addQueue(queueOf(group, section, messages, at), section.count(), section.bytes());
+            } else if (ExchangeSpec.isDefault(routing.exchange())) {
+                addByKeys(group, section, messages, at);
+                routing.moreKeys().stream()
+                        .distinct()
+                        .forEach(more ->
+                                addQueue(group + "/" + MappedNames.queue(more), section.count(), section.bytes()));
+            }
+            at += section.bytes();
+        }
+    }
+
+    /** The {@code group/queue} of the message at a position; empty where only the shard knows it. */
+    public static String queueOf(String group, Publish.Section section, ByteBuffer messages, int at) {
+        Routing routing = section.routing();
+        if (routing == null) {
+            return section.queue().contains("/") ? section.queue() : group + "/" + section.queue();
+        }
+        return ExchangeSpec.isDefault(routing.exchange())
+                ? group + "/" + MappedNames.queue(MessageFormat.key(messages, at))
+                : "";
+    }
+
+    private void addByKeys(String group, Publish.Section section, ByteBuffer messages, int position) {
+        int at = position;
+        for (int i = 0; i < section.count(); i++) {
+            int bytes = MessageFormat.sizeBytes(messages, at);
+            addQueue(queueOf(group, section, messages, at), 1, bytes);
+            at += bytes;
+        }
+    }
+
+    private void addQueue(String address, long count, long bytes) {
+        add(rules.of(LimitScopes.QUEUE + address), count, bytes);
+    }
+
+    private void add(List<RuleGate> gates, long count, long bytes) {
+        gates.forEach(gate -> tokens.merge(gate, gate.countsBytes() ? bytes : count, Long::sum));
+    }
+
+    public Set<RuleGate> gates() {
+        return tokens.keySet();
+    }
+
+    public boolean fitsOneStep() {
+        return tokens.entrySet().stream()
+                .allMatch(each -> each.getValue() <= each.getKey().stepTokens());
+    }
+
+    /** Why a publish that does not wait is refused, or null. */
+    public @Nullable Refusal refusal() {
+        for (Map.Entry<RuleGate, Long> each : tokens.entrySet()) {
+            Verdict.Refused refused = each.getKey().refusal(each.getValue());
+            if (refused != null) {
+                return Refusal.of(refused);
+            }
+        }
+        return null;
+    }
+
+    public void take() {
+        tokens.forEach(RuleGate::take);
+    }
+}

@@ -1,0 +1,152 @@
+package io.sluice.gateway.flow;
+
+import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.HeldPublish;
+import io.sluice.gateway.spi.PublishRules;
+import io.sluice.protocol.frame.Publish;
+import io.sluice.protocol.frame.Throttled;
+import io.sluice.tenantmanager.api.LimitScopes;
+import io.sluice.tenantmanager.api.RuleGate;
+import io.sluice.tenantmanager.api.RuleGates;
+import io.sluice.tenantmanager.api.Verdict;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the rates of groups, queues and keys to one session. Each has a {@link Pace} of its own, so that it holds back
+ * nothing else of the tenant.
+ *
+ * <p><em>Confined to:</em> one event loop.
+ */
+public final class SessionRules implements PublishRules {
+    private final TenantFlow flow;
+    private final String key;
+    private final Consumer<Throttled> client;
+    /** The last episode of which the client knows. Paces end with each change of the tenant. */
+    private final Map<Pace, Integer> told = new WeakHashMap<>(0);
+
+    public SessionRules(TenantFlow flow, String key, Consumer<Throttled> client) {
+        this.flow = flow;
+        this.key = key;
+        this.client = client;
+    }
+
+    public boolean applyToPublishes() {
+        return !flow.gate.publishRules().isEmpty();
+    }
+
+    /** @param publish validated */
+    public RuleDemand demand(String group, Publish publish) {
+        return new RuleDemand(flow.gate.publishRules(), key, group, publish.sections(), publish.messages());
+    }
+
+    @Override
+    public boolean pacesQueue(String address) {
+        return flow.gate.publishRules().of(LimitScopes.QUEUE + address).stream()
+                .anyMatch(gate -> !gate.rule().observe());
+    }
+
+    @Override
+    public boolean holds(String group, HeldPublish publish, Runnable retry) {
+        return !flow.gate.rejectsOverRate() && holds(gates(group, publish), retry);
+    }
+
+    /** Whether one of the gates asks for a pause; then {@code retry} is called in its turn. */
+    public boolean holds(Collection<RuleGate> gates, Runnable retry) {
+        Pace pace = pauseOf(gates);
+        if (pace != null) {
+            pace.await(retry);
+        }
+        return pace != null;
+    }
+
+    @Override
+    public ClientConnection.BatchRoom step(String group, HeldPublish first) {
+        return step(gates(group, first));
+    }
+
+    /** What may pass the gates at once. */
+    public static ClientConnection.BatchRoom step(Collection<RuleGate> gates) {
+        long count = Integer.MAX_VALUE;
+        long bytes = Integer.MAX_VALUE;
+        for (RuleGate gate : gates) {
+            if (gate.countsBytes()) {
+                bytes = Math.min(bytes, gate.stepTokens());
+            } else {
+                count = Math.min(count, gate.stepTokens());
+            }
+        }
+        return new ClientConnection.BatchRoom(count, bytes);
+    }
+
+    private Set<RuleGate> gates(String group, HeldPublish publish) {
+        return new RuleDemand(flow.gate.publishRules(), key, group, publish.sections(), publish.message()).gates();
+    }
+
+    public List<RuleGate> deliverGates(String group, String queue) {
+        RuleGates rules = flow.gate.deliverRules();
+        if (rules.isEmpty()) {
+            return List.of();
+        }
+        List<RuleGate> gates = new ArrayList<>(rules.of(LimitScopes.QUEUE + group + "/" + queue));
+        gates.addAll(rules.aboveQueues(key, group));
+        return gates;
+    }
+
+    /** Takes the tokens of a delivery. */
+    public static void take(List<RuleGate> gates, long count, long bytes) {
+        for (int i = 0; i < gates.size(); i++) {
+            gates.get(i).take(gates.get(i).countsBytes() ? bytes : count);
+        }
+    }
+
+    /** The pace of the first gate that asks for a pause, or null. Tells the client once an episode. */
+    public @Nullable Pace pauseOf(Collection<RuleGate> gates) {
+        if (gates.isEmpty()) {
+            return null;
+        }
+        for (RuleGate gate : gates) {
+            Pace pace = flow.paceOf(gate);
+            boolean paused = pace.paused();
+            Verdict.Paced reason = paused ? pace.reason() : gate.pause();
+            if (reason != null) {
+                if (!paused) {
+                    pace.pause(reason);
+                }
+                tell(gate, pace, reason);
+                return pace;
+            }
+        }
+        return null;
+    }
+
+    private void tell(RuleGate gate, Pace pace, Verdict.Paced reason) {
+        if (!Objects.equals(told.put(pace, pace.episode()), pace.episode())) {
+            int waitMs = (int) Math.min(Integer.MAX_VALUE, pace.turnMs());
+            client.accept(new Throttled(
+                    reason.limit(), gate.rule().scope(), waitMs, reason.tokensLeft(), reason.perSecond()));
+        }
+    }
+
+    /** The paces that have held this session back in their current episode. */
+    public List<Pace> paces() {
+        return told.entrySet().stream()
+                .filter(each -> each.getKey().episode() == each.getValue())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** The waiter has ended. */
+    public void forget(Runnable waiter) {
+        if (!told.isEmpty()) {
+            told.keySet().forEach(pace -> pace.forget(waiter));
+        }
+    }
+}

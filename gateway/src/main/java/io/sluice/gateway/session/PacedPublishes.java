@@ -1,0 +1,208 @@
+package io.sluice.gateway.session;
+
+import io.sluice.gateway.flow.RuleDemand;
+import io.sluice.protocol.MessageFormat;
+import io.sluice.protocol.Routing;
+import io.sluice.protocol.frame.Publish;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The publishes of one producer that wait for the rate of a group, queue or key. Credit cannot pace those, since it is
+ * given before the queue is known. It bounds what waits here.
+ *
+ * <p><em>Invariants:</em> publishes leave in order, in pieces unless they are atomic. <em>Confined to:</em> one event loop.
+ */
+final class PacedPublishes {
+    private static final int MOST_PIECE_COUNT = 1024;
+    private static final int OVERHEAD_BYTES = 128;
+    private static final int TENANT_PAUSE_MS = 100;
+    private static final long RECENT_NS = 2_000_000_000L;
+    private static final int PACED_CREDIT = 64 * 1024;
+
+    private final SessionScope scope;
+    private final String group;
+    private final Predicate<Publish> mayWait;
+    private final Outlet outlet;
+    private final Runnable drain = this::drain;
+    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(0);
+    private long waitedNs;
+
+    /** Takes a publish, or a piece of one, when its turn has come. */
+    interface Outlet {
+        void pass(Publish publish, boolean withinCredit);
+    }
+
+    private static final class Waiting {
+        private final boolean withinCredit;
+        private Publish rest;
+        private boolean valid;
+        private long chargedBytes;
+
+        Waiting(Publish publish, boolean withinCredit) {
+            this.rest = publish;
+            this.withinCredit = withinCredit;
+        }
+    }
+
+    /** @param mayWait whether a publish is valid, is the next in sequence, and does not ask to be rejected */
+    PacedPublishes(SessionScope scope, String group, Predicate<Publish> mayWait, Outlet outlet) {
+        this.scope = scope;
+        this.group = group;
+        this.mayWait = mayWait;
+        this.outlet = outlet;
+        this.waitedNs = scope.loop.timers().nowNs() - RECENT_NS;
+    }
+
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
+    /** Little after a wait: a wide window would only take memory and credit from the tenant's other producers. */
+    long mostCredit() {
+        return scope.rules.applyToPublishes() && scope.loop.timers().nowNs() - waitedNs < RECENT_NS
+                ? PACED_CREDIT
+                : Long.MAX_VALUE;
+    }
+
+    void add(Publish publish, boolean withinCredit) {
+        if (waiting.isEmpty() && !scope.rules.applyToPublishes()) {
+            outlet.pass(publish, withinCredit);
+            return;
+        }
+        Waiting added = new Waiting(publish, withinCredit);
+        waiting.addLast(added);
+        if (waiting.size() == 1) {
+            drain();
+        }
+        if (!waiting.isEmpty()) {
+            keep(added);
+        }
+    }
+
+    /** The frame's buffer belongs to its reader. */
+    private void keep(Waiting one) {
+        Publish rest = one.rest;
+        ByteBuffer copy = ByteBuffer.allocate(rest.messages().remaining())
+                .put(rest.messages().duplicate())
+                .flip();
+        one.rest = new Publish(
+                rest.handle(),
+                rest.flags(),
+                rest.firstSequence(),
+                rest.sections(),
+                rest.receipts(),
+                copy,
+                rest.settlements());
+        one.chargedBytes = copy.remaining()
+                + OVERHEAD_BYTES * (1L + rest.settlements().size())
+                + rest.receipts().stream()
+                        .mapToLong(receipt -> OVERHEAD_BYTES + receipt.length)
+                        .sum()
+                + rest.sections().stream().mapToLong(PacedPublishes::heapBytes).sum();
+        scope.peer.inflow().hold(one.chargedBytes);
+    }
+
+    private static long heapBytes(Publish.Section section) {
+        Routing routing = section.routing();
+        long keys = routing == null
+                ? 0
+                : routing.exchange().length()
+                        + routing.moreKeys().stream()
+                                .mapToLong(key -> OVERHEAD_BYTES + key.length())
+                                .sum();
+        return keys + OVERHEAD_BYTES + section.queue().length();
+    }
+
+    private void drain() {
+        while (!waiting.isEmpty()) {
+            Waiting first = waiting.element();
+            first.valid = first.valid || first.withinCredit && mayWait.test(first.rest);
+            Publish piece = first.valid ? nextPiece(first) : first.rest;
+            if (piece == null) {
+                return;
+            }
+            if (piece.count() == first.rest.count()) {
+                release(waiting.remove());
+            } else {
+                first.rest = part(first.rest, piece.count(), first.rest.count());
+            }
+            outlet.pass(piece, first.withinCredit);
+        }
+    }
+
+    /** Null if it must wait. */
+    private @Nullable Publish nextPiece(Waiting first) {
+        // The tenant's tokens for this credit went back during the wait.
+        if (first.chargedBytes > 0 && scope.flow.gate.nearsPublishRefusal()) {
+            scope.loop.timers().after(TENANT_PAUSE_MS, drain);
+            return null;
+        }
+        Publish piece = first.rest;
+        if (first.chargedBytes > 0 && !piece.atomic()) {
+            int share = scope.flow.gate.publishShare(piece.messages().remaining() / piece.count(), 0);
+            piece = part(piece, 0, Math.min(piece.count(), Math.min(share, MOST_PIECE_COUNT)));
+        }
+        RuleDemand demand = scope.rules.demand(group, piece);
+        while (!piece.atomic() && piece.count() > 1 && !demand.fitsOneStep()) {
+            piece = part(piece, 0, piece.count() / 2);
+            demand = scope.rules.demand(group, piece);
+        }
+        return scope.rules.holds(demand.gates(), drain) ? null : piece;
+    }
+
+    /** The messages from one index up to, but without, another. */
+    private static Publish part(Publish whole, int fromIndex, int toIndex) {
+        ByteBuffer messages = whole.messages();
+        List<Publish.Section> sections = new ArrayList<>();
+        int at = messages.position();
+        int index = 0;
+        int end = at;
+        int bytes = 0;
+        for (Publish.Section section : whole.sections()) {
+            int from = Math.max(0, fromIndex - index);
+            int to = Math.min(section.count(), toIndex - index);
+            if (from < to) {
+                int start = skip(messages, at, from);
+                end = to == section.count() ? at + section.bytes() : skip(messages, start, to - from);
+                sections.add(section.resized(to - from, end - start));
+                bytes += end - start;
+            }
+            at += section.bytes();
+            index += section.count();
+        }
+        return new Publish(
+                whole.handle(),
+                whole.flags(),
+                whole.firstSequence() + fromIndex,
+                sections,
+                messages.slice(end - bytes, bytes));
+    }
+
+    private static int skip(ByteBuffer messages, int position, int count) {
+        int at = position;
+        for (int i = 0; i < count; i++) {
+            at += MessageFormat.sizeBytes(messages, at);
+        }
+        return at;
+    }
+
+    private void release(Waiting one) {
+        if (one.chargedBytes > 0) {
+            waitedNs = scope.loop.timers().nowNs();
+            scope.peer.inflow().hold(-one.chargedBytes);
+        }
+    }
+
+    /** Drops what waits. It has used no sequences, so the client sends it again. */
+    void close() {
+        while (!waiting.isEmpty()) {
+            release(waiting.remove());
+        }
+        scope.rules.forget(drain);
+    }
+}

@@ -1,0 +1,13 @@
+package io.sluice.gateway.spi;
+
+/** The publish rates of groups, queues and keys for one client. <em>Confined to:</em> the client's event loop. */
+public interface PublishRules {
+    /** Whether the queue has an enforced rate of its own. @param address {@code group/queue} */
+    boolean pacesQueue(String address);
+
+    /** Whether the publish must wait; then {@code retry} is called in its turn. */
+    boolean holds(String group, HeldPublish publish, Runnable retry);
+
+    /** The size of a batch that begins with this publish. */
+    ClientConnection.BatchRoom step(String group, HeldPublish first);
+}

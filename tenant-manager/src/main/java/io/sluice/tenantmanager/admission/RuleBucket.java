@@ -1,0 +1,84 @@
+package io.sluice.tenantmanager.admission;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.tenantmanager.api.RuleGate;
+import io.sluice.tenantmanager.api.ScopedLimit;
+import io.sluice.tenantmanager.api.Verdict;
+import io.sluice.tenantmanager.spi.TokenSource.TokenBucket;
+import org.jspecify.annotations.Nullable;
+
+/** A {@link RuleGate} over a bucket of the same source as the tenant's own rates. Safe for any thread. */
+final class RuleBucket implements RuleGate {
+    private static final int STEPS_PER_SECOND = 20;
+    /** Other event loops and nodes see the same spare tokens. */
+    private static final int PART_OF_SPARE = 4;
+
+    private final ScopedLimit rule;
+    private final TokenBucket bucket;
+    private final RuleReport report;
+    private final boolean countsBytes;
+
+    RuleBucket(TokenBucket bucket, RuleReport report) {
+        this.rule = report.rule();
+        this.bucket = bucket;
+        this.report = report;
+        this.countsBytes =
+                rule.limit().equals(Buckets.PUBLISH_BYTES) || rule.limit().equals(Buckets.DELIVER_BYTES);
+    }
+
+    TokenBucket bucket() {
+        return bucket;
+    }
+
+    @Override
+    public ScopedLimit rule() {
+        return rule;
+    }
+
+    @Override
+    public boolean countsBytes() {
+        return countsBytes;
+    }
+
+    @Override
+    public long stepTokens() {
+        return rule.observe()
+                ? Long.MAX_VALUE
+                : Math.max(1, Math.max(rule.value() / STEPS_PER_SECOND, bucket.available() / PART_OF_SPARE));
+    }
+
+    @Override
+    public Verdict.@Nullable Paced pause() {
+        long waitNs = waitNs(1);
+        return waitNs <= 0 ? null : new Verdict.Paced(rule.limit(), waitNs, bucket.available(), rule.value());
+    }
+
+    @Override
+    public Verdict.@Nullable Refused refusal(long tokens) {
+        long waitMs = (waitNs(tokens) + 999_999) / 1_000_000;
+        if (waitMs <= 0) {
+            return null;
+        }
+        String message = "limit '" + rule.limit() + "' of " + rule.scope().replace(':', ' ') + " is " + rule.value()
+                + " (burst " + rule.burst() + "): try again in " + waitMs + " ms";
+        return new Verdict.Refused(ErrorCode.THROTTLED, rule.limit(), message, waitMs);
+    }
+
+    private long waitNs(long tokens) {
+        long waitNs = rule.observe() ? 0 : bucket.waitNs(tokens);
+        if (waitNs > 0) {
+            report.exceeded(1);
+        }
+        return waitNs;
+    }
+
+    @Override
+    public void take(long tokens) {
+        // Nobody waits for the debt of an observed rate, so it would grow without end.
+        long taken = rule.observe() ? Math.min(tokens, Math.max(0, bucket.available())) : tokens;
+        bucket.take(taken);
+        if (taken < tokens) {
+            report.exceeded(tokens - taken);
+        }
+    }
+}

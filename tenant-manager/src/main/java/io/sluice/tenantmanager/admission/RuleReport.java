@@ -1,0 +1,59 @@
+package io.sluice.tenantmanager.admission;
+
+import io.sluice.metrics.Event;
+import io.sluice.metrics.Events;
+import io.sluice.metrics.Meters.Counter;
+import io.sluice.metrics.Meters.TenantMeters;
+import io.sluice.tenantmanager.api.LimitScopes;
+import io.sluice.tenantmanager.api.ScopedLimit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/** Reports that one rule is exceeded: as a metric, and at most once a second as an event. Safe for any thread. */
+final class RuleReport {
+    private static final long SECOND_NS = 1_000_000_000L;
+
+    private final ScopedLimit rule;
+    private final Sink sink;
+    private final Counter counter;
+    private final AtomicLong toldNs;
+
+    /** Where the reports of a tenant go. */
+    record Sink(String tenant, TenantMeters meters, Events events, LongSupplier nowNs) {}
+
+    RuleReport(ScopedLimit rule, Sink sink) {
+        this.rule = rule;
+        this.sink = sink;
+        // Without the name: tenants choose those, and series stay.
+        String[] tags = {"scope", rule.scope().replaceFirst(":.*", ""), "limit", rule.limit()};
+        this.counter = rule.observe()
+                ? sink.meters.counter("sluice.limit.observed", "What exceeded an observed limit", tags)
+                : sink.meters.counter("sluice.limit.enforced", "Pauses and refusals by a limit below the tenant");
+        this.toldNs = new AtomicLong(sink.nowNs.getAsLong() - SECOND_NS);
+    }
+
+    ScopedLimit rule() {
+        return rule;
+    }
+
+    void exceeded(long count) {
+        counter.add(count);
+        long nowNs = sink.nowNs.getAsLong();
+        long lastNs = toldNs.get();
+        if (nowNs - lastNs >= SECOND_NS && toldNs.compareAndSet(lastNs, nowNs)) {
+            Event.Kind kind = rule.observe() ? Event.Kind.LIMIT_OBSERVED : Event.Kind.RATE_REACHED;
+            sink.events.happened(kind, sink.tenant, rule.scope() + " " + rule.limit(), text(), 1);
+        }
+    }
+
+    private String text() {
+        String scope = rule.scope().equals(LimitScopes.TENANT)
+                ? "the tenant"
+                : rule.scope().replace(':', ' ');
+        String limit = "limit " + rule.limit() + "=" + rule.value() + " of " + scope;
+        return rule.observe()
+                ? "The observed " + limit + " would have "
+                        + (rule.burst() == 0 ? "refused requests." : "held clients back.")
+                : "The " + limit + " is reached: clients are held back.";
+    }
+}

@@ -1,0 +1,34 @@
+package io.sluice.tenantmanager.control;
+
+import java.util.List;
+
+/** Changes the {@link LimitRule}s of a tenant. */
+public sealed interface LimitCommand extends ControlCommand {
+    String tenant();
+
+    @Override
+    default String target() {
+        return tenant();
+    }
+
+    @Override
+    default int since() {
+        return LimitRule.SINCE;
+    }
+
+    /** @param remove matched by {@link LimitRule#name} */
+    record PatchRules(String tenant, List<LimitRule> set, List<LimitRule> remove) implements LimitCommand {
+        @Override
+        public String action() {
+            return "patch limit rules";
+        }
+    }
+
+    /** Removes those whose time has come. */
+    record ExpireRules(String tenant) implements LimitCommand {
+        @Override
+        public String action() {
+            return "expire limit rules";
+        }
+    }
+}

@@ -1,0 +1,38 @@
+package io.sluice.tenantmanager.control;
+
+import io.sluice.tenantmanager.api.LimitScopes;
+
+/**
+ * A limit of a group, queue or key; or a limit of the tenant that is observed or temporary.
+ *
+ * @param scope see {@link io.sluice.tenantmanager.api.LimitScopes}
+ * @param observe it only reports, beside the enforced limit
+ * @param untilMs when it ends, or 0; until then it hides the lasting rule
+ */
+public record LimitRule(String scope, LimitName limit, Amount amount, boolean observe, long untilMs) {
+    /** The format version that brought rules. */
+    public static final int SINCE = 3;
+
+    /** Names it for people. A tenant has one rule of a name; a lasting rule sorts before its temporary one. */
+    public String name() {
+        return slot() + (isTemporary() ? " (temporary)" : "");
+    }
+
+    /** The same for a lasting rule and the temporary one that hides it. */
+    String slot() {
+        return scope + " " + limit.label() + (observe ? " (observed)" : "");
+    }
+
+    public boolean isTemporary() {
+        return untilMs != 0;
+    }
+
+    public boolean hasEnded(long nowMs) {
+        return isTemporary() && untilMs <= nowMs;
+    }
+
+    /** Whether it takes the place of one of the tenant's own limits. */
+    boolean overridesTenant() {
+        return scope.equals(LimitScopes.TENANT) && !observe;
+    }
+}

@@ -1,0 +1,67 @@
+package io.sluice.tenantmanager.rest;
+
+import io.sluice.tenantmanager.api.LimitScopes;
+import io.sluice.tenantmanager.api.Principal;
+import io.sluice.tenantmanager.control.Amount;
+import io.sluice.tenantmanager.control.Key;
+import io.sluice.tenantmanager.control.LimitCommand;
+import io.sluice.tenantmanager.control.LimitRule;
+import io.sluice.tenantmanager.control.LimitSettings;
+import io.sluice.tenantmanager.control.TenantRecord;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A tenant's key limits only what it manages, and only within the tenant's own limits. */
+final class LimitRuleAccess {
+    private LimitRuleAccess() {}
+
+    /** What keeps the caller from the change, or null. @param own the tenant's limits in force */
+    static @Nullable Problem check(
+            Caller caller, TenantRecord tenant, LimitSettings own, LimitCommand.PatchRules patch) {
+        Principal key = caller.tenant();
+        if (key == null) {
+            return null;
+        }
+        Stream<@Nullable Problem> scopes = Stream.concat(patch.set().stream(), patch.remove().stream())
+                .map(rule -> checkScope(caller, key, tenant, rule.scope()));
+        return Stream.concat(scopes, patch.set().stream().map(rule -> checkAmount(rule, own)))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static @Nullable Problem checkScope(Caller caller, Principal key, TenantRecord tenant, String scope) {
+        String name = LimitScopes.name(scope);
+        if (scope.equals(LimitScopes.TENANT)) {
+            return Problem.forbidden("only the operator sets limits of the whole tenant: name a group, queue or key");
+        } else if (scope.startsWith(LimitScopes.KEY)) {
+            Key limited = tenant.keys().get(name);
+            return key.permissions().mayManageKeys()
+                    ? GrantedKeys.check(caller, limited == null ? List.of() : limited.permissions())
+                    : needs(key, "keys");
+        }
+        String address = scope.startsWith(LimitScopes.GROUP) ? name + "/*" : name;
+        int slash = address.indexOf('/');
+        return key.permissions().mayManage(address.substring(0, slash), address.substring(slash + 1))
+                ? null
+                : needs(key, address);
+    }
+
+    private static Problem needs(Principal key, String managed) {
+        return Problem.forbidden("key '" + key.keyName() + "' needs the permission manage:" + managed + " for this");
+    }
+
+    private static @Nullable Problem checkAmount(LimitRule rule, LimitSettings own) {
+        Amount most = own.amounts().getOrDefault(rule.limit(), Amount.UNLIMITED);
+        Amount wanted = rule.amount();
+        boolean within = wanted.value() <= most.value() && wanted.burst() <= Math.max(most.burst(), wanted.value());
+        return most.unlimited() || within
+                ? null
+                : Problem.invalid(
+                        LimitRuleBodies.FIELD,
+                        rule.name() + ": " + wanted + " is over the tenant's " + most
+                                + ": take less, or ask the operator");
+    }
+}
