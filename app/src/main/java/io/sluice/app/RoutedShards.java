@@ -20,6 +20,7 @@ import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.queuegroups.api.SubscriptionList;
 import io.sluice.queuegroups.api.SubscriptionStats;
+import io.sluice.queuegroups.api.UsagePage;
 import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand;
 import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand.Change;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
@@ -183,6 +184,11 @@ final class RoutedShards implements DataShards {
     @Override
     public Future<PeekedMessages> peek(int shard, Peek peek) {
         return ask(router -> router.peek(shard, peek));
+    }
+
+    @Override
+    public Future<UsagePage> usage(int shard, UsagePage.Query query) {
+        return ask(router -> router.usage(shard, query));
     }
 
     @Override

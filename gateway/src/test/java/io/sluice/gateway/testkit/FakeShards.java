@@ -20,6 +20,7 @@ import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.queuegroups.api.SubscriptionList;
+import io.sluice.queuegroups.api.UsagePage;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -310,6 +311,11 @@ public final class FakeShards implements ShardRouter {
         public void send(int shard, ShardCommand command) {
             submit(command);
         }
+    }
+
+    @Override
+    public Future<UsagePage> usage(int shard, UsagePage.Query query) {
+        return Future.succeededFuture(UsagePage.empty(query));
     }
 
     @Override

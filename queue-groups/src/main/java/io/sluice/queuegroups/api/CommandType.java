@@ -56,6 +56,7 @@ public enum CommandType {
     SORT_LANES(45, 3),
     FORWARD(42, 3),
     FORWARDED(43, 3),
+    FORGET_USAGE(46, 3),
     /** A group's way to another shard: the first two at the shard it leaves, the others at the one it comes to. */
     HOLD_GROUP(48),
     LEAVE_GROUP(49),

@@ -49,6 +49,9 @@ public interface ShardRouter {
     /** Presences or local queues of a group. */
     Future<LocalsPage> locals(int shard, LocalsPage.Query query);
 
+    /** Rows for the usage records. Only from format version 3 on. */
+    Future<UsagePage> usage(int shard, UsagePage.Query query);
+
     /**
      * Named subscriptions of a topic, by name.
      *

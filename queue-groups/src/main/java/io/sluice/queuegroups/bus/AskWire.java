@@ -22,6 +22,7 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
     private static final byte SUBSCRIPTIONS = 7;
     private static final byte ROUTINGS = 12;
     private static final byte LOCALS = 8;
+    private static final byte USED = 20;
     private static final byte EXPORTING = 21;
 
     @Override
@@ -39,6 +40,8 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
             RecordWire.ROUTING_WANTED.write(target.appendByte(ROUTINGS), routings.wanted());
         } else if (ask instanceof ShardAsk.Exporting exporting) {
             RecordWire.EXPORT_ASK.write(target.appendByte(EXPORTING), exporting.step());
+        } else if (ask instanceof ShardAsk.Used used) {
+            RecordWire.USAGE_QUERY.write(target.appendByte(USED), used.query());
         } else if (ask instanceof ShardAsk.Versions) {
             target.appendByte(VERSIONS);
         } else if (ask instanceof ShardAsk.Move move) {
@@ -69,6 +72,7 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
             case LOCALS -> new ShardAsk.Locals(RecordWire.LOCALS_QUERY.read(source, position + 2));
             case ROUTINGS -> new ShardAsk.Routings(RecordWire.ROUTING_WANTED.read(source, position + 2));
             case EXPORTING -> new ShardAsk.Exporting(RecordWire.EXPORT_ASK.read(source, position + 2));
+            case USED -> new ShardAsk.Used(RecordWire.USAGE_QUERY.read(source, position + 2));
             case VERSIONS -> new ShardAsk.Versions();
             case MOVE -> new ShardAsk.Move(order(source, position + 2));
             case MOVE_STATE -> new ShardAsk.MoveState(source.getLong(position + 2), source.getLong(position + 10));

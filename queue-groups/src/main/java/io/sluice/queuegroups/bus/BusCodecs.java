@@ -16,6 +16,7 @@ public final class BusCodecs {
     private static final String PEEKED = "sluice.peeked";
     private static final String ROUTING = "sluice.routing";
     private static final String LOCALS = "sluice.locals";
+    private static final String USAGE = "sluice.usage-page";
     private static final String EXPORT = "sluice.export";
     private static final String SUBSCRIPTIONS = "sluice.subscriptions";
 
@@ -32,6 +33,7 @@ public final class BusCodecs {
         bus.registerCodec(new LocalCodec<>(PEEKED, RecordWire.PEEKED));
         bus.registerCodec(new LocalCodec<>(ROUTING, RecordWire.ROUTING));
         bus.registerCodec(new LocalCodec<>(LOCALS, RecordWire.LOCALS));
+        bus.registerCodec(new LocalCodec<>(USAGE, RecordWire.USAGE));
         bus.registerCodec(new LocalCodec<>(EXPORT, RecordWire.EXPORT_PART));
         bus.registerCodec(new LocalCodec<>(SUBSCRIPTIONS, new SubscriptionsWire()));
     }
@@ -50,6 +52,7 @@ public final class BusCodecs {
                         PEEKED,
                         EXPORT,
                         LOCALS,
+                        USAGE,
                         SUBSCRIPTIONS)
                 .forEach(bus::unregisterCodec);
     }
@@ -112,5 +115,10 @@ public final class BusCodecs {
     /** Options for a reply of {@link io.sluice.queuegroups.api.ExportPart}. */
     public static DeliveryOptions forExport() {
         return new DeliveryOptions().setCodecName(EXPORT);
+    }
+
+    /** Options for a reply of {@link io.sluice.queuegroups.api.UsagePage}. */
+    public static DeliveryOptions forUsage() {
+        return new DeliveryOptions().setCodecName(USAGE);
     }
 }

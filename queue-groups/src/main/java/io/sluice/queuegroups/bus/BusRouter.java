@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.bus;
 
+import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.Contention;
 import io.sluice.queuegroups.api.ExportAsk;
@@ -19,6 +20,7 @@ import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.queuegroups.api.SubscriptionList;
+import io.sluice.queuegroups.api.UsagePage;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -121,6 +123,11 @@ public final class BusRouter implements ShardRouter {
     @Override
     public Future<SubscriptionList> subscriptions(int shard, long groupId, long queueId, String after, int most) {
         return ask(shard, new ShardAsk.Subscriptions(groupId, queueId, after, most), nowMs() + REQUEST_TIMEOUT_MS);
+    }
+
+    @Override
+    public Future<UsagePage> usage(int shard, UsagePage.Query query) {
+        return ask(shard, new ShardAsk.Used(query), nowMs() + (ShardNumbers.isTwin(shard) ? 0 : REQUEST_TIMEOUT_MS));
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.MoveStatus;
 import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.RoutingPage;
+import io.sluice.queuegroups.api.UsagePage;
 import io.vertx.core.buffer.Buffer;
 
 /** A record as a message between nodes: {@code u8 version}, then its {@link RecordLayout}. Immutable. */
@@ -16,6 +17,8 @@ final class RecordWire<T> implements LocalCodec.WireForm<T> {
     static final RecordWire<LocalsPage> LOCALS = new RecordWire<>(LocalsPage.class);
     static final RecordWire<ExportAsk> EXPORT_ASK = new RecordWire<>(ExportAsk.class);
     static final RecordWire<ExportPart> EXPORT_PART = new RecordWire<>(ExportPart.class);
+    static final RecordWire<UsagePage.Query> USAGE_QUERY = new RecordWire<>(UsagePage.Query.class);
+    static final RecordWire<UsagePage> USAGE = new RecordWire<>(UsagePage.class);
     static final RecordWire<MoveStatus> MOVE_STATUS = new RecordWire<>(MoveStatus.class);
     static final RecordWire<MoveProgress> MOVE_PROGRESS = new RecordWire<>(MoveProgress.class);
     static final RecordWire<RoutingPage> ROUTING = new RecordWire<>(RoutingPage.class);

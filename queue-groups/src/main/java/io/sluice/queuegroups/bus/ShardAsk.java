@@ -7,6 +7,7 @@ import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.UsagePage;
 import java.util.List;
 
 /** A request to a shard's leader that is answered by a reply instead of events. Immutable. */
@@ -47,4 +48,7 @@ public sealed interface ShardAsk {
 
     /** The reply is an {@link io.sluice.queuegroups.api.ExportPart}. */
     record Exporting(ExportAsk step) implements ShardAsk {}
+
+    /** The reply is a {@link UsagePage}. */
+    record Used(UsagePage.Query query) implements ShardAsk {}
 }

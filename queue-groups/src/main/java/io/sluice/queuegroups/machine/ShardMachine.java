@@ -14,6 +14,8 @@ import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionStats;
+import io.sluice.queuegroups.api.UsagePage;
+import io.sluice.queuegroups.api.command.ForgetUsageCommand;
 import io.sluice.queuegroups.api.command.GatewayLostCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
@@ -32,6 +34,7 @@ import io.sluice.queuegroups.machine.group.LiveRuns;
 import io.sluice.queuegroups.machine.group.OriginSearch;
 import io.sluice.queuegroups.machine.group.QueueSearch;
 import io.sluice.queuegroups.machine.group.Screens;
+import io.sluice.queuegroups.machine.group.StoredBytesWalk;
 import io.sluice.queuegroups.machine.move.CopyPlan;
 import io.sluice.queuegroups.machine.move.GroupCapture;
 import io.sluice.queuegroups.machine.move.GroupImage;
@@ -80,6 +83,7 @@ public final class ShardMachine {
         this.moves = new Moves(scope, groups);
         this.commands = new GroupCommands(scope, groups, moves);
         this.sweeps = new Sweeps(groups, commands);
+        scope.usage().nameGroupsBy(groupId -> queueAddress(groupId, 0));
     }
 
     /**
@@ -147,6 +151,7 @@ public final class ShardMachine {
             }
             case RAISE_VERSION -> raiseVersion(command);
             case STATE_HASH -> hashes.apply(command, scope.index(), this::beginHash);
+            case FORGET_USAGE -> scope.usage().forget(ForgetUsageCommand.read(command.payload()), scope.nowMs());
             case SET_LIMITS -> limit(MachineLimits.read(command.payload()));
             case GATEWAY_LOST -> sweeps.loseGateway(GatewayLostCommand.read(command.payload()));
             case DEFINE_GROUP -> commands.defineGroup(command);
@@ -237,6 +242,7 @@ public final class ShardMachine {
         groups.write(out);
         moves.write(out);
         sweeps.write(out);
+        scope.usage().write(out);
     }
 
     private void read(StateReader in) {
@@ -252,6 +258,7 @@ public final class ShardMachine {
         groups.read(in);
         moves.read(in);
         sweeps.read(in);
+        scope.usage().read(in);
         if (in.remaining() != 0) {
             throw new IllegalArgumentException(in.remaining() + " bytes too many in a snapshot");
         }
@@ -340,6 +347,13 @@ public final class ShardMachine {
         } else {
             visitor.queue(place.tenantId(), place.groupId(), place.queueId(), queue.stats(), queue.heapBytes());
         }
+    }
+
+    /** Rows for the usage records. */
+    public UsagePage usagePage(long source, UsagePage.Query query) {
+        return query.stored()
+                ? StoredBytesWalk.page(groups, source, query)
+                : scope.usage().page(source, query);
     }
 
     /** What the tenant holds in this shard. */

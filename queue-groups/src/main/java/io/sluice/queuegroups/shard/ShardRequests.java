@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.shard;
 
+import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.Effect;
@@ -13,6 +14,7 @@ import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionList;
+import io.sluice.queuegroups.api.UsagePage;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.PayloadReader;
 import io.sluice.queuegroups.bus.BusCodecs;
@@ -105,6 +107,8 @@ final class ShardRequests {
             ask(machine -> machine.locals(locals.query()))
                     .onSuccess(page -> message.reply(page, BusCodecs.forLocals()))
                     .onFailure(failure -> fail(message, failure));
+        } else if (body instanceof ShardAsk.Used used) {
+            usage(used.query(), message);
         } else if (body instanceof ShardAsk.Look look) {
             peek(look.peek(), message);
         } else if (body instanceof ShardAsk.Routings routings) {
@@ -210,6 +214,15 @@ final class ShardRequests {
     private void moveState(ShardAsk.MoveState ask, Message<Object> message) {
         leader.ask(machine -> machine.moveStatus(ask.groupId(), ask.moveId()))
                 .onSuccess(status -> message.reply(status, statusOptions))
+                .onFailure(failure -> fail(message, failure));
+    }
+
+    /** Each twin counts from 0, so its term is part of the source. */
+    private void usage(UsagePage.Query query, Message<Object> message) {
+        long term = ShardNumbers.isTwin(replica.shard()) ? replica.machine().term() : 0;
+        long source = term * ShardNumbers.COUNT + replica.shard() + 1;
+        ask(machine -> machine.usagePage(source, query))
+                .onSuccess(page -> message.reply(page, BusCodecs.forUsage()))
                 .onFailure(failure -> fail(message, failure));
     }
 

@@ -5,6 +5,8 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.Sharing;
+import io.sluice.queuegroups.api.UsagePage;
+import io.sluice.queuegroups.bus.BusCodecs;
 import io.sluice.queuegroups.bus.BusRouter;
 import io.sluice.queuegroups.bus.CommandBatch;
 import io.sluice.queuegroups.bus.LoopReport;
@@ -62,6 +64,11 @@ final class TwinHost {
 
     /** Takes a bus message for the twin. */
     void received(Message<Object> message) {
+        if (message.body() instanceof ShardAsk.Used used && current() == null) {
+            // Every node asks this regularly, which must not start a twin.
+            message.reply(UsagePage.empty(used.query()), BusCodecs.forUsage());
+            return;
+        }
         Twin serving = started();
         if (serving != null) {
             serving.received(message);

@@ -8,6 +8,7 @@ import io.sluice.protocol.StartPosition;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.UsagePage;
 import io.sluice.queuegroups.api.command.DeleteGroupCommand;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.ForwardedCommand;
@@ -104,6 +105,8 @@ record RecordedLogs(Map<String, String> fields, List<List<Step>> logs) {
                 Harness.only(h.tick(1), Effect.LanesWanted.class).get(0).controlIndex();
         h.apply(new SortLanesCommand(RESTORED, controlIndex, 1, List.of(7)).forGroup(Harness.TENANT, Harness.GROUP));
         transactAndForward(h);
+        h.tick(UsagePage.HOUR_MS);
+        h.apply(UsageBookTest.forgetFirstHour(h, 0));
         h.apply(
                 new StateHashCommand(StateHashCommand.FORM, 0, 0).forShard(),
                 new DeleteGroupCommand(h.nextControlIndex()).forGroup(Harness.TENANT, Harness.GROUP));

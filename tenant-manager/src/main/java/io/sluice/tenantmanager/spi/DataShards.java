@@ -14,6 +14,7 @@ import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionStats;
+import io.sluice.queuegroups.api.UsagePage;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.PickMessagesCommand;
@@ -91,6 +92,9 @@ public interface DataShards {
 
     /** Presences or local queues of a group. */
     Future<LocalsPage> locals(int shard, LocalsPage.Query query);
+
+    /** Rows for the usage records. Only from format version 3 on. */
+    Future<UsagePage> usage(int shard, UsagePage.Query query);
 
     /**
      * Moves a subscription of a stream.

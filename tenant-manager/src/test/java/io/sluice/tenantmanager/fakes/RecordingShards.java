@@ -31,6 +31,7 @@ import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionStats;
+import io.sluice.queuegroups.api.UsagePage;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.PickMessagesCommand;
@@ -293,6 +294,11 @@ public final class RecordingShards implements DataShards {
     @Override
     public Future<Optional<ShardEvent.Failed>> seek(int shard, long tenantId, long groupId, SeekCommand seek) {
         return Future.succeededFuture(Optional.empty());
+    }
+
+    @Override
+    public Future<UsagePage> usage(int shard, UsagePage.Query query) {
+        return Future.succeededFuture(UsagePage.empty(query));
     }
 
     @Override

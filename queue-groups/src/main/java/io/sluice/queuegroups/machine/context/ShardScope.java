@@ -25,6 +25,7 @@ public final class ShardScope {
     private static final int FREE_FAN_OUT = 64;
 
     private final List<Emission> pending = new ArrayList<>();
+    private final UsageBook usage = new UsageBook();
     private final Changes changes = new Changes();
     private final ScreenRequests screenRequests = new ScreenRequests();
     private final SelectorWork selectorWork = new SelectorWork();
@@ -41,6 +42,10 @@ public final class ShardScope {
 
     public ShardScope(MachineLimits limits) {
         this.limits = limits;
+    }
+
+    public UsageBook usage() {
+        return usage;
     }
 
     public Changes changes() {

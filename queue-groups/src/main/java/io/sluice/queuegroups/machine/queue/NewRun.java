@@ -30,6 +30,19 @@ public record NewRun(int offset, Run run, long delayMs) {
         return bytes;
     }
 
+    /** The real size of the first {@code count} messages. */
+    static long bytes(List<NewRun> newRuns, int count, ByteBuffer entry) {
+        long bytes = 0;
+        int left = count;
+        for (int i = 0; left > 0; i++) {
+            NewRun next = newRuns.get(i);
+            Run part = next.part(entry, Math.min(left, next.run.count()), true).run;
+            bytes += part.bytes();
+            left -= part.count();
+        }
+        return bytes;
+    }
+
     /** How many of the first messages stay within both bounds, by their real sizes. */
     int fitting(ByteBuffer entry, long maxMessages, long maxBytes) {
         if (run.count() <= maxMessages && run.bytes() <= maxBytes) {

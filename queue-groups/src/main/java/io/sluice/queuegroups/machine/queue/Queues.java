@@ -205,6 +205,12 @@ public final class Queues implements DeadLetters {
      * @return how many of the first are stored, or were before
      */
     public int offer(Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
+        int taken = store(queue, newRuns, entry);
+        context.shard().usage().published(context, queue.definition(), taken, NewRun.bytes(newRuns, taken, entry));
+        return taken;
+    }
+
+    private int store(Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
         long queueId = queue.definition().queueId();
         if (!outboxes.has(queueId)) {
             return deduplication.offer(queue, newRuns, entry);

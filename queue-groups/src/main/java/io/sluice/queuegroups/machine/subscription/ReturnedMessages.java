@@ -72,6 +72,7 @@ final class ReturnedMessages {
             comeBack(waiting.run(), waiting.attempts(), delayMs);
         } else {
             holdings.release(waiting.run());
+            context.shard().usage().acked(context, holdings.definition(), 1);
         }
         return true;
     }

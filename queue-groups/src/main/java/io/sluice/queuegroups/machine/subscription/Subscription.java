@@ -263,6 +263,14 @@ public final class Subscription {
      * @return messages settled
      */
     public long settle(Subscriber subscriber, Outcome outcome, long delayMs, long firstTag, long lastTag) {
+        long count = takeBack(subscriber, outcome, delayMs, firstTag, lastTag);
+        if (outcome == Outcome.ACK) {
+            context.shard().usage().acked(context, holdings.definition(), count);
+        }
+        return count;
+    }
+
+    private long takeBack(Subscriber subscriber, Outcome outcome, long delayMs, long firstTag, long lastTag) {
         long unackedBefore = checkedOut.unacked();
         IntSet returnedKeys = outcome.returns() ? new IntLinkedOpenHashSet() : IntSets.EMPTY_SET;
         checkedOut.takeBack(subscriber, firstTag, lastTag, lease -> {
@@ -331,7 +339,7 @@ public final class Subscription {
             pulls.forgetAnswers();
         }
         purge();
-        holders().forEach(holder -> settle(holder, Outcome.ACK, 0, 1, holder.lastTag()));
+        holders().forEach(holder -> takeBack(holder, Outcome.ACK, 0, 1, holder.lastTag()));
     }
 
     /** Releases everything that waits. */

@@ -123,6 +123,7 @@ class CommandLayoutsTest {
                 1, 2, true, List.of(new PublishCommand.Section(3, 1, 9, 0)), List.of(), bytes(9), parts));
         samples.add(new ForwardCommand(1, 2, 3, 4, bytes(5)));
         samples.add(new ForwardedCommand(1, 2));
+        samples.add(new ForgetUsageCommand(1, 2));
         ofExchanges().forEach(samples::add);
         samples.add(new ClaimCommand("id", "key", ClaimMode.REPLACE, 1, 2, 3, bytes(4)));
         samples.add(new ChangePresenceCommand(1, 2, true, false, -1, Map.of("a", "b")));

@@ -1,0 +1,43 @@
+package io.sluice.queuegroups.machine.group;
+
+import io.sluice.queuegroups.api.UsagePage;
+import io.sluice.queuegroups.machine.context.UsageBook;
+import io.sluice.queuegroups.machine.queue.Queue;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Lists the bytes that the queues of a shard hold now, a page at a time. Empty queues have no row. */
+public final class StoredBytesWalk {
+    private StoredBytesWalk() {}
+
+    public static UsagePage page(Groups groups, long source, UsagePage.Query query) {
+        List<UsagePage.Row> rows = new ArrayList<>();
+        UsagePage.Query at = query;
+        for (int visits = 0; visits < UsageBook.PAGE_VISITS; visits++) {
+            GroupMachine group = groups.find(at.groupId());
+            Queue queue = group == null || group.deleted() || !at.wants(group.tenantId())
+                    ? null
+                    : group.queues().after(at.queueId());
+            if (group != null && queue != null) {
+                add(rows, at.hour(), group, queue);
+                at = at.after(at.hour(), group.groupId(), queue.definition().queueId());
+                continue;
+            }
+            GroupMachine next = groups.after(at.groupId());
+            if (next == null) {
+                return new UsagePage(source, rows, false, at);
+            }
+            at = at.after(at.hour(), next.groupId(), 0);
+        }
+        return new UsagePage(source, rows, true, at);
+    }
+
+    private static void add(List<UsagePage.Row> rows, long hour, GroupMachine group, Queue queue) {
+        long bytes = queue.stats().bytes();
+        if (bytes > 0) {
+            long id = UsageBook.idOf(group.groupId(), queue.definition());
+            String address = group.name() + "/" + UsageBook.nameOf(queue.definition());
+            rows.add(new UsagePage.Row(hour, group.tenantId(), id, address, UsagePage.Counts.NONE, bytes));
+        }
+    }
+}
