@@ -16,6 +16,7 @@ import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import io.sluice.tenantmanager.api.StorageKeys;
 import io.sluice.tenantmanager.api.TenantChange;
+import io.sluice.tenantmanager.backup.Backups;
 import io.sluice.tenantmanager.control.AuditRecord;
 import io.sluice.tenantmanager.control.ControlCommand;
 import io.sluice.tenantmanager.control.ControlResult;
@@ -71,6 +72,7 @@ public final class TenantManager implements AutoCloseable {
     private final ConnectionList connections;
     private final EventList events;
     private final VersionList versions;
+    private final Backups backups;
     private final Access access;
     private final long providersTimer;
     private final TenantManagerEnvironment parts;
@@ -90,6 +92,7 @@ public final class TenantManager implements AutoCloseable {
         this.connections = new ConnectionList(lists, parts.cluster().self());
         this.events = new EventList(lists, parts.meters().events());
         this.versions = new VersionList(lists);
+        this.backups = new Backups(parts, control.state());
         control.directory().onRevokedKey(this::revokedKeyUsed);
         control.directory().onChange(admission::changed);
         control.directory().onChange(this::forget);
@@ -272,7 +275,8 @@ public final class TenantManager implements AutoCloseable {
         BodyMemory memory = (tenantId, weight, bytes) -> bodyMemory.take(tenantId, weight, bytes);
         List<Handler<RoutingContext>> beforeBody = List.of(
                 access, new OperationCharge(operations), new BodyCharge(memory, control.directory(), maxBodyBytes));
-        AdminRoutes.Figures figures = new AdminRoutes.Figures(admission, samples, connections, events, versions);
+        AdminRoutes.Figures figures =
+                new AdminRoutes.Figures(admission, samples, connections, events, versions, backups);
         SignInRoutes signIn = new SignInRoutes(control.directory().providers(), settings.clientSecret());
         return AdminRoutes.create(parts, control, figures, beforeBody, maxBodyBytes)
                 .map(signIn::addTo);
@@ -304,6 +308,7 @@ public final class TenantManager implements AutoCloseable {
         control.directory().providers().close();
         samples.close();
         lists.close();
+        backups.close();
         control.close();
     }
 }

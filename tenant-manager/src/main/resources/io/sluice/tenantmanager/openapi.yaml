@@ -1314,6 +1314,165 @@ paths:
           $ref: "#/components/responses/RoleAnswer"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/backups:
+    get:
+      operationId: getBackups
+      x-permission: operator
+      summary: The last complete backup
+      responses:
+        "200":
+          $ref: "#/components/responses/Backups"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/backups/{id}:
+    post:
+      operationId: beginBackup
+      x-permission: operator
+      x-role: admin
+      summary: Keep an image of all logs at this moment, and list its files
+      parameters:
+        - $ref: "#/components/parameters/BackupId"
+      description: It ends a backup that is still open. It expires after ten minutes in which no file is read.
+      responses:
+        "200":
+          description: The files, and the nodes that hold them
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [takenMs, format, changes, logs]
+                properties:
+                  takenMs:
+                    type: integer
+                  format:
+                    type: integer
+                  changes:
+                    type: array
+                    items:
+                      $ref: "#/components/schemas/Change"
+                  logs:
+                    type: array
+                    items:
+                      type: object
+                      required: [name, node, cluster, term, snapshotIndex, lastIndex, files]
+                      properties:
+                        name:
+                          type: string
+                        node:
+                          type: string
+                        cluster:
+                          type: string
+                        term:
+                          type: integer
+                        snapshotIndex:
+                          type: integer
+                        lastIndex:
+                          type: integer
+                        files:
+                          type: array
+                          items:
+                            type: object
+                            required: [name, bytes]
+                            properties:
+                              name:
+                                type: string
+                              bytes:
+                                type: integer
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: cancelBackup
+      x-permission: operator
+      x-role: admin
+      summary: Release the files of an open backup
+      parameters:
+        - $ref: "#/components/parameters/BackupId"
+      responses:
+        "200":
+          $ref: "#/components/responses/Backups"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/backups/{id}/checksum:
+    get:
+      operationId: getBackupChecksum
+      x-permission: operator
+      x-role: admin
+      summary: Check the records of a file, and get its SHA-256
+      parameters:
+        - $ref: "#/components/parameters/BackupId"
+        - $ref: "#/components/parameters/BackupNode"
+        - $ref: "#/components/parameters/BackupLog"
+        - $ref: "#/components/parameters/BackupFile"
+      responses:
+        "200":
+          description: The checksum in hexadecimal
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [sha256]
+                properties:
+                  sha256:
+                    type: string
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/backups/{id}/content:
+    get:
+      operationId: readBackup
+      x-permission: operator
+      x-role: admin
+      summary: Up to 256 KB of a file
+      parameters:
+        - $ref: "#/components/parameters/BackupId"
+        - $ref: "#/components/parameters/BackupNode"
+        - $ref: "#/components/parameters/BackupLog"
+        - $ref: "#/components/parameters/BackupFile"
+        - name: offset
+          in: query
+          schema:
+            type: integer
+            minimum: 0
+            maximum: 9007199254740991
+      responses:
+        "200":
+          description: The bytes from the offset on; none at the end of the file
+          content:
+            application/octet-stream:
+              schema:
+                type: string
+                format: binary
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/backups/{id}/finish:
+    post:
+      operationId: finishBackup
+      x-permission: operator
+      x-role: admin
+      summary: Record that the backup is complete, and release its files
+      parameters:
+        - $ref: "#/components/parameters/BackupId"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              type: object
+              required: [takenMs, bytes]
+              properties:
+                takenMs:
+                  type: integer
+                  minimum: 0
+                  maximum: 9007199254740991
+                bytes:
+                  type: integer
+                  minimum: 0
+                  maximum: 9007199254740991
+      responses:
+        "200":
+          $ref: "#/components/responses/Backups"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/version:
     get:
       operationId: getVersion
@@ -1579,6 +1738,34 @@ components:
       type: http
       scheme: basic
   parameters:
+    BackupId:
+      name: id
+      in: path
+      required: true
+      schema:
+        type: string
+        pattern: "^[A-Za-z0-9_-]{1,64}$"
+    BackupNode:
+      name: node
+      in: query
+      required: true
+      schema:
+        type: string
+        pattern: "^[a-z0-9._-]{1,64}$"
+    BackupLog:
+      name: log
+      in: query
+      required: true
+      schema:
+        type: string
+        pattern: "^[a-z0-9-]{1,64}$"
+    BackupFile:
+      name: file
+      in: query
+      required: true
+      schema:
+        type: string
+        pattern: "^[A-Za-z0-9/._-]{1,200}$"
     Operator:
       name: operator
       in: path
@@ -1754,6 +1941,30 @@ components:
       schema:
         $ref: "#/components/schemas/Name"
   responses:
+    Backups:
+      description: The last complete backup, if there is one
+      content:
+        application/json:
+          schema:
+            type: object
+            properties:
+              last:
+                type: object
+                required: [id, taken, ageMs, bytes]
+                properties:
+                  id:
+                    type: string
+                  taken:
+                    type: string
+                    format: date-time
+                  ageMs:
+                    type: integer
+                  bytes:
+                    type: integer
+              changes:
+                type: array
+                items:
+                  $ref: "#/components/schemas/Change"
     ExchangePage:
       description: A page of exchanges.
       content:

@@ -39,6 +39,9 @@ public final class ControlMachine {
     }
 
     private Applied perform(long index, ControlEntry entry) {
+        if (entry.command() instanceof RecordBackup backup) {
+            return backup.apply(state, entry);
+        }
         if (entry.command() instanceof Restore restore) {
             return restore.apply(state, index);
         }
@@ -156,7 +159,7 @@ public final class ControlMachine {
             return RoleRules.setRole(pending, set);
         } else if (command instanceof EncryptionCommand encryption) {
             return EncryptionRules.decide(pending, encryption);
-        } else if (command instanceof ControlCommand.Note) {
+        } else if (command instanceof ControlCommand.Note || command instanceof RecordBackup) {
             return null;
         }
         throw new IllegalStateException("no rule for " + command.getClass());

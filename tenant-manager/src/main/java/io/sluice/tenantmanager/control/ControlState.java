@@ -30,6 +30,7 @@ public final class ControlState {
     private volatile Counters counters = new Counters(0, 0, 0, 0);
     private volatile ClusterMap cluster = ClusterMap.EMPTY;
     private volatile Placements placements = Placements.NONE;
+    private volatile @Nullable RecordBackup lastBackup;
     private volatile Identities identities = Identities.NONE;
     private volatile Encryption encryption = Encryption.NONE;
 
@@ -81,6 +82,14 @@ public final class ControlState {
 
     void cluster(ClusterMap map) {
         cluster = map;
+    }
+
+    public @Nullable RecordBackup lastBackup() {
+        return lastBackup;
+    }
+
+    void lastBackup(RecordBackup backup) {
+        lastBackup = backup;
     }
 
     public Identities identities() {
@@ -232,7 +241,8 @@ public final class ControlState {
                 placements.equals(Placements.NONE) ? null : placements,
                 identities.equals(Identities.NONE) ? null : identities,
                 encryption.isUnused() ? null : encryption,
-                offboarding.image());
+                offboarding.image(),
+                lastBackup);
     }
 
     void load(Image image) {
@@ -248,6 +258,7 @@ public final class ControlState {
         offboarding.load(image.offboarding());
         counters = image.counters();
         cluster = image.cluster();
+        lastBackup = image.lastBackup();
         placements = Objects.requireNonNullElse(image.placements(), Placements.NONE);
         identities = Objects.requireNonNullElse(image.identities(), Identities.NONE);
         encryption = Objects.requireNonNullElse(image.encryption(), Encryption.NONE);
@@ -264,7 +275,8 @@ public final class ControlState {
             @Nullable Placements placements,
             @Nullable Identities identities,
             @Nullable Encryption encryption,
-            Offboarding.@Nullable Stored offboarding) {}
+            Offboarding.@Nullable Stored offboarding,
+            @Nullable RecordBackup lastBackup) {}
 
     /** Checks what always holds. @throws IllegalStateException with what does not */
     public void verify() {

@@ -74,6 +74,7 @@ public final class EntryCodec {
         WRAP_KEYS(EncryptionCommand.WrapKeys.class),
         PATCH_LIMIT_RULES(LimitCommand.PatchRules.class),
         EXPIRE_LIMIT_RULES(LimitCommand.ExpireRules.class),
+        RECORD_BACKUP(RecordBackup.class),
         NOTE(ControlCommand.Note.class);
 
         private final Class<? extends ControlCommand> commandClass;

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.rest;
 
 import io.sluice.tenantmanager.admission.AdmissionControl;
+import io.sluice.tenantmanager.backup.Backups;
 import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.lists.ConnectionList;
 import io.sluice.tenantmanager.lists.EventList;
@@ -49,7 +50,8 @@ public final class AdminRoutes {
             Samples samples,
             ConnectionList connections,
             EventList events,
-            VersionList versions) {}
+            VersionList versions,
+            Backups backups) {}
 
     /**
      * Reads the OpenAPI description and builds the routes for paths under {@code /v1/}.
@@ -92,6 +94,7 @@ public final class AdminRoutes {
         handlers.put("listEvents", events::list);
         handlers.put("listTenantAudit", new TenantAudit(control.state())::list);
         new IdentityHandlers(control, changes).addTo(handlers);
+        new BackupHandlers(control.state(), changes, figures.backups()).addTo(handlers);
         new EncryptionHandlers(control, changes).addTo(handlers);
         Consumer<Request> age = request -> request.age(control.staleMs());
         handlers.replaceAll((operation, handler) -> age.andThen(handler));

@@ -18,7 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  *
  * <p><i>Confined to:</i> the control shard's apply thread.
  */
-final class ControlShard implements LogStateMachine {
+public final class ControlShard implements LogStateMachine {
     /** What the node does when the control shard moves on; called on the apply thread, must be quick. */
     interface Listener {
         void applied(String requestId, ControlMachine.Applied applied);
@@ -40,7 +40,7 @@ final class ControlShard implements LogStateMachine {
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private boolean leads;
 
-    ControlShard(ControlState state, ControlMachine machine, TenantDirectory directory) {
+    public ControlShard(ControlState state, ControlMachine machine, TenantDirectory directory) {
         this.state = state;
         this.machine = machine;
         this.directory = directory;

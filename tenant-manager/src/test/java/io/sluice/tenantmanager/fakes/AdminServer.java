@@ -143,6 +143,8 @@ public final class AdminServer implements AutoCloseable {
         JsonObject answer = json ? new JsonObject(response.body()) : new JsonObject();
         if (json) {
             described.check(method, "/v1" + path, response.statusCode(), answer);
+        } else if (response.headers().allValues("Content-Type").contains("application/octet-stream")) {
+            described.checkBinary(method, "/v1" + path, response.statusCode());
         }
         return new Answer(response.statusCode(), answer, response);
     }

@@ -1,5 +1,7 @@
 package io.sluice.tenantmanager.fakes;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -88,6 +90,14 @@ public final class DescribedAnswers {
         if (status < 400) {
             answered.add(operation.getString("operationId"));
         }
+    }
+
+    void checkBinary(String method, String path, int status) {
+        JsonObject operation = Objects.requireNonNull(
+                operation(method.toLowerCase(java.util.Locale.ROOT), path.replaceAll("\\?.*", "")));
+        JsonObject response = resolved(operation.getJsonObject("responses").getJsonObject(String.valueOf(status)));
+        assertThat(response.getJsonObject("content").fieldNames()).contains("application/octet-stream");
+        answered.add(operation.getString("operationId"));
     }
 
     private @Nullable JsonObject operation(String method, String path) {

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.fakes;
 
+import io.sluice.log.api.LogBackup;
 import io.sluice.log.api.LogMembership;
 import io.sluice.log.api.LogNode;
 import io.sluice.log.api.LogReader;
@@ -68,6 +69,11 @@ public final class MemoryLog implements LogNode {
     @Override
     public void drop(String name) {
         entries.clear();
+    }
+
+    @Override
+    public LogBackup backup(String name) {
+        return new OneFileBackup();
     }
 
     @Override

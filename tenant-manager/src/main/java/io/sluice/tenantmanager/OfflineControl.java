@@ -1,0 +1,67 @@
+package io.sluice.tenantmanager;
+
+import io.sluice.log.api.LogStateMachine;
+import io.sluice.queuegroups.api.SurvivingGroup;
+import io.sluice.tenantmanager.api.ClusterKeys;
+import io.sluice.tenantmanager.api.ClusterMap;
+import io.sluice.tenantmanager.control.ControlCommand;
+import io.sluice.tenantmanager.control.ControlMachine;
+import io.sluice.tenantmanager.control.ControlState;
+import io.sluice.tenantmanager.control.DefinitionAlignment;
+import io.sluice.tenantmanager.control.Refounding;
+import io.sluice.tenantmanager.directory.SigningSecrets;
+import io.sluice.tenantmanager.directory.TenantDirectory;
+import io.sluice.tenantmanager.service.ControlShard;
+import java.util.List;
+
+/** The control machine while no node runs. <em>Confined to:</em> one thread. */
+public final class OfflineControl {
+    private final ControlState state = new ControlState();
+    private final ClusterKeys keys;
+    private final LogStateMachine machine;
+
+    /** @param keys those of the new nodes */
+    public OfflineControl(ClusterKeys keys) {
+        this.keys = keys;
+        TenantDirectory directory = new TenantDirectory(state, new SigningSecrets(keys), state::timeMs);
+        this.machine = new ControlShard(state, new ControlMachine(state), directory);
+    }
+
+    public LogStateMachine machine() {
+        return machine;
+    }
+
+    public ClusterMap cluster() {
+        return state.cluster();
+    }
+
+    public long lastIndex() {
+        return state.lastIndex();
+    }
+
+    public long timeMs() {
+        return state.timeMs();
+    }
+
+    public int tenantCount() {
+        return state.tenants().size();
+    }
+
+    /** Whether the keys open what the former nodes sealed. */
+    public boolean hasFormerSecret() {
+        return cluster().members().stream()
+                .flatMap(member -> member.secretIds().stream().limit(1))
+                .allMatch(keys.ids()::contains);
+    }
+
+    /** Spreads the shards over other nodes. @param origin for the audit log */
+    public void refound(List<String> nodes, int replicaCount, String origin) {
+        Refounding.apply(
+                state, nodes, replicaCount, keys.ids(), new ControlCommand.Note("restore cluster", "cluster", origin));
+    }
+
+    /** After {@link #refound}, for logs that end at different moments. Returns what is lost, for people. */
+    public List<String> align(List<SurvivingGroup> found) {
+        return DefinitionAlignment.align(state, found);
+    }
+}
