@@ -86,7 +86,7 @@ class AddShardIT {
         cluster.awaitServing(0);
     }
 
-    /** It is refused until the nodes have reported their new votes. */
+    /** It is refused until the new node has reported. */
     private static boolean removes(LocalNode through, String node) {
         try {
             through.admin("DELETE", "/v1/cluster/nodes/" + node, "");

@@ -10,8 +10,10 @@ import io.sluice.testkit.SluiceExtension;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -191,6 +193,9 @@ class CatchUpIT {
             for (Path file : files.toList()) {
                 Files.copy(file, copy.resolve(log.getParent().relativize(file).toString()));
             }
+        } catch (NoSuchFileException | UncheckedIOException replacedMeanwhile) {
+            assertThat(log).as("%s", replacedMeanwhile).exists();
+            return copyOf(log);
         }
         return copy;
     }

@@ -69,7 +69,7 @@ class DiskFullIT {
         }
         try (TestCluster cluster = TestCluster.start(data, TestNode.smallLog("--log-reserve-bytes", "32MB"))) {
             String key = cluster.onboard(0, "full", QUEUE);
-            int leader = cluster.leaderOf(0, "full", "orders");
+            int leader = cluster.lastingLeaderOf(0, "full", "orders");
             int first = TestCluster.after(leader, 1);
             int second = TestCluster.after(leader, 2);
             try (SluiceClient client = cluster.connect(first, "full", key);

@@ -1,5 +1,6 @@
 package io.sluice.systemtests;
 
+import java.io.IOException;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 
@@ -16,7 +17,7 @@ final class Eventually {
         long endNs = System.nanoTime() + PATIENCE_MS * 1_000_000;
         long pauseMs = FIRST_PAUSE_MS;
         try {
-            while (!condition.call()) {
+            while (!holdsNow(condition)) {
                 if (System.nanoTime() - endNs > 0) {
                     throw new AssertionError(otherwise.get());
                 }
@@ -28,6 +29,18 @@ final class Eventually {
             throw new AssertionError("interrupted: " + otherwise.get(), e);
         } catch (Exception e) {
             throw new AssertionError(otherwise.get(), e);
+        }
+    }
+
+    /** A node answers 503 while a log elects its leader, and its callers are to ask again. */
+    private static boolean holdsNow(Callable<Boolean> condition) throws Exception {
+        try {
+            return condition.call();
+        } catch (IOException refused) {
+            if (String.valueOf(refused.getMessage()).contains(": 503 ")) {
+                return false;
+            }
+            throw refused;
         }
     }
 }

@@ -104,9 +104,9 @@ class FailoverIT {
     @Test
     void messagesOfAConsumerReturnWhenItsNodeIsKilledAndItsClientStaysAway() throws Exception {
         try (Load load = Load.of(cluster, "away");
-                RawClient leaving = new RawClient(cluster.node(killed(load)).tcp())) {
-            int leader = load.leader(0);
-            int killed = killed(load);
+                RawClient leaving = new RawClient(cluster.node(killed()).tcp())) {
+            int killed = killed();
+            int leader = TestCluster.after(killed, 2);
             leaving.send(RawClient.connect("away", load.key()), new Subscribe(1, KEPT, 0, "orders/kept"));
             publish(load, leader);
             int got = 0;
@@ -129,8 +129,8 @@ class FailoverIT {
         }
     }
 
-    private static int killed(Load load) throws Exception {
-        return TestCluster.after(load.leader(0), 1);
+    private static int killed() throws Exception {
+        return TestCluster.after(cluster.lastingLeaderOf(0, "away", "orders"), 1);
     }
 
     private static void publish(Load load, int through) throws Exception {

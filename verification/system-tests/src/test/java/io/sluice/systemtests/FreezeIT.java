@@ -2,6 +2,7 @@ package io.sluice.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.client.ClientListener;
 import io.sluice.client.Consumer;
 import io.sluice.client.Publisher;
 import io.sluice.client.SluiceClient;
@@ -147,7 +148,7 @@ class FreezeIT {
     }
 
     private static ErrorCode refusal(String tenant, String key) {
-        try (SluiceClient unused = cluster.connect(0, tenant, key)) {
+        try (SluiceClient unused = cluster.connectOnce(0, tenant, key, ClientListener.NONE)) {
             return null;
         } catch (SluiceException refused) {
             return refused.code();

@@ -3,9 +3,11 @@ package io.sluice.systemtests;
 import io.sluice.client.ClientListener;
 import io.sluice.client.ClientOptions;
 import io.sluice.client.SluiceClient;
+import io.sluice.client.SluiceException;
 import io.sluice.local.JvmOptions;
 import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
+import io.sluice.protocol.ErrorCode;
 import io.sluice.testkit.SluiceExtension;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -73,8 +75,13 @@ final class TestCluster implements AutoCloseable {
         return nodes.get().node(index);
     }
 
+    /** Returns the key when all running nodes know it. */
     String onboard(int through, String tenant, String... queues) throws IOException {
-        return TestNode.onboard(node(through), tenant, new JsonObject(), queues);
+        String key = TestNode.onboard(node(through), tenant, new JsonObject(), queues);
+        IntStream.range(0, local().size())
+                .filter(node -> node(node).alive())
+                .forEach(node -> awaitAnswer(node, "/v1/tenants/" + tenant + "/keys"));
+        return key;
     }
 
     /** A client that knows only the given node at first. */
@@ -82,7 +89,25 @@ final class TestCluster implements AutoCloseable {
         return connect(node, tenant, key, ClientListener.NONE);
     }
 
+    /** Waits while the node knows no leader, and so takes no clients. */
     SluiceClient connect(int node, String tenant, String key, ClientListener listener) {
+        SluiceClient[] client = {null};
+        Eventually.holds(
+                () -> {
+                    try {
+                        client[0] = connectOnce(node, tenant, key, listener);
+                    } catch (SluiceException refused) {
+                        if (refused.code() != ErrorCode.UNAVAILABLE) {
+                            throw refused;
+                        }
+                    }
+                    return client[0] != null;
+                },
+                () -> "node " + node + " does not take the client");
+        return client[0];
+    }
+
+    SluiceClient connectOnce(int node, String tenant, String key, ClientListener listener) {
         return SluiceClient.connect(ClientOptions.builder()
                 .seeds(node(node).tcp())
                 .tenant(tenant)
@@ -91,9 +116,16 @@ final class TestCluster implements AutoCloseable {
                 .build());
     }
 
-    /** Definition and figures of a queue, as one node tells them. */
+    /** Definition and figures of a queue, as one node tells them once the shard has a leader. */
     JsonObject queue(int through, String tenant, String queue) throws IOException {
-        return new JsonObject(node(through).admin("GET", TestNode.path(tenant, queue), ""));
+        JsonObject[] found = {null};
+        Eventually.holds(
+                () -> {
+                    found[0] = new JsonObject(node(through).admin("GET", TestNode.path(tenant, queue), ""));
+                    return found[0].containsKey("depth");
+                },
+                () -> queue + " has no figures: " + found[0]);
+        return found[0];
     }
 
     void define(int through, String tenant, String queue, JsonObject options) throws IOException {
@@ -107,7 +139,15 @@ final class TestCluster implements AutoCloseable {
         return leader(through, "shard-" + definition.getInteger("shard"));
     }
 
-    /** The node that leads a log, once there is one. */
+    /** As {@link #leaderOf}, once the balance of leaders will not move it any more: shard n is then led by node n. */
+    int lastingLeaderOf(int through, String tenant, String group) throws IOException {
+        int shard = new JsonObject(node(through).admin("GET", "/v1/tenants/" + tenant + "/groups/" + group, ""))
+                .getInteger("shard");
+        Eventually.holds(() -> leader(through, "shard-" + shard) == shard % SIZE, () -> "leaders are not spread");
+        return shard % SIZE;
+    }
+
+    /** The running node that leads a log, once there is one. A killed node's last report counts for some seconds. */
     int leader(int through, String log) throws IOException {
         String[] found = {""};
         Eventually.holds(
@@ -119,7 +159,8 @@ final class TestCluster implements AutoCloseable {
                                     .map(shard -> shard.getString("leader"))
                                     .findFirst()
                                     .orElse("");
-                    return !found[0].isEmpty();
+                    return !found[0].isEmpty()
+                            && node(nodes.get().index(found[0])).alive();
                 },
                 () -> log + " has no leader");
         return nodes.get().index(found[0]);
