@@ -140,6 +140,7 @@ final class NodeStarter {
         reports.inform(groups);
         shardsOpen.complete(new RoutedShards.Open(
                 groups.router(), () -> tenants.clusterMap().usableShards()));
+        parts.add("usage records", tenants.recordUsage());
         OperatorRoutes routes = startOperatorRoutes(vertx, tenants, registry);
         entry.joinGrid(vertx, meters, reports);
         Gateway gateway = startGateway(vertx, groups, tenants, cluster, meters, routes);

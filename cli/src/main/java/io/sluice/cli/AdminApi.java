@@ -26,6 +26,7 @@ final class AdminApi {
     static final ObjectMapper JSON = new ObjectMapper();
     private static final int PAGE = 1_000;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration REPORT_TIMEOUT = Duration.ofMinutes(10);
 
     private final URI server;
     private final String authorization;
@@ -65,6 +66,19 @@ final class AdminApi {
             next = page.path("next").asText("");
         } while (!next.isEmpty() && !next.equals("null"));
         return items;
+    }
+
+    /** An answer that may take minutes, and need not be JSON. */
+    HttpResponse<String> report(String path) {
+        HttpResponse<String> response = send(HttpRequest.newBuilder(server.resolve(path))
+                .timeout(REPORT_TIMEOUT)
+                .header("Authorization", authorization)
+                .build());
+        if (response.statusCode() >= 400) {
+            // Throws with the problem's detail.
+            answer(response);
+        }
+        return response;
     }
 
     JsonNode put(String path, JsonNode body) {
@@ -160,7 +174,7 @@ final class AdminApi {
         throw new CliException(field.isEmpty() || detail.contains(field) ? detail : field + ": " + detail);
     }
 
-    private static JsonNode parse(String text) {
+    static JsonNode parse(String text) {
         if (text == null || text.isBlank()) {
             return JsonNodeFactory.instance.objectNode();
         }

@@ -37,6 +37,7 @@ final class SluiceCommand implements Runnable {
             VersionCommand.class,
             TopCommand.class,
             EventsCommand.class,
+            UsageRecordsCommand.class,
             ConsoleCommand.class,
             ContextCommand.class,
             CaCommand.class,

@@ -44,6 +44,7 @@ import io.sluice.tenantmanager.spi.NodeClients;
 import io.sluice.tenantmanager.spi.OwnVersion;
 import io.sluice.tenantmanager.spi.TenantManagerEnvironment;
 import io.sluice.tenantmanager.spi.TokenSource;
+import io.sluice.tenantmanager.usage.UsageRecords;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.ext.web.Router;
@@ -68,6 +69,7 @@ public final class TenantManager implements AutoCloseable {
     private final AdmissionControl admission;
     private final OpenOperations operations;
     private final Samples samples;
+    private final UsageRecords usage;
     private final NodeLists lists;
     private final ConnectionList connections;
     private final EventList events;
@@ -88,6 +90,8 @@ public final class TenantManager implements AutoCloseable {
         this.operations = new OpenOperations(admission);
         this.access = new Access(settings.token(), control);
         this.samples = new Samples(parts.vertx(), parts.meters(), parts.cluster());
+        this.usage = new UsageRecords(control, parts.shards());
+        samples.onSample(usage::sampled);
         this.lists = new NodeLists(parts.vertx(), parts.cluster());
         this.connections = new ConnectionList(lists, parts.cluster().self());
         this.events = new EventList(lists, parts.meters().events());
@@ -218,6 +222,11 @@ public final class TenantManager implements AutoCloseable {
         return new UsageExchange(parts.vertx(), node, nodes, admission, System::nanoTime);
     }
 
+    /** Writes usage records until the result is closed. The data shards must be open for that time. */
+    public AutoCloseable recordUsage() {
+        return usage.collect();
+    }
+
     /** Token buckets in this node's memory: each node grants the whole rate. */
     public static TokenSource localTokens() {
         return new LocalTokenSource();
@@ -276,7 +285,7 @@ public final class TenantManager implements AutoCloseable {
         List<Handler<RoutingContext>> beforeBody = List.of(
                 access, new OperationCharge(operations), new BodyCharge(memory, control.directory(), maxBodyBytes));
         AdminRoutes.Figures figures =
-                new AdminRoutes.Figures(admission, samples, connections, events, versions, backups);
+                new AdminRoutes.Figures(admission, samples, usage, connections, events, versions, backups);
         SignInRoutes signIn = new SignInRoutes(control.directory().providers(), settings.clientSecret());
         return AdminRoutes.create(parts, control, figures, beforeBody, maxBodyBytes)
                 .map(signIn::addTo);
@@ -307,6 +316,7 @@ public final class TenantManager implements AutoCloseable {
         parts.vertx().cancelTimer(providersTimer);
         control.directory().providers().close();
         samples.close();
+        usage.close();
         lists.close();
         backups.close();
         control.close();

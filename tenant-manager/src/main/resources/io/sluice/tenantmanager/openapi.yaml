@@ -319,6 +319,24 @@ paths:
           $ref: "#/components/responses/Usage"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/usage-records:
+    get:
+      operationId: listUsageRecords
+      x-permission: tenant
+      summary: What the tenant used in the last 13 months
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/UsageFrom"
+        - $ref: "#/components/parameters/UsageTo"
+        - $ref: "#/components/parameters/UsageStep"
+        - $ref: "#/components/parameters/UsageBy"
+        - $ref: "#/components/parameters/UsageFormat"
+        - $ref: "#/components/parameters/UsagePaged"
+      responses:
+        "200":
+          $ref: "#/components/responses/UsageRecords"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/tenants/{tenant}/now:
     get:
       operationId: getTenantNow
@@ -1209,6 +1227,24 @@ paths:
           $ref: "#/components/responses/ConnectionPage"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/usage-records:
+    get:
+      operationId: listAllUsageRecords
+      x-permission: operator
+      summary: What all tenants used in the last 13 months, deleted ones too
+      parameters:
+        - $ref: "#/components/parameters/TenantQuery"
+        - $ref: "#/components/parameters/UsageFrom"
+        - $ref: "#/components/parameters/UsageTo"
+        - $ref: "#/components/parameters/UsageStep"
+        - $ref: "#/components/parameters/UsageBy"
+        - $ref: "#/components/parameters/UsageFormat"
+        - $ref: "#/components/parameters/UsagePaged"
+      responses:
+        "200":
+          $ref: "#/components/responses/UsageRecords"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/events:
     get:
       operationId: listAllEvents
@@ -1921,6 +1957,47 @@ components:
       schema:
         type: string
         maxLength: 130
+    UsageFrom:
+      name: from
+      in: query
+      description: A month, day or hour, such as 2030-01, 2030-01-31 or 2030-01-31T12:00Z. This month if not given.
+      schema:
+        type: string
+        maxLength: 40
+    UsageTo:
+      name: to
+      in: query
+      description: The end, which is not included; written like `from`. Up to now if not given.
+      schema:
+        type: string
+        maxLength: 40
+    UsageStep:
+      name: step
+      in: query
+      description: The time that one record covers, in UTC. total if not given.
+      schema:
+        type: string
+        enum: [hour, day, month, total]
+    UsageBy:
+      name: by
+      in: query
+      description: One record for each tenant, or for each queue. tenant if not given.
+      schema:
+        type: string
+        enum: [tenant, queue]
+    UsageFormat:
+      name: format
+      in: query
+      description: json if not given.
+      schema:
+        type: string
+        enum: [json, csv]
+    UsagePaged:
+      name: paged
+      in: query
+      description: From 20,000 records on, answer with a page and `Sluice-Next-From` instead of refusing.
+      schema:
+        type: boolean
     BeforeTime:
       name: before
       in: query
@@ -2163,6 +2240,17 @@ components:
         application/json:
           schema:
             $ref: "#/components/schemas/ConnectionClosed"
+    UsageRecords:
+      description: Records by time, tenant and queue. With `format=csv` they come as `text/csv`, with the same fields.
+      headers:
+        Sluice-Next-From:
+          description: "`from` for the next page; missing on the last one."
+          schema:
+            type: string
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/UsageRecords"
     EventPage:
       description: One page.
       content:
@@ -4252,6 +4340,58 @@ components:
           description: >-
             Messages where they were dropped or refused by a dead-letter queue; seconds where a rate was reached, and
             where a node, disk or shard was in trouble; else how often it happened.
+          type: integer
+    UsageRecords:
+      type: object
+      required: [records]
+      properties:
+        records:
+          type: array
+          items:
+            $ref: "#/components/schemas/UsageRecord"
+    UsageRecord:
+      type: object
+      required: [time, tenant, tenantId, published, publishedBytes, delivered, deliveredBytes, acked, storedBytes,
+        storedByteHours, connections, heldBackMs]
+      properties:
+        time:
+          description: The beginning of the time that the record covers.
+          type: string
+        tenant:
+          description: Its name.
+          type: string
+        tenantId:
+          description: Tells apart tenants that had the same name.
+          type: integer
+        queue:
+          description: GROUP/QUEUE, with `by=queue`. Empty in the record with connections and time held back.
+          type: string
+        published:
+          description: Messages that were confirmed.
+          type: integer
+        publishedBytes:
+          description: Their size with keys and headers.
+          type: integer
+        delivered:
+          description: Deliveries, repeated ones too.
+          type: integer
+        deliveredBytes:
+          description: Their size with keys and headers.
+          type: integer
+        acked:
+          description: Messages that were acked.
+          type: integer
+        storedBytes:
+          description: The most that was stored at the end of an hour, or is stored now.
+          type: integer
+        storedByteHours:
+          description: The sum of what was stored at the end of each hour.
+          type: integer
+        connections:
+          description: The most at one time.
+          type: integer
+        heldBackMs:
+          description: Time in which a rate held the tenant back.
           type: integer
     EventPage:
       type: object

@@ -42,6 +42,9 @@ public final class ControlMachine {
         if (entry.command() instanceof RecordBackup backup) {
             return backup.apply(state, entry);
         }
+        if (entry.command() instanceof RecordUsage usage) {
+            return usage.apply(state, index);
+        }
         if (entry.command() instanceof Restore restore) {
             return restore.apply(state, index);
         }

@@ -25,6 +25,7 @@ public final class ControlState {
     private final ConcurrentSkipListMap<String, Plan> plans = new ConcurrentSkipListMap<>();
     private final ConcurrentSkipListMap<Long, ShardTask> tasks = new ConcurrentSkipListMap<>();
     private final AuditLog audit = new AuditLog();
+    private final UsageIndex usage = new UsageIndex();
     private final Offboarding offboarding = new Offboarding();
     private final AtomicLong queueCount = new AtomicLong();
     private volatile Counters counters = new Counters(0, 0, 0, 0);
@@ -44,6 +45,10 @@ public final class ControlState {
 
     public ControlState() {
         Plan.predefined().forEach(plan -> plans.put(plan.name(), plan));
+    }
+
+    public UsageIndex usage() {
+        return usage;
     }
 
     public @Nullable TenantRecord tenant(String name) {
@@ -242,10 +247,12 @@ public final class ControlState {
                 identities.equals(Identities.NONE) ? null : identities,
                 encryption.isUnused() ? null : encryption,
                 offboarding.image(),
-                lastBackup);
+                lastBackup,
+                usage.image());
     }
 
     void load(Image image) {
+        usage.load(image.usage());
         tenants.clear();
         accounts.clear();
         queueCount.set(0);
@@ -276,7 +283,8 @@ public final class ControlState {
             @Nullable Identities identities,
             @Nullable Encryption encryption,
             Offboarding.@Nullable Stored offboarding,
-            @Nullable RecordBackup lastBackup) {}
+            @Nullable RecordBackup lastBackup,
+            @Nullable Map<Long, long[]> usage) {}
 
     /** Checks what always holds. @throws IllegalStateException with what does not */
     public void verify() {

@@ -75,6 +75,7 @@ public final class EntryCodec {
         PATCH_LIMIT_RULES(LimitCommand.PatchRules.class),
         EXPIRE_LIMIT_RULES(LimitCommand.ExpireRules.class),
         RECORD_BACKUP(RecordBackup.class),
+        RECORD_USAGE(RecordUsage.class),
         NOTE(ControlCommand.Note.class);
 
         private final Class<? extends ControlCommand> commandClass;

@@ -13,6 +13,7 @@ import io.sluice.tenantmanager.service.Redrives;
 import io.sluice.tenantmanager.spi.ClusterView;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.sluice.tenantmanager.spi.TenantManagerEnvironment;
+import io.sluice.tenantmanager.usage.UsageRecords;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -48,6 +49,7 @@ public final class AdminRoutes {
     public record Figures(
             AdmissionControl admission,
             Samples samples,
+            UsageRecords usage,
             ConnectionList connections,
             EventList events,
             VersionList versions,
@@ -93,6 +95,7 @@ public final class AdminRoutes {
         handlers.put("listAllEvents", events::listAll);
         handlers.put("listEvents", events::list);
         handlers.put("listTenantAudit", new TenantAudit(control.state())::list);
+        new UsageHandlers(control, figures.usage()).addTo(handlers);
         new IdentityHandlers(control, changes).addTo(handlers);
         new BackupHandlers(control.state(), changes, figures.backups()).addTo(handlers);
         new EncryptionHandlers(control, changes).addTo(handlers);

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
  * What the tenants of the whole cluster do now and did lately. Each node samples its own and tells the others once a
@@ -40,6 +41,7 @@ public final class Samples implements AutoCloseable {
     private final History recent;
     private final History day;
     private volatile Newest newest = new Newest(0, List.of());
+    private volatile Consumer<List<TenantSample>> listener = all -> {};
     private final long startedNs = System.nanoTime();
     private final AtomicBoolean sampling = new AtomicBoolean();
     private final MessageConsumer<JsonObject> consumer;
@@ -79,6 +81,7 @@ public final class Samples implements AutoCloseable {
         newest = new Newest(newest.number + 1, all);
         recent.add(all);
         day.add(all);
+        listener.accept(all);
         return true;
     }
 
@@ -89,6 +92,11 @@ public final class Samples implements AutoCloseable {
 
     /** The last sample of all nodes. @param number grows with each */
     public record Newest(long number, List<TenantSample> tenants) {}
+
+    /** @param taker gets each sample of all nodes, on a worker thread */
+    public void onSample(Consumer<List<TenantSample>> taker) {
+        listener = taker;
+    }
 
     /** Active tenants by name. */
     public Newest newest() {

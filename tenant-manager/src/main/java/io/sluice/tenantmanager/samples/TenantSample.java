@@ -23,6 +23,10 @@ public record TenantSample(String tenant, double[] values) {
         return values[figure.ordinal()];
     }
 
+    public long connections() {
+        return Math.round(get(Figure.CONNECTIONS));
+    }
+
     /** Messages that wait in its queues, those with a delay included. */
     public double waiting() {
         return get(Figure.READY) + get(Figure.DELAYED);

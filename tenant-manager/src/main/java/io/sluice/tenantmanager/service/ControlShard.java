@@ -28,9 +28,6 @@ public final class ControlShard implements LogStateMachine {
         void following();
     }
 
-    /** Control entries are small and self-contained: the state refers to none. */
-    private static final LivePins NO_PINS = (firstIndex, lastIndex) -> 0;
-
     private final ControlState state;
     private final ControlMachine machine;
     private final TenantDirectory directory;
@@ -94,6 +91,6 @@ public final class ControlShard implements LogStateMachine {
 
     @Override
     public LivePins livePins() {
-        return NO_PINS;
+        return state.usage()::liveBytes;
     }
 }

@@ -1,0 +1,50 @@
+package io.sluice.tenantmanager.usage;
+
+import io.sluice.config.ShardNumbers;
+import io.sluice.queuegroups.api.UsagePage;
+import io.sluice.queuegroups.api.command.ForgetUsageCommand;
+import io.sluice.tenantmanager.spi.DataShards;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Asks the leaders of the data shards for usage. Its methods block. Safe for any thread. */
+record ShardCounts(DataShards shards) {
+    private static final String SILENT = "a shard has no leader, so the records would be incomplete";
+
+    List<Integer> onDisk() {
+        return IntStream.range(0, shards.count()).boxed().toList();
+    }
+
+    List<Integer> inMemory() {
+        return onDisk().stream().map(ShardNumbers::twin).toList();
+    }
+
+    List<Integer> all() {
+        return Stream.concat(onDisk().stream(), inMemory().stream()).toList();
+    }
+
+    /** Stored bytes have one source in all shards, so a group that is being moved counts once. */
+    Collection<UsageRow> read(int shard, UsagePage.Query first) {
+        Map<UsageRow.Id, UsageRow> rows = new HashMap<>();
+        UsagePage.Query query = first;
+        UsagePage page;
+        do {
+            page = UsageUnavailable.unless(shards.usage(shard, query), SILENT);
+            for (UsagePage.Row each : page.rows()) {
+                UsageRow row = UsageRow.of(query.stored() ? UsageRow.SAMPLED : page.source(), each);
+                // The local queues of a group share an id.
+                rows.merge(row.id(), row, UsageRow::plus);
+            }
+            query = page.next();
+        } while (page.more());
+        return rows.values();
+    }
+
+    void forget(int shard, long hour, long eventCount) {
+        UsageUnavailable.unless(shards.tell(shard, new ForgetUsageCommand(hour, eventCount).forShard()), SILENT);
+    }
+}

@@ -1,0 +1,99 @@
+package io.sluice.tenantmanager.usage;
+
+import io.sluice.tenantmanager.control.AuditRecord;
+import io.sluice.tenantmanager.control.ControlResult;
+import io.sluice.tenantmanager.control.EntryCodec;
+import io.sluice.tenantmanager.control.RecordUsage;
+import io.sluice.tenantmanager.control.UsageIndex;
+import io.sluice.tenantmanager.service.ControlService;
+import io.vertx.core.Future;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Reads and writes the usage records in the control log. Its methods block. Safe for any thread. */
+final class UsageArchive {
+    /** A start replays about so many bytes of records at most. */
+    private static final long SNAPSHOT_BYTES = 16 << 20;
+
+    private static final int MOST_RELOCATED = 1_000;
+
+    private final ControlService control;
+    private final UsageIndex index;
+    private final EntryCodec codec = new EntryCodec();
+
+    UsageArchive(ControlService control) {
+        this.control = control;
+        this.index = control.state().usage();
+    }
+
+    /** @param tenantId 0 for all */
+    Map<UsageRow.Id, UsageRow> read(long hour, long tenantId) {
+        Map<UsageRow.Id, UsageRow> rows = new HashMap<>();
+        for (long block : index.blocks(hour, tenantId)) {
+            UsageBlocks.decode(block(block), tenantId, row -> rows.merge(row.id(), row, UsageRow::max));
+        }
+        return rows;
+    }
+
+    private RecordUsage block(long logIndex) {
+        try {
+            return (RecordUsage)
+                    codec.decode(control.log().reader().read(logIndex)).command();
+        } catch (IOException | IllegalArgumentException e) {
+            throw new UsageUnavailable("entry " + logIndex + " of the control log cannot be read on this node", e);
+        }
+    }
+
+    /** Records those of the rows that are news. Returns their hours. */
+    Set<Long> write(Collection<UsageRow> rows) {
+        long firstKept = UsageIndex.firstKeptHour(control.nowMs());
+        Set<Long> changed = new HashSet<>();
+        rows.stream()
+                .filter(row -> row.hour() >= firstKept)
+                .collect(Collectors.groupingBy(UsageRow::hour))
+                .forEach((hour, ofHour) -> {
+                    Map<UsageRow.Id, UsageRow> recorded = read(hour, 0);
+                    List<UsageRow> news = ofHour.stream()
+                            .filter(row -> row.addsTo(recorded.get(row.id())))
+                            .toList();
+                    for (RecordUsage block : UsageBlocks.encode(hour, news)) {
+                        append(block);
+                        changed.add(hour);
+                    }
+                });
+        return changed;
+    }
+
+    private void append(RecordUsage block) {
+        ControlResult result = UsageUnavailable.unless(
+                control.propose(block, AuditRecord.NODES, ""), "the control shard does not answer");
+        if (result instanceof ControlResult.Refused refused) {
+            throw new UsageUnavailable(refused.message(), null);
+        }
+    }
+
+    /** Logs blocks again that keep nearly empty segments alive. */
+    void relocate() {
+        long[] blocks = control.log().sparseSegments().stream()
+                .flatMapToLong(segment -> index.blocksIn(segment.firstIndex(), segment.lastIndex()))
+                .limit(MOST_RELOCATED)
+                .toArray();
+        for (long logIndex : blocks) {
+            append(block(logIndex).replacing(logIndex));
+        }
+    }
+
+    /** The log's own rule waits for far more bytes than a start should decode. */
+    void snapshotIfDue() {
+        if (index.liveBytes(control.log().status().snapshotIndex() + 1, Long.MAX_VALUE) >= SNAPSHOT_BYTES) {
+            UsageUnavailable.unless(
+                    Future.fromCompletionStage(control.log().snapshot()), "the control log took no snapshot");
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package io.sluice.tenantmanager.usage;
+
+import io.sluice.queuegroups.api.UsagePage;
+import io.sluice.tenantmanager.service.ControlService;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings usage from the shards and from the tally into the archive, in rounds.
+ *
+ * <p><i>Invariants:</i> a round writes only what the archive lacks, so any node may repeat it. A shard forgets an hour
+ * only after an earlier round has recorded it. <i>Confined to:</i> one thread, which it blocks.
+ */
+final class UsageCollector {
+    private static final Logger LOG = LoggerFactory.getLogger(UsageCollector.class);
+    private static final long ROUND_MS = TimeUnit.MINUTES.toMillis(5);
+
+    /** A node has more urgent work at first. */
+    private static final long WARM_UP_MS = TimeUnit.MINUTES.toMillis(2);
+
+    /** So long after its end, every replica of the control shard has the records of an hour. */
+    private static final long SETTLED_MS = 2 * ROUND_MS;
+
+    private final ControlService control;
+    private final ShardCounts shards;
+    private final UsageArchive archive;
+    private final UsageTally tally;
+    private final long startedMs;
+    private long lastRound;
+
+    UsageCollector(ControlService control, ShardCounts shards, UsageArchive archive, UsageTally tally) {
+        this.control = control;
+        this.shards = shards;
+        this.archive = archive;
+        this.tally = tally;
+        this.startedMs = control.nowMs();
+    }
+
+    /** Called every few seconds. A round that fails is tried again at the next call. */
+    void step() {
+        copyFromMemory();
+        long nowMs = control.nowMs();
+        if (nowMs / ROUND_MS == lastRound || nowMs - startedMs < WARM_UP_MS) {
+            return;
+        }
+        long settledHour = (nowMs - SETTLED_MS) / UsagePage.HOUR_MS;
+        archive.write(tally.before(settledHour));
+        tally.forgetBefore(settledHour);
+        if (control.log().isLeader() && collect(nowMs, settledHour)) {
+            lastRound = nowMs / ROUND_MS;
+            archive.relocate();
+        }
+        archive.snapshotIfDue();
+    }
+
+    /** Records what the end of this node could lose. */
+    void save() {
+        copyFromMemory();
+        archive.write(tally.before(Long.MAX_VALUE));
+    }
+
+    private void copyFromMemory() {
+        askEach(
+                shards.inMemory(),
+                twin -> tally.merge(shards.read(twin, UsagePage.Query.counts(0, 0, Long.MAX_VALUE))));
+    }
+
+    /** Returns whether all shards answered. */
+    private boolean collect(long nowMs, long settledHour) {
+        long hour = nowMs / UsagePage.HOUR_MS;
+        boolean existed =
+                Math.min(startedMs / UsagePage.HOUR_MS, control.state().usage().firstHour()) < hour;
+        boolean samplesStorage = existed && nowMs % UsagePage.HOUR_MS < ROUND_MS;
+        List<UsageRow> rows = new ArrayList<>(tally.before(Long.MAX_VALUE));
+        Map<Integer, Collection<UsageRow>> counted = new TreeMap<>();
+        boolean complete = askEach(shards.all(), shard -> {
+            counted.put(shard, shards.read(shard, UsagePage.Query.counts(0, 0, hour)));
+            if (samplesStorage) {
+                rows.addAll(shards.read(shard, UsagePage.Query.storedBytes(0, hour - 1)));
+            }
+        });
+        counted.values().forEach(rows::addAll);
+        Set<Long> changed = archive.write(rows);
+        counted.forEach((shard, ofShard) -> ofShard.stream()
+                .filter(row -> row.hour() < settledHour && !changed.contains(row.hour()))
+                .collect(Collectors.groupingBy(UsageRow::hour, Collectors.summingLong(UsageRow::eventCount)))
+                .forEach((past, eventCount) -> shards.forget(shard, past, eventCount)));
+        return complete;
+    }
+
+    /** A shard without a leader does not keep the others from being recorded. */
+    private static boolean askEach(List<Integer> numbers, Consumer<Integer> question) {
+        boolean complete = true;
+        for (int shard : numbers) {
+            try {
+                question.accept(shard);
+            } catch (UsageUnavailable e) {
+                LOG.debug("shard {} did not report its usage", shard, e);
+                complete = false;
+            }
+        }
+        return complete;
+    }
+}

@@ -1,0 +1,34 @@
+package io.sluice.tenantmanager.usage;
+
+import java.util.List;
+
+/** The numbers of a usage record. Blocks in the log hold them in this order, so new ones come last. */
+public enum UsageFigure {
+    PUBLISHED("published"),
+    PUBLISHED_BYTES("publishedBytes"),
+    DELIVERED("delivered"),
+    DELIVERED_BYTES("deliveredBytes"),
+    ACKED("acked"),
+    STORED_BYTES("storedBytes"),
+    /** Derived from the stored bytes of past hours. */
+    STORED_BYTE_HOURS("storedByteHours"),
+    CONNECTIONS("connections"),
+    HELD_BACK_MS("heldBackMs");
+
+    public static final List<UsageFigure> ALL = List.of(values());
+
+    private final String label;
+
+    UsageFigure(String label) {
+        this.label = label;
+    }
+
+    public String label() {
+        return label;
+    }
+
+    /** The value for two spans of time together. */
+    long overTime(long earlier, long later) {
+        return this == STORED_BYTES || this == CONNECTIONS ? Math.max(earlier, later) : earlier + later;
+    }
+}

@@ -1,0 +1,33 @@
+package io.sluice.tenantmanager.usage;
+
+import java.time.LocalDate;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Which usage records are wanted.
+ *
+ * @param tenantId 0 for all tenants, deleted ones too
+ * @param tenant only the tenants that have or had this name; empty for any
+ * @param endHour the first hour that is not wanted
+ */
+public record UsageQuery(long tenantId, String tenant, long fromHour, long endHour, Span step, boolean byQueue) {
+    /** The time that one record covers, in UTC. */
+    public enum Span {
+        HOUR,
+        DAY,
+        MONTH,
+        TOTAL
+    }
+
+    /** The first hour of the record that covers an hour. */
+    long startOf(long hour) {
+        LocalDate day = LocalDate.ofEpochDay(TimeUnit.HOURS.toDays(hour));
+        long start = switch (step) {
+            case HOUR -> hour;
+            case DAY -> TimeUnit.DAYS.toHours(day.toEpochDay());
+            case MONTH -> TimeUnit.DAYS.toHours(day.withDayOfMonth(1).toEpochDay());
+            case TOTAL -> fromHour;
+        };
+        return Math.max(fromHour, start);
+    }
+}

@@ -1,0 +1,171 @@
+package io.sluice.tenantmanager.usage;
+
+import io.sluice.queuegroups.api.UsagePage;
+import io.sluice.tenantmanager.api.TenantView;
+import io.sluice.tenantmanager.control.UsageIndex;
+import io.sluice.tenantmanager.samples.TenantSample;
+import io.sluice.tenantmanager.service.ControlService;
+import io.sluice.tenantmanager.spi.DataShards;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The usage records of the cluster, as one node collects and reads them. Safe for any thread.
+ *
+ * <p>Collecting, the reports of operators and those of tenants have one thread each, so none waits for another.
+ */
+public final class UsageRecords implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(UsageRecords.class);
+    private static final long STEP_SECONDS = 10;
+    private static final long SAVE_TIMEOUT_MS = 2_000;
+    private static final long SAMPLE_MS = 1_000;
+
+    private final ControlService control;
+    private final ShardCounts shards;
+    private final UsageArchive archive;
+    private final UsageTally tally = new UsageTally();
+    private final ScheduledExecutorService collecting = thread("sluice-usage-collector");
+    private final ExecutorService forOperators = thread("sluice-usage-operators");
+    private final ExecutorService forTenants = thread("sluice-usage-tenants");
+    private volatile boolean resumed;
+
+    /** Before that, the time of the cluster may be unknown. */
+    private volatile boolean started;
+
+    public UsageRecords(ControlService control, DataShards shards) {
+        this.control = control;
+        this.shards = new ShardCounts(shards);
+        this.archive = new UsageArchive(control);
+    }
+
+    private static ScheduledExecutorService thread(String name) {
+        return Executors.newSingleThreadScheduledExecutor(task -> {
+            Thread thread = new Thread(task, name);
+            thread.setDaemon(true);
+            return thread;
+        });
+    }
+
+    /** Whether the cluster's format version has usage records. */
+    public boolean isInForce() {
+        return control.state().cluster().version() >= UsagePage.SINCE;
+    }
+
+    /** Collects until the result is closed, which saves the tally. The shards must be open for that time. */
+    public AutoCloseable collect() {
+        UsageCollector collector = collector();
+        var steps = collecting.scheduleWithFixedDelay(
+                () -> attempt(collector::step), STEP_SECONDS, STEP_SECONDS, TimeUnit.SECONDS);
+        return () -> {
+            steps.cancel(false);
+            try {
+                collecting.submit(() -> attempt(collector::save)).get(SAVE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException e) {
+                LOG.info("the last samples of usage were not saved: a log has no leader");
+            }
+        };
+    }
+
+    UsageCollector collector() {
+        started = true;
+        return new UsageCollector(control, shards, archive, tally);
+    }
+
+    private void attempt(Runnable task) {
+        try {
+            if (isInForce() && !control.log().leader().isEmpty()) {
+                task.run();
+            }
+        } catch (UsageUnavailable e) {
+            LOG.info("usage is recorded later: {}", e.getMessage());
+        } catch (RuntimeException e) {
+            LOG.error("usage could not be recorded", e);
+        }
+    }
+
+    /** Takes the sample of one second, for the whole cluster. The first call may read the disk. */
+    public void sampled(List<TenantSample> samples) {
+        if (!started || !isInForce()) {
+            return;
+        }
+        long hour = control.nowMs() / UsagePage.HOUR_MS;
+        if (!resumed) {
+            // The time held back goes on from what was recorded before this node started.
+            tally.merge(archive.read(hour, 0).values());
+            resumed = true;
+        }
+        for (TenantSample sample : samples) {
+            TenantView tenant = control.directory().tenant(sample.tenant());
+            long heldBackMs = Math.round(sample.heldBackShare() * SAMPLE_MS);
+            if (tenant != null && (sample.connections() > 0 || heldBackMs > 0)) {
+                tally.sampled(hour, tenant.tenantId(), tenant.name(), sample.connections(), heldBackMs);
+            }
+        }
+    }
+
+    /** Completes on a thread that may block. Fails with {@link UsageUnavailable} if records would be missing. */
+    public Future<UsageReport> report(UsageQuery query, boolean forOperator) {
+        Promise<UsageReport> report = Promise.promise();
+        (forOperator ? forOperators : forTenants).execute(() -> {
+            try {
+                report.complete(read(query));
+            } catch (RuntimeException e) {
+                report.tryFail(e);
+            }
+        });
+        return report.future();
+    }
+
+    private UsageReport read(UsageQuery query) {
+        if (!control.directory().isCaughtUp() || control.staleMs() > 0) {
+            throw new UsageUnavailable("this node is not in touch with the control shard's leader", null);
+        }
+        long nowMs = control.nowMs();
+        long now = nowMs / UsagePage.HOUR_MS;
+        // Before the archive is read: what is forgotten meanwhile is there by then.
+        Map<Long, List<UsageRow>> recent = recent(query, now);
+        long last = recent.keySet().stream().reduce(now, Math::max);
+        long end = Math.min(query.endHour(), last + 1);
+        UsageReport report = new UsageReport(query, control.directory());
+        for (long hour = Math.max(query.fromHour(), UsageIndex.firstKeptHour(nowMs)); hour < end; hour++) {
+            Map<UsageRow.Id, UsageRow> rows = archive.read(hour, query.tenantId());
+            recent.getOrDefault(hour, List.of()).forEach(row -> rows.merge(row.id(), row, UsageRow::max));
+            if (!report.add(hour, rows.values(), hour < now)) {
+                break;
+            }
+        }
+        return report;
+    }
+
+    private Map<Long, List<UsageRow>> recent(UsageQuery query, long now) {
+        UsagePage.Query counts = UsagePage.Query.counts(query.tenantId(), query.fromHour(), query.endHour());
+        List<UsageRow> rows = new ArrayList<>();
+        shards.onDisk().forEach(shard -> rows.addAll(shards.read(shard, counts)));
+        shards.inMemory().forEach(twin -> tally.merge(shards.read(twin, counts)));
+        rows.addAll(tally.before(query.endHour()));
+        if (query.fromHour() <= now && now < query.endHour()) {
+            UsagePage.Query stored = UsagePage.Query.storedBytes(query.tenantId(), now);
+            shards.all().forEach(shard -> rows.addAll(shards.read(shard, stored)));
+        }
+        return rows.stream()
+                .filter(row -> counts.wants(row.id().tenantId()))
+                .collect(Collectors.groupingBy(UsageRow::hour));
+    }
+
+    /** Interrupts no thread: that would close a file of the log which it reads. */
+    @Override
+    public void close() {
+        List.of(collecting, forOperators, forTenants).forEach(ExecutorService::shutdown);
+    }
+}

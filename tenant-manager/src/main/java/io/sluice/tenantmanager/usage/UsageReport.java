@@ -1,0 +1,94 @@
+package io.sluice.tenantmanager.usage;
+
+import io.sluice.tenantmanager.api.Directory;
+import io.sluice.tenantmanager.api.TenantView;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Sums up rows to the records that a query asks for. <i>Confined to:</i> one thread at a time. */
+public final class UsageReport {
+    /** A report with so many records ends before the next span of time. */
+    public static final int PAGE_RECORDS = 20_000;
+
+    /** Bounds the heap where a single span has more. */
+    public static final int MOST_RECORDS = 100_000;
+
+    private final UsageQuery query;
+    private final Directory directory;
+    private final Map<Subject, long[]> sums = new HashMap<>();
+    private final Map<Long, String> names = new HashMap<>();
+    private long nextHour;
+
+    private record Subject(long hour, long tenantId, String queue) {}
+
+    /**
+     * One record.
+     *
+     * @param hour the first one that it covers
+     * @param values by {@link UsageFigure#ordinal()}
+     */
+    public record Sum(long hour, String tenant, long tenantId, String queue, long[] values) {}
+
+    UsageReport(UsageQuery query, Directory directory) {
+        this.query = query;
+        this.directory = directory;
+    }
+
+    /** Takes the hours in order. Returns false if the report is full, and ends before this one. */
+    boolean add(long hour, Collection<UsageRow> rows, boolean isOver) {
+        long start = query.startOf(hour);
+        if (isTooLarge() || start == hour && sums.size() >= PAGE_RECORDS) {
+            nextHour = hour;
+            return false;
+        }
+        Map<Subject, UsageRow> ofHour = new HashMap<>();
+        for (UsageRow row : rows) {
+            String name = name(row);
+            if (query.tenant().isEmpty() || query.tenant().equals(name)) {
+                Subject subject = new Subject(start, row.id().tenantId(), query.byQueue() ? row.queue() : "");
+                ofHour.merge(subject, row, UsageRow::plus);
+            }
+        }
+        ofHour.forEach((subject, row) -> {
+            long[] sum = sums.computeIfAbsent(subject, first -> new long[UsageFigure.ALL.size()]);
+            Arrays.setAll(sum, i -> UsageFigure.ALL.get(i).overTime(sum[i], row.values()[i]));
+            sum[UsageFigure.STORED_BYTE_HOURS.ordinal()] += isOver ? row.get(UsageFigure.STORED_BYTES) : 0;
+        });
+        return true;
+    }
+
+    /** A tenant that was restored may have another name now. */
+    private String name(UsageRow row) {
+        return names.computeIfAbsent(row.id().tenantId(), id -> {
+            TenantView tenant = directory.tenant(id);
+            return tenant == null ? row.tenant() : tenant.name();
+        });
+    }
+
+    /** If so, its records are incomplete and must not be shown. */
+    public boolean isTooLarge() {
+        return sums.size() > MOST_RECORDS;
+    }
+
+    /** The hour with which the next page begins; 0 if this is the last one. */
+    public long nextHour() {
+        return nextHour;
+    }
+
+    /** By time, tenant and queue. */
+    public List<Sum> records() {
+        List<Sum> records = new ArrayList<>();
+        sums.forEach((of, values) ->
+                records.add(new Sum(of.hour, names.getOrDefault(of.tenantId, ""), of.tenantId, of.queue, values)));
+        records.sort(Comparator.comparingLong(Sum::hour)
+                .thenComparing(Sum::tenant)
+                .thenComparingLong(Sum::tenantId)
+                .thenComparing(Sum::queue));
+        return records;
+    }
+}

@@ -1,0 +1,65 @@
+package io.sluice.tenantmanager.usage;
+
+import io.sluice.queuegroups.api.UsagePage;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one source knows of one queue in one hour. The array is never changed once it is here.
+ *
+ * <p><i>Invariants:</i> the values of a key only grow. So of several copies the greatest counts, and a row may be
+ * recorded twice.
+ *
+ * @param queue {@code group/queue}; empty for figures of the whole tenant
+ * @param values by {@link UsageFigure#ordinal()}
+ */
+record UsageRow(Id id, String tenant, String queue, long[] values) {
+    /** The source of figures that any node may sample. */
+    static final long SAMPLED = 0;
+
+    /** @param queueId 0 for figures of the whole tenant */
+    record Id(long hour, long tenantId, long queueId, long source) {}
+
+    static UsageRow of(long source, UsagePage.Row row) {
+        long[] values = new long[UsageFigure.ALL.size()];
+        values[UsageFigure.PUBLISHED.ordinal()] = row.counts().published();
+        values[UsageFigure.PUBLISHED_BYTES.ordinal()] = row.counts().publishedBytes();
+        values[UsageFigure.DELIVERED.ordinal()] = row.counts().delivered();
+        values[UsageFigure.DELIVERED_BYTES.ordinal()] = row.counts().deliveredBytes();
+        values[UsageFigure.ACKED.ordinal()] = row.counts().acked();
+        values[UsageFigure.STORED_BYTES.ordinal()] = row.storedBytes();
+        String[] names = row.address().split("/", 2);
+        return new UsageRow(new Id(row.hour(), row.tenantId(), row.queueId(), source), names[0], names[1], values);
+    }
+
+    long hour() {
+        return id.hour;
+    }
+
+    long get(UsageFigure figure) {
+        return values[figure.ordinal()];
+    }
+
+    /** As the shard sums it up to tell whether an hour has changed. */
+    long eventCount() {
+        return get(UsageFigure.PUBLISHED) + get(UsageFigure.DELIVERED) + get(UsageFigure.ACKED);
+    }
+
+    UsageRow max(UsageRow other) {
+        long[] greatest = new long[values.length];
+        Arrays.setAll(greatest, i -> Math.max(values[i], other.values[i]));
+        return new UsageRow(id, tenant, queue, greatest);
+    }
+
+    UsageRow plus(UsageRow other) {
+        long[] sums = new long[values.length];
+        Arrays.setAll(sums, i -> values[i] + other.values[i]);
+        return new UsageRow(id, tenant, queue, sums);
+    }
+
+    /** Whether it must be recorded. Stored bytes are sampled once an hour, so the first sample stays. */
+    boolean addsTo(@Nullable UsageRow recorded) {
+        return recorded == null
+                || get(UsageFigure.STORED_BYTES) == 0 && !Arrays.equals(max(recorded).values, recorded.values);
+    }
+}

@@ -1,0 +1,39 @@
+package io.sluice.tenantmanager.usage;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Recent usage that no log counts: connections, time held back, and the messages of groups in memory. Each node keeps it
+ * for the whole cluster, so it outlives the failure of one. Safe for any thread.
+ */
+final class UsageTally {
+    private final Map<UsageRow.Id, UsageRow> rows = new ConcurrentHashMap<>();
+
+    void merge(Collection<UsageRow> more) {
+        more.forEach(row -> rows.merge(row.id(), row, UsageRow::max));
+    }
+
+    /** Takes one sample of a tenant. */
+    void sampled(long hour, long tenantId, String tenant, long connections, long heldBackMs) {
+        rows.compute(new UsageRow.Id(hour, tenantId, 0, UsageRow.SAMPLED), (id, before) -> {
+            long[] values = before == null
+                    ? new long[UsageFigure.ALL.size()]
+                    : before.values().clone();
+            int peak = UsageFigure.CONNECTIONS.ordinal();
+            values[peak] = Math.max(values[peak], connections);
+            values[UsageFigure.HELD_BACK_MS.ordinal()] += heldBackMs;
+            return new UsageRow(id, tenant, "", values);
+        });
+    }
+
+    List<UsageRow> before(long endHour) {
+        return rows.values().stream().filter(row -> row.hour() < endHour).toList();
+    }
+
+    void forgetBefore(long endHour) {
+        rows.keySet().removeIf(id -> id.hour() < endHour);
+    }
+}

@@ -1,0 +1,29 @@
+package io.sluice.tenantmanager.usage;
+
+import io.vertx.core.Future;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** Usage records cannot be read or written now. The message says why, and may be shown to a tenant. */
+public final class UsageUnavailable extends RuntimeException {
+    private static final long serialVersionUID = 1;
+    private static final long TIMEOUT_SECONDS = 30;
+
+    UsageUnavailable(String message, @Nullable Throwable cause) {
+        super(message, cause);
+    }
+
+    /** Blocks until the result is there, or throws one of these. */
+    static <T> T unless(Future<T> result, String message) {
+        try {
+            return result.toCompletionStage().toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new UsageUnavailable(message, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new UsageUnavailable(message, e);
+        }
+    }
+}
