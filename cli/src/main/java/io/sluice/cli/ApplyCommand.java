@@ -38,7 +38,7 @@ final class ApplyCommand implements Runnable {
     @Option(names = "--prune", description = "delete the tenants, groups, queues and keys that no file declares")
     private boolean prune;
 
-    @Option(names = "--yes", description = "let --prune delete whole tenants")
+    @Option(names = "--yes", description = "let --prune delete whole tenants and groups")
     private boolean yes;
 
     @Option(names = "--force", description = "change the form of a queue even if that drops messages")
@@ -55,8 +55,8 @@ final class ApplyCommand implements Runnable {
         }
         List<Step> steps = new ApplyPlanner(admin.api(), prune).plan(files);
         for (Step step : steps) {
-            if (!dryRun && !yes && step.kind().equals("tenant") && !files.tenants.containsKey(step.name())) {
-                throw new CliException("no file declares tenant " + step.name()
+            if (!dryRun && !yes && step.deletedWhole() != null) {
+                throw new CliException("no file declares " + step.deletedWhole()
                         + ": --dry-run lists all that --prune deletes," + " and --yes allows it (nothing was changed)");
             }
             if (!dryRun && !force && step.preview().path("needsForce").asBoolean()) {

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Works out the requests that make a cluster equal to its files. It sends only dry runs. */
 final class ApplyPlanner {
@@ -27,7 +28,17 @@ final class ApplyPlanner {
      * @param kind {@code plan} or {@code tenant}
      * @param preview its changes and consequences, as a dry run answers them
      */
-    record Step(String kind, String name, JsonNode preview, Supplier<JsonNode> send) {}
+    record Step(String kind, String name, JsonNode preview, Supplier<JsonNode> send) {
+        /** The whole tenant or group that it deletes, or null. */
+        @Nullable
+        String deletedWhole() {
+            String what = preview.at("/changes/0/what").asText();
+            if (!preview.at("/changes/0/op").asText().equals("delete") || !what.matches("(tenant|group) .*")) {
+                return null;
+            }
+            return what.startsWith("group") ? what + " of tenant " + name : what;
+        }
+    }
 
     ApplyPlanner(AdminApi api, boolean prune) {
         this.api = api;
@@ -40,7 +51,7 @@ final class ApplyPlanner {
         files.plans.values().forEach(plan -> at(plan, () -> putPlan(plan)));
         files.tenants.values().forEach(tenant -> at(tenant, () -> putTenant(tenant, existing.remove(tenant.name()))));
         if (prune) {
-            existing.forEach(name -> delete(name, "tenant " + name, "tenants", name));
+            existing.forEach(this::deleteTenant);
         }
         return steps;
     }
@@ -64,11 +75,25 @@ final class ApplyPlanner {
 
     private void putTenant(Document tenant, boolean exists) {
         String name = tenant.name();
-        JsonNode before = exists ? api.get(AdminApi.path("tenants", name, "definition")) : AdminApi.JSON.missingNode();
-        if (before.equals(tenant.body())) {
-            return;
+        JsonNode before = exists ? TenantPartsPlanner.fetch(api, name) : AdminApi.JSON.missingNode();
+        if (!before.equals(tenant.body())) {
+            putDefinition(tenant, before);
+            // Last, since a group that a placement moves cannot be deleted.
+            steps.addAll(new TenantPartsPlanner(api, name, before).plan(tenant.body(), prune));
         }
-        ObjectNode body = tenant.body().deepCopy();
+    }
+
+    private void deleteTenant(String name) {
+        if (TenantPartsPlanner.fetch(api, name).path("protected").asBoolean()) {
+            throw new CliException("no file declares tenant " + name + ", which is protected from deletion: declare it,"
+                    + " or run `sluice tenant unprotect " + name + "` (nothing was changed)");
+        }
+        delete(name, "tenant " + name, "tenants", name);
+    }
+
+    private void putDefinition(Document tenant, JsonNode before) {
+        String name = tenant.name();
+        ObjectNode body = TenantPartsPlanner.without(tenant.body());
         List<JsonNode> signingKeys = takeNewSigningKeys(body, before);
         String path = AdminApi.path("tenants", name) + "?exact=true";
         JsonNode preview = preview(path, body, before);
@@ -176,7 +201,7 @@ final class ApplyPlanner {
         steps.add(new Step("tenant", tenant, change("delete", what), () -> api.delete(AdminApi.path(path))));
     }
 
-    private static JsonNode change(String op, String what) {
+    static JsonNode change(String op, String what) {
         ObjectNode preview = AdminApi.JSON.createObjectNode();
         preview.putArray("changes").addObject().put("op", op).put("what", what);
         return preview;
@@ -188,7 +213,7 @@ final class ApplyPlanner {
         return items;
     }
 
-    private static Map<String, JsonNode> byName(JsonNode list) {
+    static Map<String, JsonNode> byName(JsonNode list) {
         Map<String, JsonNode> items = new TreeMap<>();
         list.forEach(item -> items.put(item.path("name").asText(), item));
         return items;

@@ -24,7 +24,7 @@ final class ExportCommand implements Runnable {
     @Mixin
     private AdminOptions admin;
 
-    @Option(names = "--definitions", required = true, description = "limits, groups, queues and permissions of keys")
+    @Option(names = "--definitions", required = true, description = "limits, queues, exchanges, permissions and logins")
     boolean definitions;
 
     @Parameters(paramLabel = "TENANT", description = "only these, and no plans")
@@ -39,8 +39,10 @@ final class ExportCommand implements Runnable {
         AdminApi api = admin.api();
         ArrayNode documents = tenants.isEmpty() ? api.all("/v1/plans", "plans") : AdminApi.JSON.createArrayNode();
         for (String name : tenants.isEmpty() ? api.all("/v1/tenants", "tenants").findValuesAsText("tenant") : tenants) {
-            documents.addObject().put("tenant", name).setAll((ObjectNode)
-                    api.get(AdminApi.path("tenants", name, "definition")));
+            ObjectNode tenant = (ObjectNode) TenantPartsPlanner.fetch(api, name);
+            tenant.path("groups")
+                    .forEach(group -> GroupRouting.fetch(api, name, group).addTo((ObjectNode) group));
+            documents.addObject().put("tenant", name).setAll(tenant);
         }
         PrintWriter out = spec.commandLine().getOut();
         out.print(admin.printsJson() ? documents.toPrettyString() + "\n" : yaml(documents));

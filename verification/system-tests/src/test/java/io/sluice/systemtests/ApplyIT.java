@@ -71,5 +71,51 @@ class ApplyIT {
         String shown = file("shown.json", node.local().admin("GET", "/v1/tenants/acme", ""));
         assertThat(new JsonObject(run(0, "tenant put acme --json --file" + shown)).getJsonArray("changes"))
                 .isEmpty();
+        pruneRoutingAndGroups(apply, example);
+        carryLoginsAndPlacement(apply);
+    }
+
+    private void pruneRoutingAndGroups(String apply, String example) throws Exception {
+        assertThat(run(1, "apply -f" + file("typo.yaml", example.replace("key: ", "kye: "))))
+                .contains("typo.yaml", "bindings[0]", "kye");
+        assertThat(run(1, "apply -f" + file("end.yaml", example.replace("source: events", "source: x"))))
+                .contains("declare its source 'x'");
+        String groups = "/v1/tenants/acme/groups/";
+        node.local().admin("PUT", groups + "amqp", "{}");
+        node.local()
+                .admin(
+                        "POST",
+                        groups + "orders/exchanges",
+                        JsonObject.of("name", "old", "type", "direct").encode());
+        node.local()
+                .admin(
+                        "POST",
+                        groups + "orders/bindings",
+                        JsonObject.of("source", "events", "destination", "dead").encode());
+        assertThat(run(1, apply + " --prune")).contains("group amqp of tenant acme", "--yes");
+        assertThat(run(0, apply + " --prune --yes").lines())
+                .containsExactly(
+                        "- acme: group amqp",
+                        "- acme: binding orders/events -> dead ''",
+                        "- acme: exchange orders/old");
+    }
+
+    private void carryLoginsAndPlacement(String apply) throws Exception {
+        run(0, "ca init --dir '" + dir.resolve("ca") + "'");
+        JsonObject logins = JsonObject.of("ca", Files.readString(dir.resolve("ca/ca.pem")));
+        JsonObject bank = JsonObject.of(
+                "tenant", "bank", "protected", true, "logins", logins, "placement", JsonObject.of("role", "dedicated"));
+        run(0, "apply -f" + file("bank.json", bank.encode()));
+        String exported = run(0, "export --definitions");
+        assertThat(exported).contains("BEGIN CERTIFICATE", "role: dedicated", "protected: true", "order.#");
+        node.local()
+                .admin(
+                        "POST",
+                        "/v1/tenants/bank/logins/revoke",
+                        JsonObject.of("claim", "cn=lost").encode());
+        assertThat(run(0, "apply --prune -f" + file("all.yaml", exported)))
+                .as("the revocation stays")
+                .isEmpty();
+        assertThat(run(1, apply + " --prune --yes")).contains("bank, which is protected", "nothing was changed");
     }
 }
