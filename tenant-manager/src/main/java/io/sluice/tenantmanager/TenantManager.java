@@ -44,6 +44,7 @@ import io.sluice.tenantmanager.spi.NodeClients;
 import io.sluice.tenantmanager.spi.OwnVersion;
 import io.sluice.tenantmanager.spi.TenantManagerEnvironment;
 import io.sluice.tenantmanager.spi.TokenSource;
+import io.sluice.tenantmanager.transfer.TenantTransfers;
 import io.sluice.tenantmanager.usage.UsageRecords;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -76,6 +77,7 @@ public final class TenantManager implements AutoCloseable {
     private final VersionList versions;
     private final Backups backups;
     private final Access access;
+    private final TenantTransfers transfers;
     private final long providersTimer;
     private final TenantManagerEnvironment parts;
     private final AdminSettings settings;
@@ -96,6 +98,7 @@ public final class TenantManager implements AutoCloseable {
         this.connections = new ConnectionList(lists, parts.cluster().self());
         this.events = new EventList(lists, parts.meters().events());
         this.versions = new VersionList(lists);
+        this.transfers = new TenantTransfers(control, parts);
         this.backups = new Backups(parts, control.state());
         control.directory().onRevokedKey(this::revokedKeyUsed);
         control.directory().onChange(admission::changed);
@@ -285,7 +288,7 @@ public final class TenantManager implements AutoCloseable {
         List<Handler<RoutingContext>> beforeBody = List.of(
                 access, new OperationCharge(operations), new BodyCharge(memory, control.directory(), maxBodyBytes));
         AdminRoutes.Figures figures =
-                new AdminRoutes.Figures(admission, samples, usage, connections, events, versions, backups);
+                new AdminRoutes.Figures(admission, samples, transfers, usage, connections, events, versions, backups);
         SignInRoutes signIn = new SignInRoutes(control.directory().providers(), settings.clientSecret());
         return AdminRoutes.create(parts, control, figures, beforeBody, maxBodyBytes)
                 .map(signIn::addTo);
@@ -316,6 +319,7 @@ public final class TenantManager implements AutoCloseable {
         parts.vertx().cancelTimer(providersTimer);
         control.directory().providers().close();
         samples.close();
+        transfers.close();
         usage.close();
         lists.close();
         backups.close();

@@ -249,6 +249,52 @@ paths:
           $ref: "#/components/responses/TenantAnswer"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/archive:
+    get:
+      operationId: exportTenant
+      x-permission: operator
+      x-role: admin
+      summary: Its definitions, keys and messages at one moment
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+      responses:
+        "200":
+          description: The archive. The header `Sluice-Summary` has its counts, as an import answers them. If the export
+            fails later, the connection closes before the last chunk.
+          content:
+            application/octet-stream:
+              schema:
+                type: string
+                format: binary
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/imports:
+    post:
+      operationId: importTenant
+      x-permission: operator
+      x-role: admin
+      summary: Make a new tenant from an archive, whole or not at all
+      parameters:
+        - name: as
+          in: query
+          description: Its name, if not the one in the archive.
+          schema:
+            $ref: "#/components/schemas/Name"
+        - $ref: "#/components/parameters/DryRun"
+      requestBody:
+        required: true
+        content:
+          application/octet-stream:
+            schema:
+              type: string
+              format: binary
+      responses:
+        "200":
+          $ref: "#/components/responses/Imported"
+        "201":
+          $ref: "#/components/responses/Imported"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/tenants/{tenant}/suspend:
     post:
       operationId: suspendTenant
@@ -2132,6 +2178,29 @@ components:
         application/json:
           schema:
             $ref: "#/components/schemas/FormerTenantPage"
+    Imported:
+      description: What the archive holds; 200 for a dry run.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [tenant, groups, queues, messages, bytes, notes]
+            properties:
+              tenant:
+                type: string
+              groups:
+                type: integer
+              queues:
+                type: integer
+              messages:
+                type: integer
+              bytes:
+                type: integer
+              notes:
+                description: What was left out or changed.
+                type: array
+                items:
+                  type: string
     TenantDeleted:
       description: "It is deleted; 202: decided, and `see` is where to look for the end."
       content:

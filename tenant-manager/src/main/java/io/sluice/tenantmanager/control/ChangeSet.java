@@ -37,6 +37,7 @@ final class ChangeSet {
 
     Placements placements;
     Identities identities;
+    List<StagedTenant> imports;
     Encryption encryption;
 
     final List<Consumer<Offboarding>> offboarding = new ArrayList<>();
@@ -54,6 +55,7 @@ final class ChangeSet {
         this.who = who;
         this.placements = state.placements();
         this.identities = state.identities();
+        this.imports = state.imports();
         this.encryption = state.encryption();
     }
 
@@ -127,6 +129,10 @@ final class ChangeSet {
         }
     }
 
+    void dropImport(TenantRecord owner, GroupRecord group) {
+        task(ShardTask.Kind.DROP_IMPORT, owner, group, null, 0);
+    }
+
     void moveGroup(TenantRecord owner, GroupRecord group, int toShard) {
         task(ShardTask.Kind.MOVE_GROUP, owner, group, null, 0, toShard);
     }
@@ -183,6 +189,7 @@ final class ChangeSet {
         }
         state.placements(placements);
         state.identities(identities);
+        state.imports(imports);
         state.encryption(encryption);
         droppedTasks.forEach(state::removeTask);
         tasks.forEach(state::put);

@@ -137,6 +137,8 @@ public final class ControlMachine {
             return GroupRules.dropSubscription(pending, drop);
         } else if (command instanceof ControlCommand.MoveGroup move) {
             return MoveRules.move(pending, move);
+        } else if (command instanceof ImportStep step) {
+            return ImportRules.decide(pending, step);
         } else if (command instanceof ControlCommand.CallOffMove callOff) {
             return MoveRules.callOff(pending, callOff);
         } else if (command instanceof OffboardingCommand offboarding) {
@@ -190,6 +192,7 @@ public final class ControlMachine {
     /** Logged by nodes on their own, so only changes are recorded. */
     private static boolean isRoutine(ControlCommand command) {
         return command instanceof NodeCommand.EnterNode
+                || command instanceof ImportStep.CancelImport
                 || command instanceof ControlCommand.SealSecret
                 || command instanceof LimitCommand.ExpireRules
                 || command instanceof EncryptionCommand.WrapKeys

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,7 @@ public final class ControlState {
     private volatile Placements placements = Placements.NONE;
     private volatile @Nullable RecordBackup lastBackup;
     private volatile Identities identities = Identities.NONE;
+    private volatile List<StagedTenant> imports = List.of();
     private volatile Encryption encryption = Encryption.NONE;
 
     /**
@@ -115,6 +117,25 @@ public final class ControlState {
 
     void encryption(Encryption changed) {
         encryption = changed;
+    }
+
+    /** Tenants that are being imported, and are not among {@link #tenants} yet. */
+    public List<StagedTenant> imports() {
+        return imports;
+    }
+
+    void imports(List<StagedTenant> changed) {
+        imports = changed;
+    }
+
+    /** Goes through all keys, also those of tenants that may be undeleted. */
+    public boolean hasAccessKeyId(String id) {
+        return Stream.concat(
+                        tenants.values().stream(),
+                        offboarding.kept().values().stream().map(DeletedTenant::record))
+                .flatMap(tenant -> tenant.keys().values().stream())
+                .anyMatch(key ->
+                        key.signing() != null && key.signing().accessKeyId().equals(id));
     }
 
     public Placements placements() {
@@ -244,6 +265,7 @@ public final class ControlState {
                 new ArrayList<>(audit.records().values()),
                 cluster,
                 placements.equals(Placements.NONE) ? null : placements,
+                imports.isEmpty() ? null : imports,
                 identities.equals(Identities.NONE) ? null : identities,
                 encryption.isUnused() ? null : encryption,
                 offboarding.image(),
@@ -265,6 +287,7 @@ public final class ControlState {
         offboarding.load(image.offboarding());
         counters = image.counters();
         cluster = image.cluster();
+        imports = Objects.requireNonNullElse(image.imports(), List.of());
         lastBackup = image.lastBackup();
         placements = Objects.requireNonNullElse(image.placements(), Placements.NONE);
         identities = Objects.requireNonNullElse(image.identities(), Identities.NONE);
@@ -280,6 +303,7 @@ public final class ControlState {
             List<AuditRecord> audit,
             ClusterMap cluster,
             @Nullable Placements placements,
+            @Nullable List<StagedTenant> imports,
             @Nullable Identities identities,
             @Nullable Encryption encryption,
             Offboarding.@Nullable Stored offboarding,

@@ -18,6 +18,7 @@ public final class EncryptionRules {
     public static Set<Long> keyHolders(ControlState state) {
         Set<Long> ids = new LinkedHashSet<>(state.offboarding().kept().keySet());
         state.tenants().values().forEach(tenant -> ids.add(tenant.id()));
+        state.imports().forEach(staged -> ids.add(staged.tenant().id()));
         return ids;
     }
 

@@ -76,6 +76,9 @@ public final class EntryCodec {
         EXPIRE_LIMIT_RULES(LimitCommand.ExpireRules.class),
         RECORD_BACKUP(RecordBackup.class),
         RECORD_USAGE(RecordUsage.class),
+        BEGIN_IMPORT(ImportStep.BeginImport.class),
+        FINISH_IMPORT(ImportStep.FinishImport.class),
+        CANCEL_IMPORT(ImportStep.CancelImport.class),
         NOTE(ControlCommand.Note.class);
 
         private final Class<? extends ControlCommand> commandClass;
@@ -111,7 +114,7 @@ public final class EntryCodec {
         }
     }
 
-    static ObjectMapper mapper() {
+    public static ObjectMapper mapper() {
         return JsonMapper.builder()
                 .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                 .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)

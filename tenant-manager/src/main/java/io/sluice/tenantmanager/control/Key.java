@@ -92,7 +92,7 @@ public record Key(
     }
 
     /** With the secret of that id, if it is there still, encrypted anew. */
-    Key sealedAs(long id, String sealed) {
+    public Key sealedAs(long id, String sealed) {
         return withSecrets(
                 secret.id() == id ? secret.sealedAs(sealed) : secret,
                 old != null && old.id() == id ? old.sealedAs(sealed) : old);

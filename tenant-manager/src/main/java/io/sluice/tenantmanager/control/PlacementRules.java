@@ -134,7 +134,7 @@ final class PlacementRules {
                 : ShardRole.GENERAL;
     }
 
-    private static boolean hasStream(GroupRecord group) {
+    static boolean hasStream(GroupRecord group) {
         return group.queues().values().stream().anyMatch(queue -> queue.form() == GroupForm.STREAM);
     }
 }

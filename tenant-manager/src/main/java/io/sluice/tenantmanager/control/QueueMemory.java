@@ -43,6 +43,9 @@ public final class QueueMemory {
     public Growth growth(ControlCommand command) {
         long named = NamedQueues.of(command).count();
         long free = freeQueues();
+        if (command instanceof ImportStep.BeginImport begin) {
+            return growth(begin.tenant().withName(begin.target()), free);
+        }
         boolean plenty = free - named >= Bounds.QUEUES_PER_TENANT;
         if (named == 0 || (plenty && named <= FEW)) {
             return new Growth(named, null);

@@ -41,7 +41,9 @@ public record ShardTask(
         /** Lets what is left in the old shard go, once the group is in the new one. */
         LEAVE_GROUP,
         /** Lets what arrived in the new shard go, once the move was called off. */
-        FORGET_IMPORT
+        FORGET_IMPORT,
+        /** Removes a group of a cancelled import, adopted or not. */
+        DROP_IMPORT
     }
 
     /** Whether it is part of a move. */

@@ -93,4 +93,20 @@ public record TenantRecord(
                 createdMs,
                 nowMs);
     }
+
+    TenantRecord withIdentity(long newId, long newAccount, String newName) {
+        return new TenantRecord(
+                newId,
+                newAccount,
+                newName,
+                displayName,
+                plan,
+                limits,
+                weight,
+                suspended,
+                keys,
+                groups,
+                createdMs,
+                changedMs);
+    }
 }

@@ -11,6 +11,7 @@ import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.control.Key;
 import io.sluice.tenantmanager.control.ShardTask;
+import io.sluice.tenantmanager.control.StagedTenant;
 import io.sluice.tenantmanager.control.TenantRecord;
 import io.sluice.tenantmanager.identity.IdentityProviders;
 import io.sluice.tenantmanager.identity.LoginRefused;
@@ -55,6 +56,8 @@ public final class TenantDirectory implements Directory {
 
     /** Of the last control entry whose changes are all here. */
     private volatile long completeIndex;
+    /** As of that entry. */
+    private volatile List<StagedTenant> imports = List.of();
 
     /** @param nowMs time of the control log */
     public TenantDirectory(ControlState state, SigningSecrets secrets, LongSupplier nowMs) {
@@ -105,12 +108,14 @@ public final class TenantDirectory implements Directory {
 
     /** Call it on the apply thread, after the updates of an entry or a reload. */
     public void complete() {
+        imports = state.imports();
         completeIndex = state.lastIndex();
     }
 
     @Override
     public boolean wasDeleted(long tenantId, long groupId) {
-        if (ControlState.indexOf(groupId) > completeIndex) {
+        if (ControlState.indexOf(groupId) > completeIndex
+                || imports.stream().anyMatch(staged -> staged.tenant().id() == tenantId)) {
             return false;
         }
         TenantEntry entry = byId.get(tenantId);

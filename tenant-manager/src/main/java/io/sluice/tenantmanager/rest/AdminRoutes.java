@@ -13,6 +13,7 @@ import io.sluice.tenantmanager.service.Redrives;
 import io.sluice.tenantmanager.spi.ClusterView;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.sluice.tenantmanager.spi.TenantManagerEnvironment;
+import io.sluice.tenantmanager.transfer.TenantTransfers;
 import io.sluice.tenantmanager.usage.UsageRecords;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -49,6 +50,7 @@ public final class AdminRoutes {
     public record Figures(
             AdmissionControl admission,
             Samples samples,
+            TenantTransfers transfers,
             UsageRecords usage,
             ConnectionList connections,
             EventList events,
@@ -156,6 +158,7 @@ public final class AdminRoutes {
         handlers.put("searchQueues", queues::search);
         NowHandlers now =
                 new NowHandlers(state, figures.samples(), parts.cluster(), new GrowingBacklogs(state, queues));
+        new TransferHandlers(state, figures.transfers()).addTo(handlers);
         handlers.put("getNow", now::now);
         handlers.put("getTenantNow", now::tenant);
         handlers.put("getHistory", now::history);
@@ -237,7 +240,9 @@ public final class AdminRoutes {
             ctx.next();
         });
         router.route("/v1/*").handler(AdminRoutes::leaveFormsUndecoded);
-        router.route("/v1/*").handler(BodyHandler.create(false).setBodyLimit(maxBodyBytes));
+        router.route("/v1/*")
+                .handler(TransferHandlers.exceptArchives(
+                        BodyHandler.create(false).setBodyLimit(maxBodyBytes)));
         router.route("/*").subRouter(operations);
         router.route().failureHandler(failures);
         // Without a handler Vert.x logs each of these as an error.
@@ -278,6 +283,7 @@ public final class AdminRoutes {
             if (handler == null) {
                 throw new IllegalStateException("no handler for operation " + operation);
             }
+            route.setDoValidation(!operation.equals(TransferHandlers.IMPORT));
             QueryCheck query = new QueryCheck(route.getOperation());
             OperationAccess access = OperationAccess.of(route.getOperation());
             RoleAccess role = RoleAccess.of(route.getOperation());

@@ -240,11 +240,19 @@ final class Reconciler implements AutoCloseable {
             case DELETE_QUEUE ->
                 shards.deleteQueue(task.shard(), task.tenantId(), task.groupId(), task.controlIndex(), task.queueId());
             case DELETE_GROUP -> shards.deleteGroup(task.shard(), task.tenantId(), task.groupId(), task.controlIndex());
+            case DROP_IMPORT -> dropImport(task);
             case MOVE_GROUP -> throw new IllegalArgumentException("a move has an answer");
             case LEAVE_GROUP -> shards.leaveGroup(task.shard(), task.tenantId(), task.groupId(), task.controlIndex());
             case FORGET_IMPORT ->
                 shards.forgetImport(task.shard(), task.tenantId(), task.groupId(), task.controlIndex());
         };
+    }
+
+    /** The move's id is above that of the import, so the shard refuses what comes late. */
+    private Future<Void> dropImport(ShardTask task) {
+        return shards.forgetImport(task.shard(), task.tenantId(), task.groupId(), task.controlIndex())
+                .compose(forgotten ->
+                        shards.deleteGroup(task.shard(), task.tenantId(), task.groupId(), task.controlIndex()));
     }
 
     /** Called off, it is settled by that. */

@@ -1,0 +1,88 @@
+package io.sluice.tenantmanager.transfer;
+
+import io.sluice.protocol.Names;
+import io.sluice.tenantmanager.control.Amount;
+import io.sluice.tenantmanager.control.Bounds;
+import io.sluice.tenantmanager.control.GroupRecord;
+import io.sluice.tenantmanager.control.Key;
+import io.sluice.tenantmanager.control.LimitName;
+import io.sluice.tenantmanager.control.TenantRecord;
+import io.sluice.tenantmanager.directory.CompiledPermissions;
+import java.util.List;
+
+/** Checks the definitions of an archive before they are logged, since every node relies on them afterwards. */
+final class ManifestCheck {
+    private ManifestCheck() {}
+
+    /** @throws RuntimeException that names the first field that is missing or wrong */
+    static void run(TenantManifest manifest, int format) {
+        TenantRecord tenant = manifest.tenant();
+        require(Names.isValid(tenant.name()) && tenant.displayName() != null, "name");
+        require(tenant.weight() >= 1 && tenant.weight() <= Bounds.MAX_WEIGHT, "weight");
+        require(tenant.account() >= Bounds.FIRST_ACCOUNT && tenant.account() <= Bounds.LAST_ACCOUNT, "account");
+        require(
+                Names.isValid(tenant.plan())
+                        && tenant.plan().equals(manifest.plan().name()),
+                "plan");
+        require(tenant.groups().size() <= Bounds.GROUPS_PER_TENANT, "number of groups");
+        require(tenant.queueCount() <= Bounds.QUEUES_PER_TENANT, "number of queues");
+        require(2 * tenant.keys().size() <= Bounds.SECRETS_PER_TENANT, "number of keys");
+        tenant.limits().amounts().forEach(ManifestCheck::limit);
+        manifest.plan().limits().amounts().forEach(ManifestCheck::limit);
+        tenant.groups().forEach(ManifestCheck::group);
+        tenant.keys().forEach(ManifestCheck::key);
+        manifest.trust().rules().forEach(rule -> permissions(rule.permissions()));
+        List<String> listed = manifest.contents().stream()
+                .map(TenantManifest.GroupContent::group)
+                .toList();
+        require(
+                listed.equals(TenantManifest.groupsOnDisk(tenant).stream()
+                        .map(GroupRecord::name)
+                        .toList()),
+                "contents");
+        manifest.contents()
+                .forEach(content -> require(
+                        content.format() >= 1 && content.format() <= format && content.localQueues() != null,
+                        "content of " + content.group()));
+    }
+
+    private static void limit(LimitName name, Amount amount) {
+        boolean isRate = amount.value() >= 1
+                && amount.value() <= Bounds.MAX_RATE_PER_SECOND
+                && amount.burst() >= 1
+                && amount.burst() <= Bounds.MAX_BURST;
+        require(amount.unlimited() || !name.isRate() || isRate, "limit " + name.label());
+    }
+
+    private static void group(String name, GroupRecord group) {
+        require(Names.isValid(name) && name.equals(group.name()) && group.form() != null, "group " + name);
+        group.queues()
+                .forEach((key, queue) -> require(
+                        Names.isValidQueue(key)
+                                && key.equals(queue.name())
+                                && queue.options() != null
+                                && !queue.labels().containsValue(null),
+                        "queue " + key));
+    }
+
+    private static void key(String name, Key key) {
+        require(Names.isValid(name) && name.equals(key.name()) && key.seed() != null, "key " + name);
+        permissions(key.permissions());
+        Key.Signing signing = key.signing();
+        require(signing == null || (signing.accessKeyId() != null && Names.isValid(signing.group())), "key " + name);
+        key.secrets().forEach(secret -> {
+            require(secret.hash().matches("[0-9a-f]{64}") && secret.madeBy() != null, "secret of key " + name);
+            require((signing == null) == (secret.sealed() == null), "secret of key " + name);
+        });
+    }
+
+    private static void permissions(List<String> permissions) {
+        permissions.forEach(each -> require(CompiledPermissions.problem(each) == null, "permission " + each));
+    }
+
+    private static void require(boolean holds, String what) {
+        if (!holds) {
+            throw new IllegalArgumentException("wrong " + what);
+        }
+    }
+}

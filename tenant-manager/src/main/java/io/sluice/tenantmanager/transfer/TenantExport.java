@@ -1,0 +1,175 @@
+package io.sluice.tenantmanager.transfer;
+
+import io.sluice.archive.ArchiveWriter;
+import io.sluice.archive.Item;
+import io.sluice.protocol.LocalQueueIds;
+import io.sluice.queuegroups.api.ExportAsk;
+import io.sluice.queuegroups.api.ExportAsk.Step;
+import io.sluice.queuegroups.api.ExportPart;
+import io.sluice.queuegroups.api.ExportPart.CapturedGroup;
+import io.sluice.queuegroups.api.ExportPart.CapturedQueue;
+import io.sluice.queuegroups.api.command.MessageRange;
+import io.sluice.tenantmanager.control.ControlResult;
+import io.sluice.tenantmanager.control.ControlResult.Refused;
+import io.sluice.tenantmanager.control.ControlState;
+import io.sluice.tenantmanager.control.GroupRecord;
+import io.sluice.tenantmanager.control.QueueRecord;
+import io.sluice.tenantmanager.control.TenantRecord;
+import io.sluice.tenantmanager.spi.DataShards;
+import io.vertx.core.Future;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** Writes one moment of a tenant as an archive. <em>Confined to:</em> one thread, which it blocks. */
+final class TenantExport implements AutoCloseable {
+    private static final long PATIENCE_MS = 10_000;
+    private static final long KEEP_OPEN_NS = TimeUnit.SECONDS.toNanos(20);
+
+    private final ControlState state;
+    private final DataShards shards;
+    private Map<Integer, List<GroupRecord>> byShard = Map.of();
+    private long exportId;
+    private long tenantId;
+    private long resumedNs;
+
+    TenantExport(ControlState state, DataShards shards) {
+        this.state = state;
+        this.shards = shards;
+    }
+
+    /** Has the shards keep the tenant's state as it is now. */
+    TenantManifest capture(String name) throws IOException {
+        return Waits.retrying(PATIENCE_MS, () -> {
+            try {
+                return captureOnce(name);
+            } catch (IOException e) {
+                close();
+                throw e;
+            }
+        });
+    }
+
+    private TenantManifest captureOnce(String name) throws IOException {
+        TenantRecord tenant = state.tenant(name);
+        if (tenant == null) {
+            throw new TransferRefused(
+                    new Refused(ControlResult.Reason.NOT_FOUND, "", "there is no tenant '" + name + "'"));
+        }
+        requireSettled(tenant);
+        exportId = ThreadLocalRandom.current().nextLong();
+        tenantId = tenant.id();
+        List<GroupRecord> groups = TenantManifest.groupsOnDisk(tenant);
+        byShard = groups.stream().collect(Collectors.groupingBy(GroupRecord::shard));
+        askAll(Step.PAUSE);
+        Map<Long, CapturedGroup> captured = new HashMap<>();
+        askAll(Step.CAPTURE).forEach(group -> captured.put(group.id(), group));
+        resume();
+        requireSettled(tenant);
+        List<TenantManifest.GroupContent> contents = new ArrayList<>();
+        for (GroupRecord group : groups) {
+            contents.add(content(group, Objects.requireNonNull(captured.get(group.id()))));
+        }
+        return new TenantManifest(
+                tenant,
+                Objects.requireNonNull(state.plan(tenant.plan())),
+                state.identities().trustOf(name),
+                contents);
+    }
+
+    private void requireSettled(TenantRecord tenant) throws TransferRefused {
+        TenantRecord now = state.tenant(tenant.name());
+        if (now == null
+                || !now.groups().equals(tenant.groups())
+                || state.tasks().values().stream().anyMatch(task -> task.tenantId() == tenant.id())) {
+            throw changing();
+        }
+    }
+
+    /** A shard may know a definition before this node does. */
+    private TenantManifest.GroupContent content(GroupRecord group, CapturedGroup captured) throws TransferRefused {
+        List<String> locals = new ArrayList<>();
+        for (CapturedQueue queue : captured.queues()) {
+            QueueRecord known = group.queues().get(queue.name());
+            if (LocalQueueIds.isLocal(queue.id())) {
+                locals.add(queue.name());
+            } else if (known == null || known.id() != queue.id() || queue.controlIndex() > state.lastIndex()) {
+                throw changing();
+            }
+        }
+        return new TenantManifest.GroupContent(
+                group.name(), captured.version(), captured.messages(), captured.bytes(), locals);
+    }
+
+    private static TransferRefused changing() {
+        return TransferRefused.unavailable(
+                "groups of the tenant are being changed or moved: try again when GET /v1/pending shows none");
+    }
+
+    void write(TenantManifest manifest, ArchiveWriter archive) throws IOException {
+        archive.write(manifest.toItem(state.cluster().version()));
+        for (GroupRecord group : TenantManifest.groupsOnDisk(manifest.tenant())) {
+            ExportPart part = read(group, Step.MESSAGES, 0);
+            while (!part.ranges().isEmpty()) {
+                List<Item.Range> ranges = part.ranges().stream()
+                        .map(range -> new Item.Range(range.index(), range.firstOrdinal(), range.count()))
+                        .toList();
+                archive.write(new Item.Bodies(ranges, part.bytes()));
+                MessageRange last = part.ranges().get(ranges.size() - 1);
+                part = read(group, Step.MESSAGES, last.place() + last.count());
+            }
+            long offset = 0;
+            do {
+                part = read(group, Step.IMAGE, offset);
+                archive.write(new Item.ImagePart(part.bytes()));
+                offset += part.bytes().remaining();
+            } while (part.bytes().hasRemaining());
+        }
+        archive.finish();
+    }
+
+    private ExportPart read(GroupRecord group, Step step, long position) throws IOException {
+        if (System.nanoTime() - resumedNs > KEEP_OPEN_NS) {
+            resume();
+        }
+        ExportPart part = Waits.on("shard " + group.shard(), ask(List.of(group), step, position));
+        Waits.pause(part.waitMs());
+        return part;
+    }
+
+    private void resume() throws IOException {
+        resumedNs = System.nanoTime();
+        askAll(Step.RESUME);
+    }
+
+    private List<CapturedGroup> askAll(Step step) throws IOException {
+        Map<Integer, Future<ExportPart>> answers = new TreeMap<>();
+        byShard.forEach((shard, groups) -> answers.put(shard, ask(groups, step, 0)));
+        List<CapturedGroup> groups = new ArrayList<>();
+        for (Map.Entry<Integer, Future<ExportPart>> answer : answers.entrySet()) {
+            groups.addAll(
+                    Waits.on("shard " + answer.getKey(), answer.getValue()).groups());
+        }
+        return groups;
+    }
+
+    private Future<ExportPart> ask(List<GroupRecord> groups, Step step, long position) {
+        List<ExportAsk.GroupRef> ids =
+                groups.stream().map(group -> new ExportAsk.GroupRef(group.id())).toList();
+        return shards.export(groups.get(0).shard(), new ExportAsk(step, exportId, tenantId, ids, position));
+    }
+
+    /** A shard that misses this ends the export after a timeout. */
+    @Override
+    public void close() {
+        byShard.values().forEach(groups -> ask(groups, Step.CLOSE, 0));
+        byShard = Map.of();
+    }
+}

@@ -1,0 +1,148 @@
+package io.sluice.tenantmanager.transfer;
+
+import io.sluice.archive.ArchiveReader;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.tenantmanager.control.ControlResult;
+import io.sluice.tenantmanager.control.ControlResult.Refused;
+import io.sluice.tenantmanager.control.ControlState;
+import io.sluice.tenantmanager.control.GroupRecord;
+import io.sluice.tenantmanager.control.ImportStep;
+import io.sluice.tenantmanager.control.Key;
+import io.sluice.tenantmanager.control.Plan;
+import io.sluice.tenantmanager.control.StagedTenant;
+import io.sluice.tenantmanager.control.TenantRecord;
+import io.sluice.tenantmanager.directory.KeyMaterial;
+import io.sluice.tenantmanager.service.ControlService;
+import io.sluice.tenantmanager.service.Requester;
+import io.sluice.tenantmanager.spi.DataShards;
+import io.vertx.core.Future;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Makes a new tenant from an archive. <em>Confined to:</em> one thread, which it blocks; used once. */
+final class TenantImport {
+    private static final long PATIENCE_MS = 30_000;
+    private static final long CLOCK_SKEW_MS = 10_000;
+
+    private final ControlService control;
+    private final DataShards shards;
+    private final TenantManifest manifest;
+    private final ArchivedGroups groups;
+    private final ImportStep.BeginImport begin;
+    private final KeyMaterial material = new KeyMaterial();
+    private final List<String> notes = new ArrayList<>();
+
+    /** Reads and checks the definitions. @param name null for that in the archive */
+    TenantImport(ControlService control, DataShards shards, String node, ArchiveReader archive, @Nullable String name)
+            throws IOException {
+        this.control = control;
+        this.shards = shards;
+        this.manifest = TenantManifest.read(archive, control.state().cluster().version());
+        long latestMs = control.nowMs() + CLOCK_SKEW_MS;
+        if (archive.timeMs() > latestMs) {
+            throw new IOException("the archive is from " + Instant.ofEpochMilli(archive.timeMs())
+                    + ", which is ahead of this cluster's clock: set the clocks, or wait");
+        }
+        this.groups = new ArchivedGroups(archive, shards, latestMs);
+        this.begin = new ImportStep.BeginImport(
+                name == null ? manifest.tenant().name() : name, manifest.tenant(), node, shards.count());
+        Waits.done(Future.succeededFuture(control.preview(begin)));
+    }
+
+    String name() {
+        return begin.target();
+    }
+
+    /** Reads all of the archive, and changes nothing. */
+    TransferSummary check() throws IOException {
+        groups.read(manifest, manifest.tenant(), (group, command) -> {});
+        finishing(manifest.tenant().id());
+        return manifest.summary(name(), notes);
+    }
+
+    /** After a failure, {@link TenantTransfers} cancels what has begun. */
+    TransferSummary run(Requester by) throws IOException {
+        long index = Waits.done(control.propose(begin, by.who(), by.from())).index();
+        TenantRecord copy = control.state().imports().stream()
+                .map(StagedTenant::tenant)
+                .filter(tenant -> ControlState.indexOf(tenant.id()) == index)
+                .findAny()
+                .orElseThrow(() -> TransferRefused.unavailable("a later import under the same name replaced this one"));
+        groups.read(manifest, copy, (group, command) -> send(group, command.forGroup(copy.id(), group.id())));
+        ControlResult.Done done = Waits.done(control.propose(finishing(copy.id()), by.who(), by.from()));
+        if (!Waits.on("the shards", control.settled(done.tasks(), PATIENCE_MS).eventually(control::spread))) {
+            notes.add("some queues are not ready yet: GET /v1/pending says what they wait for");
+        }
+        return manifest.summary(name(), notes);
+    }
+
+    /** The commands of a move may be repeated, so an import outlasts an election. */
+    private void send(GroupRecord group, ShardCommand command) throws IOException {
+        String shard = "shard " + group.shard();
+        Optional<ShardEvent.Failed> failed =
+                Waits.retrying(PATIENCE_MS, () -> Waits.on(shard, shards.tell(group.shard(), command)));
+        if (failed.isPresent()) {
+            throw new TransferRefused(new Refused(
+                    ControlResult.Reason.CONFLICT,
+                    "",
+                    shard + " refused group '" + group.name() + "': "
+                            + failed.get().message()));
+        }
+    }
+
+    private ImportStep.FinishImport finishing(long tenantId) {
+        Plan plan = control.state().plan(manifest.plan().name());
+        if (!manifest.plan().equals(plan)) {
+            notes.add("plan '" + manifest.plan().name() + "' "
+                    + (plan == null ? "is new here" : "has other limits here, which apply"));
+        }
+        if (manifest.tenant().suspended()) {
+            notes.add("the tenant is suspended, as it was: resume it");
+        }
+        List<Key> keys = manifest.tenant().keys().values().stream()
+                .map(key -> resealed(key, tenantId))
+                .toList();
+        return new ImportStep.FinishImport(
+                name(),
+                tenantId,
+                keys,
+                manifest.plan(),
+                manifest.trust(),
+                material.make().hash());
+    }
+
+    private Key resealed(Key key, long tenantId) {
+        Key.Signing signing = key.signing();
+        if (signing == null) {
+            return key;
+        }
+        String oldId = signing.accessKeyId();
+        String newId = control.state().hasAccessKeyId(oldId) ? material.accessKeyId() : oldId;
+        if (!newId.equals(oldId)) {
+            notes.add("signing key '" + key.name() + "' gets a new access key id, since " + oldId + " is in use");
+        }
+        Key copy = new Key(
+                key.name(),
+                key.permissions(),
+                key.createdMs(),
+                key.seed(),
+                key.secret(),
+                key.old(),
+                new Key.Signing(newId, signing.group()),
+                key.expiry());
+        for (Key.Secret secret : key.secrets().toList()) {
+            String text = control.secrets().open(manifest.tenant().id(), oldId, String.valueOf(secret.sealed()));
+            if (text != null) {
+                copy = copy.sealedAs(secret.id(), control.secrets().seal(tenantId, newId, text));
+            } else if (secret.equals(key.secret())) {
+                notes.add("signing key '" + key.name() + "' is sealed by another cluster: rotate it before it signs");
+            }
+        }
+        return copy;
+    }
+}

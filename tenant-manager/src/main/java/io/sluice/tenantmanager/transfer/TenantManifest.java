@@ -1,0 +1,100 @@
+package io.sluice.tenantmanager.transfer;
+
+import io.sluice.archive.ArchiveReader;
+import io.sluice.archive.Item;
+import io.sluice.protocol.LocalQueueIds;
+import io.sluice.tenantmanager.control.ClientTrust;
+import io.sluice.tenantmanager.control.EntryCodec;
+import io.sluice.tenantmanager.control.GroupRecord;
+import io.sluice.tenantmanager.control.GroupStorage;
+import io.sluice.tenantmanager.control.Plan;
+import io.sluice.tenantmanager.control.TenantRecord;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * The first record of an export. The names of the components are the archive's format: never rename one.
+ *
+ * @param contents the groups on disk, in the order in which they follow
+ */
+record TenantManifest(TenantRecord tenant, Plan plan, ClientTrust trust, List<GroupContent> contents) {
+    static final int SINCE = 3;
+
+    /** @param format of its image */
+    record GroupContent(String group, int format, long messages, long bytes, List<String> localQueues) {}
+
+    Item.Manifest toItem(int clusterFormat) throws IOException {
+        int format = contents.stream().mapToInt(GroupContent::format).reduce(clusterFormat, Math::max);
+        return new Item.Manifest(format, ByteBuffer.wrap(EntryCodec.mapper().writeValueAsBytes(this)));
+    }
+
+    static TenantManifest read(ArchiveReader archive, int clusterFormat) throws IOException {
+        if (!(archive.next() instanceof Item.Manifest item)) {
+            throw new IOException("this archive does not begin with a manifest: take a file of `tenant export`");
+        }
+        if (item.format() > clusterFormat) {
+            throw new IOException("the archive has format " + item.format() + ", and this cluster is at "
+                    + clusterFormat + ": upgrade it first");
+        }
+        try {
+            TenantManifest manifest = EntryCodec.mapper()
+                    .readValue(StandardCharsets.UTF_8.decode(item.json()).toString(), TenantManifest.class);
+            ManifestCheck.run(manifest, item.format());
+            return manifest;
+        } catch (IOException | RuntimeException e) {
+            throw archive.damaged("its manifest is not valid (" + e.getMessage() + ")");
+        }
+    }
+
+    /** The ids of groups and queues in that copy of the tenant, by their ids here. */
+    Map<Long, Long> idsIn(TenantRecord copy) {
+        Map<Long, Long> ids = new HashMap<>();
+        tenant.groups().forEach((name, group) -> {
+            GroupRecord same = group(copy, name);
+            ids.put(group.id(), same.id());
+            group.queues()
+                    .forEach((queue, old) -> ids.put(
+                            old.id(),
+                            Objects.requireNonNull(same.queues().get(queue)).id()));
+        });
+        for (GroupContent content : contents) {
+            long oldId = group(tenant, content.group).id();
+            long newId = group(copy, content.group).id();
+            content.localQueues.forEach(
+                    queue -> ids.put(LocalQueueIds.of(oldId, queue), LocalQueueIds.of(newId, queue)));
+        }
+        return ids;
+    }
+
+    static GroupRecord group(TenantRecord of, String name) {
+        return Objects.requireNonNull(of.groups().get(name), name);
+    }
+
+    static List<GroupRecord> groupsOnDisk(TenantRecord of) {
+        return of.groups().values().stream()
+                .filter(group -> GroupStorage.of(group.shard()) == GroupStorage.DISK)
+                .toList();
+    }
+
+    TransferSummary summary(String name, List<String> otherNotes) {
+        List<String> notes = new ArrayList<>(otherNotes);
+        int inMemory = tenant.groups().size() - contents.size();
+        if (inMemory > 0) {
+            notes.add("the archive has only the definitions of groups in memory (" + inMemory + " of "
+                    + tenant.groups().size() + ")");
+        }
+        return new TransferSummary(
+                name,
+                tenant.groups().size(),
+                tenant.queueCount(),
+                contents.stream().mapToLong(GroupContent::messages).sum(),
+                contents.stream().mapToLong(GroupContent::bytes).sum(),
+                notes);
+    }
+}

@@ -1,0 +1,123 @@
+package io.sluice.tenantmanager.transfer;
+
+import io.sluice.archive.ArchiveReader;
+import io.sluice.archive.ArchiveWriter;
+import io.sluice.tenantmanager.control.AuditRecord;
+import io.sluice.tenantmanager.control.ControlCommand;
+import io.sluice.tenantmanager.control.ControlResult;
+import io.sluice.tenantmanager.control.ControlResult.Refused;
+import io.sluice.tenantmanager.control.ImportStep;
+import io.sluice.tenantmanager.control.StagedTenant;
+import io.sluice.tenantmanager.service.ControlService;
+import io.sluice.tenantmanager.service.Requester;
+import io.sluice.tenantmanager.spi.TenantManagerEnvironment;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the exports and imports of this node, and cancels imports that were abandoned. Safe for any thread. */
+public final class TenantTransfers implements AutoCloseable {
+    private static final int MOST_AT_ONCE = 4;
+    private static final int RECORD_HEAP_SHARE = 16;
+    private static final long SWEEP_MS = 10_000;
+    private static final long LONGEST_IMPORT_MS = TimeUnit.HOURS.toMillis(24);
+
+    private final ControlService control;
+    private final TenantManagerEnvironment parts;
+    private final List<String> importing = new CopyOnWriteArrayList<>();
+    private final Semaphore places = new Semaphore(MOST_AT_ONCE);
+    private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "sluice-transfer");
+        thread.setDaemon(true);
+        return thread;
+    });
+    private final long sweepTimer;
+
+    public TenantTransfers(ControlService control, TenantManagerEnvironment parts) {
+        this.control = control;
+        this.parts = parts;
+        this.sweepTimer = parts.vertx().setPeriodic(SWEEP_MS, fired -> cancelAbandoned());
+    }
+
+    /** @param target asked for the stream once the state is captured; the stream may block */
+    public Future<TransferSummary> export(String name, Requester by, Function<TransferSummary, OutputStream> target) {
+        return start(() -> {
+            Waits.done(control.propose(new ControlCommand.Note("export tenant", name, ""), by.who(), by.from()));
+            try (TenantExport export = new TenantExport(control.state(), parts.shards())) {
+                TenantManifest manifest = export.capture(name);
+                TransferSummary summary = manifest.summary(name, List.of());
+                export.write(manifest, new ArchiveWriter(target.apply(summary), control.nowMs()));
+                return summary;
+            }
+        });
+    }
+
+    /** Fails with {@link TransferRefused}, or with another IOException that says what is wrong with the archive. */
+    public Future<TransferSummary> importFrom(InputStream source, @Nullable String name, Requester by, boolean dryRun) {
+        return start(() -> {
+            ArchiveReader archive =
+                    new ArchiveReader(source, Runtime.getRuntime().maxMemory() / RECORD_HEAP_SHARE);
+            TenantImport work =
+                    new TenantImport(control, parts.shards(), parts.cluster().self(), archive, name);
+            if (dryRun) {
+                return work.check();
+            }
+            importing.add(work.name());
+            try {
+                return work.run(by);
+            } finally {
+                importing.remove(work.name());
+                cancelAbandoned();
+            }
+        });
+    }
+
+    private Future<TransferSummary> start(Waits.Attempt<TransferSummary> transfer) {
+        if (control.state().cluster().version() < TenantManifest.SINCE) {
+            return Future.failedFuture(new TransferRefused(new Refused(
+                    ControlResult.Reason.CONFLICT,
+                    "",
+                    "export and import need format " + TenantManifest.SINCE + ": finish the upgrade of all nodes")));
+        }
+        if (!places.tryAcquire()) {
+            return Future.failedFuture(TransferRefused.unavailable(
+                    "this node runs " + MOST_AT_ONCE + " exports and imports: wait for one to end"));
+        }
+        Promise<TransferSummary> outcome = Promise.promise();
+        threads.execute(() -> {
+            try {
+                outcome.complete(transfer.run());
+            } catch (IOException | RuntimeException e) {
+                outcome.tryFail(e);
+            }
+        });
+        return outcome.future().andThen(ended -> places.release());
+    }
+
+    private void cancelAbandoned() {
+        for (StagedTenant staged : control.state().imports()) {
+            String name = staged.tenant().name();
+            boolean ended = staged.node().equals(parts.cluster().self()) && !importing.contains(name);
+            if (control.directory().isCaughtUp() && (ended || control.nowMs() - staged.sinceMs() > LONGEST_IMPORT_MS)) {
+                control.propose(
+                        new ImportStep.CancelImport(name, staged.tenant().id()), AuditRecord.NODES, "");
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        parts.vertx().cancelTimer(sweepTimer);
+        threads.shutdownNow();
+    }
+}

@@ -1,0 +1,63 @@
+package io.sluice.tenantmanager.transfer;
+
+import io.sluice.tenantmanager.control.ControlResult;
+import io.vertx.core.Future;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+
+/** Blocks the thread of an export or import. */
+public final class Waits {
+    private static final long TIMEOUT_S = 60;
+    private static final long PAUSE_MS = 200;
+
+    private Waits() {}
+
+    interface Attempt<T> {
+        T run() throws IOException;
+    }
+
+    /** @param whom names what is waited for, in the error */
+    public static <T> T on(String whom, Future<T> future) throws IOException {
+        try {
+            return future.toCompletionStage().toCompletableFuture().get(TIMEOUT_S, TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            throw TransferRefused.unavailable(whom + ": " + future.cause().getMessage() + "; try again");
+        } catch (TimeoutException e) {
+            throw TransferRefused.unavailable(whom + " was silent for " + TIMEOUT_S + " s: try again");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the node stops");
+        }
+    }
+
+    /** Repeats the attempt while it is refused as unavailable. */
+    static <T> T retrying(long patienceMs, Attempt<T> attempt) throws IOException {
+        long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMs);
+        while (true) {
+            try {
+                return attempt.run();
+            } catch (TransferRefused e) {
+                if (e.refused().reason() != ControlResult.Reason.UNAVAILABLE || System.nanoTime() - endNs > 0) {
+                    throw e;
+                }
+                pause(PAUSE_MS);
+            }
+        }
+    }
+
+    static void pause(long ms) {
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ms));
+    }
+
+    static ControlResult.Done done(Future<ControlResult> proposed) throws IOException {
+        ControlResult result = on("the control shard", proposed);
+        if (result instanceof ControlResult.Refused refused) {
+            throw new TransferRefused(refused);
+        }
+        return (ControlResult.Done) result;
+    }
+}
