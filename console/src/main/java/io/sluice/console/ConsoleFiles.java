@@ -41,6 +41,7 @@ public final class ConsoleFiles {
             "pages/connections.js",
             "pages/dead-letters.js",
             "pages/definition.js",
+            "pages/deleted.js",
             "pages/document.js",
             "pages/encryption.js",
             "pages/events.js",

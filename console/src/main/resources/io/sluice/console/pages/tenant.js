@@ -49,7 +49,7 @@ export function tenant({ path: [name, tab = "", group, queue], query }) {
 
 const missing = () => html`<p class="empty">There is no such page.</p>`;
 
-function actions({ tenant: name, suspended }) {
+function actions({ tenant: name, suspended, protected: locked }) {
   const connections = row(name).connections;
   const suspend = ui.act("tenant", async () => {
     const sure = await ui.confirm({
@@ -62,17 +62,22 @@ function actions({ tenant: name, suspended }) {
     const sure = await ui.confirm({
       title: `Delete ${name}?`, action: "Delete", typed: name,
       text: `This deletes its queues, its keys and ${count(row(name).waiting)} messages that wait.
-        It can't be undone.`,
+        From format version 3 on, the list of tenants can undo this for up to 7 days.`,
     });
     if (!sure) return;
     await call("DELETE", `tenants/${name}`);
     location.hash = "tenants";
   });
+  const protect = ui.act("tenant", async () => {
+    await call("PUT", `tenants/${name}/protection`, { protected: !locked });
+    await reload(`tenants/${name}`);
+  });
   return html`<span class="buttons end">
     ${suspended
       ? html`<button @click=${ui.act("tenant", () => change(name, "resume"))}>Resume</button>`
       : html`<button @click=${suspend}>Suspend…</button>`}
-    <button @click=${remove}>Delete tenant…</button>
+    <button @click=${protect}>${locked ? "Allow deletion" : "Protect"}</button>
+    <button ?disabled=${locked} @click=${remove}>Delete tenant…</button>
   </span>`;
 }
 

@@ -5,6 +5,7 @@ import { all } from "../api.js";
 import { count, time } from "../format.js";
 import { use } from "../store.js";
 import { filter, loaded, table } from "../ui.js";
+import { deletedTenants } from "./deleted.js";
 
 const SHOWN = 200;
 const MOST_ACTIVE = 1_000;
@@ -14,7 +15,8 @@ export function tenants({ query }) {
   const list = use("tenants", 10_000, () => all("tenants", "tenants"));
   return html`<div class="title"><h1>Tenants</h1><a class="button primary" href="#new">New tenant…</a></div>
     ${filter("tenants", query, "Filter by name")}
-    ${loaded(list, (rows) => view(rows.filter((row) => isCalled(row, wanted.toLowerCase())), wanted))}`;
+    ${loaded(list, (rows) => view(rows.filter((row) => isCalled(row, wanted.toLowerCase())), wanted))}
+    ${deletedTenants(wanted.toLowerCase())}`;
 }
 
 const isCalled = ({ tenant, displayName }, text) => `${tenant} ${displayName}`.toLowerCase().includes(text);

@@ -1,0 +1,68 @@
+// Deleted tenants in their grace period, and the receipts of purges.
+
+// @ts-expect-error The node serves this module from a library.
+import { html, nothing } from "../lit-html.js";
+import { all, call, mayManageAny } from "../api.js";
+import { bytes, count, time } from "../format.js";
+import { reload, use } from "../store.js";
+import * as ui from "../ui.js";
+
+/**
+ * @typedef {{tenant: string, account: string, deleted: string, deletedBy: string, keptUntil: string, purged: string,
+ *   reason: string, queueCount: number, messages?: number, bytes?: number}} Former
+ */
+/** @typedef {[string, (row: Former) => unknown, string?]} Column */
+
+const SHOWN = 50;
+
+/** @type {Column[]} */
+const COMMON = [
+  ["Tenant", (row) => row.tenant],
+  ["Queues", (row) => count(row.queueCount), "number wide"],
+  ["Messages", (row) => count(row.messages), "number"],
+  ["Stored", (row) => (row.bytes === undefined ? "" : bytes(row.bytes)), "number wide"],
+  ["Deleted", (row) => `${time(row.deleted)} by ${row.deletedBy}`, "wide"],
+];
+
+/** @type {Column[]} */
+const KEPT = [...COMMON, ["Kept until", (row) => time(row.keptUntil)], ["", buttons]];
+
+/** @type {Column[]} */
+const PURGED = [...COMMON, ["Purged", (row) => time(row.purged)], ["Reason", (row) => row.reason]];
+
+/** @param {string} wanted part of a name */
+export function deletedTenants(wanted) {
+  /** @type {(title: string, columns: Column[], path: string, field: string) => unknown} */
+  const list = (title, columns, path, field) => {
+    /** @type {Former[]} */
+    const known = use(path, 30_000, () => all(path, field)).data ?? [];
+    const rows = known.filter((row) => row.tenant.includes(wanted));
+    return rows.length === 0 ? nothing : html`<h2>${title}</h2>${ui.table(columns, rows.slice(0, SHOWN))}
+      ${rows.length > SHOWN ? html`<p class="faint">The newest ${SHOWN}. Filter to see others.</p>` : nothing}`;
+  };
+  return html`${list("Deleted tenants", KEPT, "deleted-tenants", "tenants")} ${ui.trouble("deleted")}
+    ${list("Receipts of purges", PURGED, "purge-receipts", "receipts")}`;
+}
+
+/** @param {Former} row */
+function buttons({ tenant, account }) {
+  const undelete = ui.act("deleted", async () => {
+    let name = tenant;
+    const enter = (/** @type {{target: HTMLInputElement}} */ event) => (name = event.target.value);
+    const text = html`<p>Its keys work again, and its messages return. If its name is taken, choose another.</p>
+      <label>Name <input required .value=${tenant} @input=${enter}></label>`;
+    if (!(await ui.confirm({ title: `Undelete ${tenant}?`, action: "Undelete", text, typed: "" }))) return;
+    await call("POST", `deleted-tenants/${tenant}/undelete?account=${account}&as=${encodeURIComponent(name)}`);
+    location.hash = `tenant/${name}`;
+  });
+  const purge = ui.act("deleted", async () => {
+    const text = "This destroys its queues, keys and messages. It can't be undone.";
+    if (!(await ui.confirm({ title: `Purge ${tenant}?`, action: "Purge", text, typed: tenant }))) return;
+    await call("POST", `deleted-tenants/${tenant}/purge?account=${account}`);
+    await reload();
+  });
+  return mayManageAny()
+    ? html`<span class="buttons"><button class="quiet" @click=${undelete}>Undelete…</button>
+      <button class="quiet" @click=${purge}>Purge…</button></span>`
+    : nothing;
+}
