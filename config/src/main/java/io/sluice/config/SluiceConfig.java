@@ -1,5 +1,6 @@
 package io.sluice.config;
 
+import io.sluice.config.SluiceConfig.TracingSettings;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -18,6 +19,7 @@ public record SluiceConfig(
         MqttSettings mqtt,
         Format0Settings format0,
         MetricsSettings metrics,
+        TracingSettings tracing,
         LoggingSettings logging) {
 
     /** How many data shards fit such a heap with these settings. */
@@ -465,6 +467,36 @@ public record SluiceConfig(
                     max = "10000",
                     doc = "queues with series of their own on each node, the busiest ones")
             int maxQueueSeries) {}
+
+    /** Following single messages. The budgets hold for each tenant on each node. */
+    public record TracingSettings(
+            @Setting(
+                    value = "",
+                    pattern = "(https?://[^\\s/@?#]+(/\\S*)?)?",
+                    doc = "collector of spans, by OTLP over HTTP, such as http://collector:4318; empty for none")
+            String otlpEndpoint,
+
+            @Setting(value = "", secret = true, doc = "value of the header Authorization for the collector")
+            String otlpAuthorization,
+
+            @Setting(value = "100", min = "1", max = "100000", doc = "spans a second of one tenant")
+            int spansPerSecond,
+
+            @Setting(
+                    value = "300",
+                    min = "1",
+                    max = "100000",
+                    doc = "events a second of one tenant that are recorded for `queue trace`")
+            int eventsPerSecond,
+
+            @Setting(
+                    value = "5000",
+                    min = "0",
+                    max = "100000",
+                    doc = "newest of those events that are kept; 0 records none")
+            int eventsPerTenant) {
+        public static final TracingSettings OFF = new TracingSettings("", "", 1, 1, 0);
+    }
 
     /** The log on stderr. */
     public record LoggingSettings(

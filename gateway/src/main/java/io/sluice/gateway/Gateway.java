@@ -1,6 +1,8 @@
 package io.sluice.gateway;
 
+import io.github.bucket4j.TimeMeter;
 import io.sluice.config.SluiceConfig.GatewaySettings;
+import io.sluice.config.SluiceConfig.TracingSettings;
 import io.sluice.gateway.api.FailedLogins;
 import io.sluice.gateway.binary.BinaryProtocol;
 import io.sluice.gateway.json.JsonProtocol;
@@ -15,9 +17,12 @@ import io.sluice.gateway.session.ResumeTokens;
 import io.sluice.gateway.spi.DialectPort;
 import io.sluice.gateway.spi.GatewayProtocol;
 import io.sluice.gateway.spi.HttpRoutes;
+import io.sluice.gateway.spi.SpanSink;
+import io.sluice.gateway.trace.MessageTracer;
 import io.sluice.metrics.Meters;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.GoAway;
+import io.sluice.queuegroups.api.DepartureListener;
 import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.tenantmanager.api.Admission;
 import io.sluice.tenantmanager.api.ClusterKeys;
@@ -25,6 +30,7 @@ import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.spi.BodyMemory;
 import io.sluice.tenantmanager.spi.NodeClients;
+import io.sluice.tenantmanager.spi.NodeTraces;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.KeyCertOptions;
@@ -32,6 +38,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The listeners for clients on this node: TCP, WebSocket, HTTP and whatever protocols plug in.
@@ -51,7 +58,7 @@ public final class Gateway {
     private final List<String> deployments = new ArrayList<>();
     private AutoCloseable listening = () -> {};
 
-    private Gateway(Parts parts) {
+    private Gateway(Parts parts, MessageTracer tracer) {
         this.parts = parts;
         GatewayMeters meters = new GatewayMeters(parts.meters);
         GatewaySettings settings = parts.settings;
@@ -70,7 +77,8 @@ public final class Gateway {
                 meters,
                 parts.endpoints,
                 memory,
-                new ClientList(System::currentTimeMillis));
+                new ClientList(System::currentTimeMillis),
+                tracer);
         SocketLimits sockets =
                 new SocketLimits(settings.maxConnections(), settings.maxConnectionsPerAddress(), meters::displaced);
         parts.meters.gauge(
@@ -112,7 +120,15 @@ public final class Gateway {
 
     /** Completes when every listener is bound; fails with the cause if one can't be. */
     public static Future<Gateway> start(Parts parts) {
-        Gateway gateway = new Gateway(parts);
+        return start(parts, TracingSettings.OFF, null);
+    }
+
+    /** The same with tracing. @param spans null without a collector */
+    public static Future<Gateway> start(Parts parts, TracingSettings tracing, @Nullable SpanSink spans) {
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        Gateway gateway = new Gateway(
+                parts,
+                new MessageTracer(tracing, spans, parts.directory::tenant, heapBytes, TimeMeter.SYSTEM_NANOTIME));
         return gateway.deploy().compose(first -> gateway.deployOthers()).map(all -> gateway.listen());
     }
 
@@ -139,6 +155,7 @@ public final class Gateway {
         loops.forEach(loop -> loop.changed(change));
         if (change instanceof TenantChange.Deleted) {
             node.meters().forget(change.tenantId());
+            node.tracer().forget(change.tenantId());
         }
     }
 
@@ -156,6 +173,14 @@ public final class Gateway {
     /** The clients that are logged in here. */
     public NodeClients clients() {
         return node.clients();
+    }
+
+    public NodeTraces traces() {
+        return node.tracer();
+    }
+
+    public DepartureListener departures() {
+        return node.tracer();
     }
 
     /** Bound port of the binary protocol. */

@@ -9,6 +9,7 @@ import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.shards.RetransmissionTimer;
 import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.shards.SettleBatcher;
+import io.sluice.gateway.trace.ConsumerTrace;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.ConsumerClosed;
@@ -53,6 +54,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     private final QueueRef queue;
     private final long sender;
     private final Deliveries deliveries;
+    private final ConsumerTrace trace;
     private final MissingDeliveries missing;
     private final ConsumerCommands commands;
     private final Backoff backoff = new Backoff();
@@ -75,7 +77,8 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         this.queue = queue;
         this.sender = scope.shards.senders().addSecretly(this::on);
         this.commands = new ConsumerCommands(scope.shards, scope.principal.tenantId(), queue, sender);
-        this.missing = new MissingDeliveries(scope, queue, commands);
+        this.trace = new ConsumerTrace(scope.trace, queue);
+        this.missing = new MissingDeliveries(scope, trace, queue, commands);
         this.deliveries = missing.deliveries();
         this.settles = new SettleBatcher(commands, 0);
         this.timer = new RetransmissionTimer(scope.shards.retransmissions(), this, OVERDUE_SWEEPS);
@@ -121,6 +124,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         int before = settles.gatheredCount();
         for (int i = 0; i < tags.count(); i++) {
             settles.add(outcome, delayMs, tags.first(i), tags.last(i));
+            trace.settled(outcome, tags.first(i), tags.last(i));
             deliveries.settled(tags.last(i) - tags.first(i) + 1);
         }
         settles.frameDone();
@@ -142,9 +146,10 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         return new TransactionParts.Pushed(queue.groupId(), sender, settles.epoch(), settlement);
     }
 
-    /** A transaction has settled so many deliveries. */
-    void committed(long count) {
-        deliveries.settled(count);
+    /** A transaction has settled these deliveries. */
+    void committed(Outcome outcome, long firstTag, long lastTag) {
+        deliveries.settled(lastTag - firstTag + 1);
+        trace.settled(outcome, firstTag, lastTag);
     }
 
     void setPrefetch(SetPrefetch request, Prefetch bounded) {
@@ -404,6 +409,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
 
     private void leave(Runnable command) {
         state = State.LEAVING;
+        trace.end();
         missing.close();
         prefetch.stop();
         settles.flushAll();
@@ -417,6 +423,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
             missing.close();
             prefetch.stop();
             prefetch.share().release();
+            trace.end();
             scope.shards.consumerProbe().remove(this);
             scope.shards.senders().remove(sender);
             handles.closed(this, handle);

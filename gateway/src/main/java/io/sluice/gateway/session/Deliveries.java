@@ -4,6 +4,7 @@ import io.sluice.gateway.flow.SessionRules;
 import io.sluice.gateway.memory.MemoryAccount;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.trace.ConsumerTrace;
 import io.sluice.protocol.frame.Deliver;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
 import io.sluice.tenantmanager.api.Limits;
@@ -21,6 +22,7 @@ import java.util.List;
  */
 final class Deliveries {
     private final SessionScope scope;
+    private final ConsumerTrace trace;
     private final QueueRef queue;
     private final MemoryAccount memory;
     private final Runnable drained;
@@ -34,8 +36,9 @@ final class Deliveries {
     private long unackedCount;
 
     /** @param drained told when the client has taken all and reads on */
-    Deliveries(SessionScope scope, QueueRef queue, Runnable drained) {
+    Deliveries(SessionScope scope, ConsumerTrace trace, QueueRef queue, Runnable drained) {
         this.scope = scope;
+        this.trace = trace;
         this.queue = queue;
         this.memory = scope.peer.memory().unsent();
         this.drained = drained;
@@ -155,6 +158,7 @@ final class Deliveries {
         sentTag = next.firstTag() + next.count() - 1;
         unackedCount += next.count();
         scope.delivered.add(next.count());
+        trace.delivered(next);
         // From here on the link answers for it.
         memory.give(bytes);
         scope.link.send(new Deliver(

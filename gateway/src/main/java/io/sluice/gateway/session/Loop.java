@@ -26,6 +26,7 @@ import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.Timers;
 import io.sluice.gateway.spi.Turn;
 import io.sluice.gateway.spi.Wire;
+import io.sluice.gateway.trace.MessageTracer;
 import io.sluice.gateway.turn.TurnBacklog;
 import io.sluice.gateway.turn.TurnTasks;
 import io.sluice.protocol.MessageValidator;
@@ -316,6 +317,10 @@ public final class Loop implements LoopServices {
 
     ResumeTokens tokens() {
         return node.tokens();
+    }
+
+    MessageTracer tracer() {
+        return node.tracer();
     }
 
     ClientList clients() {

@@ -4,6 +4,7 @@ import io.sluice.gateway.memory.MemoryWaiters;
 import io.sluice.gateway.memory.MemoryWaiters.Waiter;
 import io.sluice.gateway.shards.ConsumerCommands;
 import io.sluice.gateway.shards.QueueRef;
+import io.sluice.gateway.trace.ConsumerTrace;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.ShardEvent.ConsumerState;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
@@ -37,8 +38,8 @@ final class MissingDeliveries {
     private long nextBytes;
     private int nextCount = 1;
 
-    MissingDeliveries(SessionScope scope, QueueRef queue, ConsumerCommands commands) {
-        this.deliveries = new Deliveries(scope, queue, this::readOn);
+    MissingDeliveries(SessionScope scope, ConsumerTrace trace, QueueRef queue, ConsumerCommands commands) {
+        this.deliveries = new Deliveries(scope, trace, queue, this::readOn);
         this.commands = commands;
         this.waiters = scope.peer.memory().waiters();
     }

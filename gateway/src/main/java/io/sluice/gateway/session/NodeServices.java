@@ -3,6 +3,7 @@ package io.sluice.gateway.session;
 import io.sluice.config.SluiceConfig.GatewaySettings;
 import io.sluice.gateway.api.FailedLogins;
 import io.sluice.gateway.memory.ClientMemory;
+import io.sluice.gateway.trace.MessageTracer;
 import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.tenantmanager.api.Admission;
 import io.sluice.tenantmanager.api.ClusterKeys;
@@ -28,4 +29,5 @@ public record NodeServices(
         GatewayMeters meters,
         Supplier<List<String>> endpoints,
         ClientMemory memory,
-        ClientList clients) {}
+        ClientList clients,
+        MessageTracer tracer) {}

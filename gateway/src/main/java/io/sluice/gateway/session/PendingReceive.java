@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** One RECEIVE of a client, until it is answered. <em>Confined to:</em> the connection's event loop. */
@@ -138,9 +139,12 @@ final class PendingReceive implements PullReceive.Client {
     /** @param answer has the same tags as the runs, but perhaps cut elsewhere */
     private List<Item> items(List<Delivered> runs, ShardEvent.Received answer) {
         List<Item> items = new ArrayList<>();
+        // Older nodes refuse a receipt with a note.
+        boolean takesNotes = scope.loop.directory().version() >= 3;
         Iterator<ShardEvent.Received.Part> next = answer.parts().iterator();
         ShardEvent.Received.Part part = null;
         for (Delivered run : runs) {
+            Map<Long, byte[]> notes = scope.trace.pulled(queue, run);
             ByteBuffer messages = run.messages();
             int at = messages.position();
             for (long tag = run.firstTag(); tag < run.firstTag() + run.count(); tag++) {
@@ -149,9 +153,10 @@ final class PendingReceive implements PullReceive.Client {
                 }
                 int size = MessageFormat.sizeBytes(messages, at);
                 long position = part.firstPosition() + tag - part.firstTag();
+                byte[] note = takesNotes ? notes.get(tag) : null;
                 items.add(new Item(
                         receipts.seal(new Receipts.Place(
-                                queue.groupId(), queue.queueId(), answer.subscriptionId(), tag, position)),
+                                queue.groupId(), queue.queueId(), answer.subscriptionId(), tag, position, note)),
                         run.deliveryCount(),
                         run.timestampMs(),
                         part.firstDeliveredMs(),

@@ -8,6 +8,7 @@ import io.sluice.gateway.shards.ProducerCloser;
 import io.sluice.gateway.shards.ProducerLog;
 import io.sluice.gateway.shards.RetransmissionTimer;
 import io.sluice.gateway.shards.Route;
+import io.sluice.gateway.trace.ProducerTrace;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.ProducerClosed;
@@ -55,6 +56,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
     private final GroupView group;
     private final Route route;
     private final PublishTarget target;
+    private final ProducerTrace trace;
     private final LocalTargets localTargets = new LocalTargets();
     private final TransactionTarget transactions;
     private final String name;
@@ -89,7 +91,8 @@ final class ProducerSession implements RetransmissionTimer.Requester {
         this.request = request;
         this.group = group;
         this.route = scope.shards.routes().of(scope.principal.tenantId(), group.name(), group.groupId(), group.shard());
-        this.target = new PublishTarget(scope, route);
+        this.trace = new ProducerTrace(scope.trace, group.name());
+        this.target = new PublishTarget(scope, route, trace);
         this.transactions = new TransactionTarget(scope, route, consumers);
         this.sender = scope.shards.senders().add(this::on);
         this.name = request.producerName().isEmpty() ? scope.shards.anonymousProducer(sender) : request.producerName();
@@ -222,6 +225,9 @@ final class ProducerSession implements RetransmissionTimer.Requester {
     private void admit(Publish publish, int count, long bytes) {
         PublishTarget.Checked checked = target.check(publish);
         Refusal refusal = checked.refusal();
+        if (refusal == null) {
+            trace.published(publish);
+        }
         if (refusal == null && publish.isTransaction()) {
             refusal = transactions.refusal(publish, checked.groupIds());
         }
@@ -257,9 +263,11 @@ final class ProducerSession implements RetransmissionTimer.Requester {
 
     private void on(ShardEvent event) {
         if (event instanceof ShardEvent.Confirmed confirmed) {
+            trace.confirmed(confirmed);
             resolved(log.confirmed(confirmed.firstSequence(), confirmed.lastSequence()));
             transactions.confirmed(confirmed.firstSequence(), confirmed.lastSequence());
         } else if (event instanceof ShardEvent.Rejected rejected) {
+            trace.rejected(rejected);
             resolved(log.rejected(localTargets.explain(rejected, group.name())));
             transactions.rejected(rejected);
         } else if (event instanceof ShardEvent.Returned returned) {
@@ -455,6 +463,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
     private void finish() {
         state = State.CLOSED;
         log.end();
+        trace.end();
         window.close();
         admission.close();
         paced.close();

@@ -4,6 +4,7 @@ import io.sluice.config.ShardNumbers;
 import io.sluice.gateway.flow.Refusal;
 import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.shards.Routes;
+import io.sluice.gateway.trace.ProducerTrace;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.LocalQueueIds;
@@ -47,13 +48,15 @@ final class PublishTarget {
     private final Principal principal;
     private final MessageValidator validator;
     private final Receipts receipts;
+    private final ProducerTrace trace;
     private final Routes routes;
     private final Route route;
     private final Map<String, Queue> queues = new HashMap<>();
     private @Nullable TenantView known;
 
     /** @param route to the group */
-    PublishTarget(SessionScope scope, Route route) {
+    PublishTarget(SessionScope scope, Route route, ProducerTrace trace) {
+        this.trace = trace;
         this.directory = scope.loop.directory();
         this.principal = scope.principal;
         this.validator = scope.loop.validator();
@@ -119,11 +122,7 @@ final class PublishTarget {
         }
         List<Ack> acks = new ArrayList<>(0);
         return new Checked(
-                open(publish.receipts(), acks),
-                sections,
-                Collections.nCopies(sections.size(), route.groupId),
-                acks,
-                largest);
+                open(publish, acks), sections, Collections.nCopies(sections.size(), route.groupId), acks, largest);
     }
 
     private Checked checkQueues(Publish publish) {
@@ -164,7 +163,7 @@ final class PublishTarget {
             }
         }
         List<Ack> acks = publish.receipts().isEmpty() ? List.of() : new ArrayList<>();
-        return new Checked(open(publish.receipts(), acks), sections, groupIds, acks, largest);
+        return new Checked(open(publish, acks), sections, groupIds, acks, largest);
     }
 
     /** Whether a publish that passed {@link #check} only deletes keys of the group's state queues. */
@@ -185,8 +184,8 @@ final class PublishTarget {
     }
 
     /** Turns receipts into acks; answers why not, or null. */
-    private @Nullable Refusal open(List<byte[]> sealed, List<Ack> acks) {
-        for (byte[] receipt : sealed) {
+    private @Nullable Refusal open(Publish publish, List<Ack> acks) {
+        for (byte[] receipt : publish.receipts()) {
             Receipts.Place place = receipts.open(receipt);
             Route from = place == null ? null : routes.find(principal.tenantId(), place.groupId());
             if (place == null) {
@@ -205,6 +204,7 @@ final class PublishTarget {
             if (from.shard() != route.shard()) {
                 return TransactionTarget.apart(from, route);
             }
+            trace.acking(publish.firstSequence(), place.note(), from.group, queue);
             acks.add(new Ack(place.groupId(), place.queueId(), place.subscriptionId(), place.tag(), place.position()));
         }
         return null;

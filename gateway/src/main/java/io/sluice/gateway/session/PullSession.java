@@ -136,9 +136,13 @@ final class PullSession {
             var action = SettleReceiptsCommand.Action.valueOf(settle.action().name());
             Settlement settlement = new Settlement(
                     place.queueId(), place.subscriptionId(), place.tag(), place.position(), action, settle.delayMs());
+            Runnable traced = scope.trace.settling(place.note(), route.group, queue, settle.action());
             scope.loop.receipts().settle(route, settlement, held -> {
                 failed |= held == null;
                 states[i] = held != null && held ? State.DONE : State.GONE;
+                if (states[i] == State.DONE) {
+                    traced.run();
+                }
                 close();
             });
         }

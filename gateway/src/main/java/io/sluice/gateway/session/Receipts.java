@@ -2,6 +2,7 @@ package io.sluice.gateway.session;
 
 import io.sluice.tenantmanager.api.ClusterKeys;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,16 +18,19 @@ record Receipts(ClusterKeys keys, long tenantId) {
     /**
      * @param tag of the delivery; another delivery of the message has another one
      * @param position of the message in its queue
+     * @param note of tracing, for a message that is followed
      */
-    record Place(long groupId, long queueId, long subscriptionId, long tag, long position) {}
+    record Place(long groupId, long queueId, long subscriptionId, long tag, long position, byte @Nullable [] note) {}
 
     byte[] seal(Place place) {
-        byte[] plain = ByteBuffer.allocate(PLAIN_BYTES)
+        byte[] note = place.note() == null ? new byte[0] : place.note();
+        byte[] plain = ByteBuffer.allocate(PLAIN_BYTES + note.length)
                 .putLong(place.groupId())
                 .putLong(place.queueId())
                 .putLong(place.subscriptionId())
                 .putLong(place.tag())
                 .putLong(place.position())
+                .put(note)
                 .array();
         byte[] sealed;
         do {
@@ -39,10 +43,11 @@ record Receipts(ClusterKeys keys, long tenantId) {
     @Nullable
     Place open(byte[] receipt) {
         byte[] plain = keys.open(PURPOSE, tenantId, receipt);
-        if (plain == null || plain.length != PLAIN_BYTES) {
+        if (plain == null || plain.length < PLAIN_BYTES) {
             return null;
         }
+        byte[] note = plain.length == PLAIN_BYTES ? null : Arrays.copyOfRange(plain, PLAIN_BYTES, plain.length);
         ByteBuffer in = ByteBuffer.wrap(plain);
-        return new Place(in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong());
+        return new Place(in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), note);
     }
 }

@@ -7,6 +7,7 @@ import io.sluice.gateway.flow.TenantFlow;
 import io.sluice.gateway.shards.ShardLink;
 import io.sluice.gateway.spi.ClientLink;
 import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.trace.ClientTrace;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Features;
@@ -25,6 +26,7 @@ final class SessionScope {
     final SessionRules rules;
     final ClientLink link;
     final Peer peer;
+    final ClientTrace trace;
     final ConsumerIds consumerIds;
     final Rate published;
     final Rate delivered;
@@ -44,6 +46,7 @@ final class SessionScope {
         this.rules = new SessionRules(flow, principal.keyName(), link::send);
         this.link = link;
         this.peer = link.peer();
+        this.trace = loop.tracer().client(principal, link.protocol());
         this.consumerIds = opened.consumerIds();
         long nowNs = loop.timers().nowNs();
         this.published = new Rate(nowNs);

@@ -138,7 +138,7 @@ final class TransactionTarget {
     private void count(TagSettlement settled) {
         ConsumerSession consumer = consumers.get(settled.handle());
         if (consumer != null) {
-            consumer.committed(settled.lastTag() - settled.firstTag() + 1);
+            consumer.committed(outcome(settled.outcome()), settled.firstTag(), settled.lastTag());
         }
     }
 

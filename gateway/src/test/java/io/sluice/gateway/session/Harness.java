@@ -12,6 +12,7 @@ import io.sluice.gateway.testkit.ManualLoop;
 import io.sluice.gateway.testkit.NoMeters;
 import io.sluice.gateway.testkit.TestClient;
 import io.sluice.gateway.testkit.TestSettings;
+import io.sluice.gateway.trace.MessageTracer;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.ProducerOpened;
@@ -98,7 +99,8 @@ final class Harness {
                 meters,
                 () -> List.of("127.0.0.1:7610"),
                 memory,
-                clients);
+                clients,
+                MessageTracer.off());
         return new Loop(node, index, time, time);
     }
 

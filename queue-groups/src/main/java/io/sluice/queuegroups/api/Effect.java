@@ -17,6 +17,7 @@ public sealed interface Effect
                 Effect.Redriven,
                 Effect.OutboxOpened,
                 Effect.QueueDeleted,
+                Effect.Departed,
                 Effect.LanesWanted {
     long sender();
 
@@ -119,6 +120,27 @@ public sealed interface Effect
         /** Messages next to each other in the log entry {@code index}. */
         public record Stored(long index, int firstOrdinal, int count) {}
 
+        @Override
+        public long sender() {
+            return 0;
+        }
+    }
+
+    /**
+     * Messages of the log entry {@code index} became dead letters or were dropped: for a leader that traces.
+     *
+     * @param reason name of a {@link DropReason}, or of the reason of a dead letter
+     */
+    record Departed(
+            long tenantId,
+            long groupId,
+            String queue,
+            long index,
+            int firstOrdinal,
+            int count,
+            boolean deadLetter,
+            String reason)
+            implements Effect {
         @Override
         public long sender() {
             return 0;

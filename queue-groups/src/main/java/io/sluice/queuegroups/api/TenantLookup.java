@@ -74,4 +74,9 @@ public interface TenantLookup {
 
     /** Calls the listener with the id of each tenant that is deleted. Its groups may stay, and it may return. */
     default void onDeleted(LongConsumer listener) {}
+
+    /** Null while nobody traces messages. */
+    default @Nullable DepartureListener departures() {
+        return null;
+    }
 }

@@ -110,6 +110,7 @@ public final class ShardMachine {
     public void apply(long index, ByteBuffer entry, Effects effects) {
         CommandReader command = new CommandReader(entry);
         scope.begin(index, command.timeMs());
+        scope.reportDepartures(effects.wantsDepartures());
         consumerWork.clear();
         int ordinal = 0;
         while (command.next()) {

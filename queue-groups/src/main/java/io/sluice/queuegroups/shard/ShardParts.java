@@ -22,6 +22,7 @@ import io.sluice.queuegroups.shard.append.Pending;
 import io.sluice.queuegroups.shard.append.Proposer;
 import io.sluice.queuegroups.shard.dispatch.Bodies;
 import io.sluice.queuegroups.shard.dispatch.BodyFailures;
+import io.sluice.queuegroups.shard.dispatch.DepartureReader;
 import io.sluice.queuegroups.shard.dispatch.DispatchLane;
 import io.sluice.queuegroups.shard.dispatch.EventOutbox;
 import io.sluice.queuegroups.shard.dispatch.GroupDispatch;
@@ -112,7 +113,10 @@ final class ShardParts {
         this.leader = newLeader();
         this.forwarder = newForwarder();
         HeaderReader headers = new HeaderReader(context, messages::read, this::propose);
-        this.dispatch = new GroupDispatch(verticles, internalAnswers, dropped, forwarder::opened, headers::ask);
+        DepartureReader departures =
+                new DepartureReader(messages, node.threads().bodies(), env.tenants());
+        this.dispatch =
+                new GroupDispatch(verticles, internalAnswers, dropped, departures, forwarder::opened, headers::ask);
         this.relocator = newRelocator();
         this.screener = newScreener(name);
         this.versions = newVersionRaiser();

@@ -12,6 +12,7 @@ import io.sluice.gateway.session.ResumeTokens;
 import io.sluice.gateway.spi.Timers;
 import io.sluice.gateway.testkit.FakeTenants;
 import io.sluice.gateway.testkit.TestSettings;
+import io.sluice.gateway.trace.MessageTracer;
 import io.sluice.log.api.LogNode;
 import io.sluice.log.api.LogStateMachine;
 import io.sluice.log.api.ReplicatedLog;
@@ -162,7 +163,8 @@ final class SimNode {
                 gatewayMeters,
                 () -> IDS,
                 ClientMemory.of(64 << 20),
-                new ClientList(cluster.world::nowMs));
+                new ClientList(cluster.world::nowMs),
+                MessageTracer.off());
         groups = ready;
         loop = new Loop(services, 0, new ProcessTimers(started), task -> started.after(0, task));
         cluster.world.note(id + " serves");

@@ -13,4 +13,9 @@ public interface Effects {
      * @param origin packed {@link io.sluice.queuegroups.api.Origin} that it is for
      */
     void emit(long groupId, long origin, Effect effect);
+
+    /** Whether it takes {@link Effect.Departed}. */
+    default boolean wantsDepartures() {
+        return false;
+    }
 }

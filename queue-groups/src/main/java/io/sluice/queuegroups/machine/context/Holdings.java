@@ -3,6 +3,7 @@ package io.sluice.queuegroups.machine.context;
 import io.sluice.protocol.DeadLetterReason;
 import io.sluice.protocol.GroupForm;
 import io.sluice.queuegroups.api.DropReason;
+import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.QueueCounters;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * topic has its own for what it took from its line, and the topic counts what all of them count.
  */
 public final class Holdings {
+    private final GroupContext context;
     private Storage storage;
     private @Nullable Holdings all;
     private @Nullable LongConsumer onLeft;
@@ -33,12 +35,13 @@ public final class Holdings {
     private long deadLettersRefusedCount;
     private final long[] droppedCounts = new long[DropReason.values().length];
 
-    public Holdings(Storage storage, QueueDefinition definition) {
-        this(storage, definition, null);
+    public Holdings(GroupContext context, QueueDefinition definition) {
+        this(context, context.ledger(), definition, null);
     }
 
     /** @param all of the queue, for a subscription that has its own */
-    public Holdings(Storage storage, QueueDefinition definition, @Nullable Holdings all) {
+    public Holdings(GroupContext context, Storage storage, QueueDefinition definition, @Nullable Holdings all) {
+        this.context = context;
         this.storage = storage;
         this.definition = definition;
         this.all = all;
@@ -47,7 +50,7 @@ public final class Holdings {
     /** Those of a work queue become those of a topic's subscription. The topic takes the counters. */
     public void joinTopic(Storage shared, Holdings topic) {
         topic.copyCounters(this);
-        copyCounters(new Holdings(shared, definition));
+        copyCounters(new Holdings(context, definition));
         storage = shared;
         all = topic;
     }
@@ -200,6 +203,7 @@ public final class Holdings {
 
     /** The messages leave for the dead-letter exchange. */
     public void toExchange(Run run, DeadLetterReason reason) {
+        report(run, true, reason.name());
         Objects.requireNonNull(onDeadLetter).accept(run, reason);
         countDeadLetters(run.count());
         release(run);
@@ -212,8 +216,26 @@ public final class Holdings {
             toExchange(run, expired ? DeadLetterReason.EXPIRED : DeadLetterReason.OVERFLOW);
             return;
         }
+        if (reason != DropReason.PURGED) {
+            report(run, false, reason.name());
+        }
         dropped(run.count(), reason);
         release(run);
+    }
+
+    private void report(Run run, boolean deadLetter, String reason) {
+        if (context.shard().reportsDepartures()) {
+            Effect departed = new Effect.Departed(
+                    context.tenantId(),
+                    context.groupId(),
+                    definition.name(),
+                    run.index(),
+                    run.ordinal(),
+                    run.count(),
+                    deadLetter,
+                    reason);
+            context.shard().emit(context.groupId(), 0, departed);
+        }
     }
 
     /** Counts messages that are released elsewhere. */
@@ -225,7 +247,8 @@ public final class Holdings {
     }
 
     /** The dead-letter queue took the messages over. */
-    public void deadLettered(Run run) {
+    public void deadLettered(Run run, DeadLetterReason reason) {
+        report(run, true, reason.name());
         countDeadLetters(run.count());
         forget(run);
         storage.handOver(run);

@@ -35,6 +35,7 @@ public final class ShardScope {
     private long index;
     private int stepsLeft = MAX_STEPS;
     private boolean paysForWork;
+    private boolean reportsDepartures;
     /** Runs that the command being applied has given out, put aside, taken back or sent again. */
     private int touchedRuns;
 
@@ -129,6 +130,15 @@ public final class ShardScope {
 
     public void emit(long groupId, long origin, Effect effect) {
         pending.add(new Emission(groupId, origin, effect));
+    }
+
+    /** No part of the state: it only adds effects. */
+    public void reportDepartures(boolean wanted) {
+        reportsDepartures = wanted;
+    }
+
+    boolean reportsDepartures() {
+        return reportsDepartures;
     }
 
     public void discardEffects() {

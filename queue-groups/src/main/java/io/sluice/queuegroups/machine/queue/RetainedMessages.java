@@ -66,7 +66,7 @@ final class RetainedMessages {
         return 0;
     }
 
-    private static boolean isRetained(ByteBuffer entry, int at) {
+    static boolean isRetained(ByteBuffer entry, int at) {
         return Retain.isSet(entry, at) && !MessageFormat.key(entry, at).isEmpty();
     }
 

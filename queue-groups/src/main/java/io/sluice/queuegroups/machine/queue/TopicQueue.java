@@ -71,7 +71,7 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
     TopicQueue(
             GroupContext context, QueueDefinition definition, DeadLetters deadLetters, @Nullable StateCursors cursors) {
         this.context = context;
-        this.holdings = new Holdings(context.ledger(), definition);
+        this.holdings = new Holdings(context, definition);
         this.deadLetters = deadLetters;
         this.retainedMessages = definition.hasRetained() ? new RetainedMessages(context) : null;
         this.shared = cursors == null ? new SharedRuns(context.ledger()) : cursors.leased;
@@ -181,7 +181,10 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
         if (lines.tooCostly().contains(single.offset())) {
             return Unwanted.TOO_COSTLY;
         }
-        return mandatory && lines.route(List.of(single), entry).get(0).lines().isEmpty() ? Unwanted.NO_ROUTE : null;
+        // Later subscriptions get a retained message, so it needs none now.
+        boolean needsRoute =
+                mandatory && (retainedMessages == null || !RetainedMessages.isRetained(entry, single.offset()));
+        return needsRoute && lines.route(List.of(single), entry).get(0).lines().isEmpty() ? Unwanted.NO_ROUTE : null;
     }
 
     private List<LineReader> readersOf(TopicLine line) {

@@ -239,7 +239,10 @@ final class TopicSubscription implements RedriveTarget {
     private Active active() {
         if (active == null) {
             Holdings holdings = new Holdings(
-                    cursor == null ? shared.runs() : cursor, shared.topic().definition(), shared.topic());
+                    shared.context(),
+                    cursor == null ? shared.runs() : cursor,
+                    shared.topic().definition(),
+                    shared.topic());
             holdings.onLeft(this::countLeft);
             active = new Active(
                     holdings, new Subscription(id, shared.context(), holdings, unread(), shared.deadLetters()));

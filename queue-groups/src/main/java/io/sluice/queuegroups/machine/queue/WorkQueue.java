@@ -92,7 +92,7 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
     }
 
     WorkQueue(GroupContext context, QueueDefinition definition, DeadLetters deadLetters) {
-        this(context, new Holdings(context.ledger(), definition), deadLetters);
+        this(context, new Holdings(context, definition), deadLetters);
     }
 
     @Override
@@ -531,7 +531,7 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
     }
 
     static WorkQueue read(StateReader in, QueueDefinition definition, GroupContext context, DeadLetters deadLetters) {
-        Holdings holdings = new Holdings(context.ledger(), definition);
+        Holdings holdings = new Holdings(context, definition);
         holdings.read(in);
         long id = in.version() >= 3 ? in.varint() : Subscription.ONLY;
         long nextId = in.version() >= 3 ? in.varint() : 1;

@@ -203,7 +203,7 @@ final class ReturnedMessages {
             origin = origin.after(earlier);
         }
         deadLetters.accept(holdings.definition().deadLetterQueueId(), run.from(origin));
-        holdings.deadLettered(run);
+        holdings.deadLettered(run, reason);
     }
 
     /**

@@ -18,6 +18,7 @@ public final class GroupDispatch implements ShardStateMachine.EffectSink {
     private final GroupVerticles verticles;
     private final InternalAnswers internal;
     private final DroppedMessages dropped;
+    private final DepartureReader departures;
     private final BiConsumer<Long, Effect.LanesWanted> headers;
     private final Consumer<OutboxId> forwarder;
     private final List<QueueGroupVerticle> touched = new ArrayList<>();
@@ -26,12 +27,14 @@ public final class GroupDispatch implements ShardStateMachine.EffectSink {
             GroupVerticles verticles,
             InternalAnswers internal,
             DroppedMessages dropped,
+            DepartureReader departures,
             Consumer<OutboxId> forwarder,
             BiConsumer<Long, Effect.LanesWanted> headers) {
         this.forwarder = forwarder;
         this.verticles = verticles;
         this.internal = internal;
         this.dropped = dropped;
+        this.departures = departures;
         this.headers = headers;
     }
 
@@ -39,6 +42,10 @@ public final class GroupDispatch implements ShardStateMachine.EffectSink {
     public void emit(long groupId, long origin, Effect effect) {
         if (effect instanceof Effect.QueueDeleted deleted) {
             dropped.deleted(deleted);
+            return;
+        }
+        if (effect instanceof Effect.Departed departed) {
+            departures.add(departed);
             return;
         }
         if (effect instanceof Effect.OutboxOpened opened) {
@@ -60,7 +67,13 @@ public final class GroupDispatch implements ShardStateMachine.EffectSink {
     }
 
     @Override
+    public boolean wantsDepartures() {
+        return departures.isOn();
+    }
+
+    @Override
     public void flush() {
+        departures.flush();
         for (int i = 0; i < touched.size(); i++) {
             touched.get(i).signal();
         }

@@ -2,7 +2,6 @@ package io.sluice.queuegroups.shard.replica;
 
 import io.sluice.log.api.LogClock;
 import io.sluice.log.api.LogStateMachine;
-import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.StateDivergedException;
 import io.sluice.queuegroups.machine.CommandCheck;
@@ -83,8 +82,7 @@ public final class ShardStateMachine implements LogStateMachine {
     }
 
     /** Takes the effects of one entry. */
-    public interface EffectSink {
-        void emit(long groupId, long origin, Effect effect);
+    public interface EffectSink extends Effects {
 
         /** The entry is done. */
         void flush();
@@ -162,7 +160,7 @@ public final class ShardStateMachine implements LogStateMachine {
         alone(() -> {
             term = newTerm;
             if (sink != null && leadership != null) {
-                effects = sink::emit;
+                effects = sink;
                 leadership.leading(machine);
             }
         });

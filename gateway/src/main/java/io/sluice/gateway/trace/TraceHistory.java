@@ -1,0 +1,76 @@
+package io.sluice.gateway.trace;
+
+import io.sluice.tenantmanager.spi.TraceStep;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The newest events of each tenant. When all together are too many, the tenants that have most lose their oldest.
+ *
+ * <p>Safe for any thread.
+ */
+final class TraceHistory {
+    private final int mostOfTenant;
+    private final int mostOfAll;
+    private final Map<Long, ArrayDeque<Entry>> tenants = new HashMap<>();
+    private final Set<Long> shortened = new HashSet<>();
+    private int count;
+
+    record Entry(long timeUs, MessageMark mark, TraceStep step) {}
+
+    TraceHistory(int mostOfTenant, int mostOfAll) {
+        this.mostOfTenant = mostOfTenant;
+        this.mostOfAll = mostOfAll;
+    }
+
+    synchronized void add(long tenantId, Entry entry) {
+        ArrayDeque<Entry> own = tenants.computeIfAbsent(tenantId, any -> new ArrayDeque<>());
+        own.addLast(entry);
+        count++;
+        trim(tenantId, own, mostOfTenant);
+        if (count > mostOfAll) {
+            makeRoom();
+        }
+    }
+
+    /** Frees a quarter at once, since it goes through all tenants. Copies, since a deque never shrinks its array. */
+    private void makeRoom() {
+        while (count > mostOfAll / 4 * 3) {
+            int most =
+                    tenants.values().stream().mapToInt(ArrayDeque::size).max().orElse(0) * 3 / 4;
+            tenants.replaceAll((tenantId, own) -> trim(tenantId, own, most) ? new ArrayDeque<>(own) : own);
+        }
+    }
+
+    private boolean trim(long tenantId, ArrayDeque<Entry> own, int most) {
+        if (own.size() <= most) {
+            return false;
+        }
+        shortened.add(tenantId);
+        while (own.size() > most) {
+            own.removeFirst();
+            count--;
+        }
+        return true;
+    }
+
+    /** A copy, the oldest first. */
+    synchronized List<Entry> of(long tenantId) {
+        ArrayDeque<Entry> own = tenants.get(tenantId);
+        return own == null ? List.of() : List.copyOf(own);
+    }
+
+    synchronized boolean isShortened(long tenantId) {
+        return shortened.contains(tenantId);
+    }
+
+    synchronized void forget(long tenantId) {
+        ArrayDeque<Entry> own = tenants.remove(tenantId);
+        count -= own == null ? 0 : own.size();
+        shortened.remove(tenantId);
+    }
+}

@@ -1,0 +1,78 @@
+package io.sluice.queuegroups.shard.dispatch;
+
+import io.sluice.queuegroups.api.DepartureListener;
+import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.TenantLookup;
+import io.sluice.queuegroups.machine.entry.EntryMessages;
+import io.sluice.queuegroups.shard.seal.LoggedMessages;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads dead letters and dropped messages for tracing, since the machine knows only where they are in the log.
+ *
+ * <p><em>Confined to:</em> the shard's apply thread.
+ */
+public final class DepartureReader {
+    private static final Logger LOG = LoggerFactory.getLogger(DepartureReader.class);
+    private static final int MOST_WAITING_RUNS = 4_096;
+
+    private final LoggedMessages log;
+    private final BodyReaders readers;
+    private final TenantLookup tenants;
+    private final AtomicInteger waitingCount = new AtomicInteger();
+
+    /** Of one tenant, and in one entry. */
+    private final List<Effect.Departed> gathered = new ArrayList<>();
+
+    public DepartureReader(LoggedMessages log, BodyReaders readers, TenantLookup tenants) {
+        this.log = log;
+        this.readers = readers;
+        this.tenants = tenants;
+    }
+
+    boolean isOn() {
+        DepartureListener listener = tenants.departures();
+        return listener != null && listener.isOn();
+    }
+
+    void add(Effect.Departed run) {
+        if (!gathered.isEmpty()
+                && (gathered.get(0).index() != run.index() || gathered.get(0).tenantId() != run.tenantId())) {
+            flush();
+        }
+        gathered.add(run);
+    }
+
+    void flush() {
+        if (gathered.isEmpty()) {
+            return;
+        }
+        long tenantId = gathered.get(0).tenantId();
+        DepartureListener listener = tenants.departures();
+        if (listener != null && listener.mayRead(tenantId) && waitingCount.get() < MOST_WAITING_RUNS) {
+            List<Effect.Departed> runs = List.copyOf(gathered);
+            Instant when = Instant.now();
+            waitingCount.addAndGet(runs.size());
+            readers.submit(new BodyReaders.Job(tenantId, 0, () -> read(runs, when, listener)));
+        }
+        gathered.clear();
+    }
+
+    private void read(List<Effect.Departed> runs, Instant when, DepartureListener listener) {
+        try {
+            EntryMessages entry = log.read(runs.get(0).index());
+            runs.forEach(run -> listener.departed(run, when, entry.slice(run.firstOrdinal(), run.count())));
+        } catch (IOException | IllegalArgumentException | IllegalStateException e) {
+            // Nothing keeps the entry of a dropped message in the log.
+            LOG.debug("entry {} could not be read for tracing", runs.get(0).index(), e);
+        } finally {
+            waitingCount.addAndGet(-runs.size());
+        }
+    }
+}
