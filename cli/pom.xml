@@ -29,6 +29,10 @@
     </dependency>
     <dependency>
       <groupId>io.sluice</groupId>
+      <artifactId>sluice-archive</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
       <artifactId>sluice-config</artifactId>
     </dependency>
     <dependency>
@@ -72,6 +76,7 @@
                   <includes>
                     <include>io.sluice:sluice-client</include>
                     <include>io.sluice:sluice-local</include>
+                    <include>io.sluice:sluice-archive</include>
                     <include>io.sluice:sluice-config</include>
                     <!-- Its values, such as Message, are part of the client's interface. -->
                     <include>io.sluice:sluice-protocol</include>

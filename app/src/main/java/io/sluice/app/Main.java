@@ -2,6 +2,9 @@ package io.sluice.app;
 
 import io.netty.util.internal.PlatformDependent;
 import io.sluice.app.offline.MigrateCommand;
+import io.sluice.app.offline.RebuildOptions;
+import io.sluice.app.offline.RecoverCommand;
+import io.sluice.app.offline.RestoreCommand;
 import io.sluice.app.offline.VerifyCommand;
 import io.sluice.app.process.Hangup;
 import io.sluice.app.process.LogOutput;
@@ -28,7 +31,7 @@ import javax.management.JMException;
 import javax.management.ObjectName;
 import org.jspecify.annotations.Nullable;
 
-/** The node's commands: {@code up}, {@code config print}, {@code log verify}, {@code migrate}. */
+/** The node's commands: {@code up}, {@code config print}, {@code log verify}, and those that make data folders. */
 public final class Main {
     private static final int DONE = 0;
     private static final int REFUSED = 1;
@@ -117,6 +120,9 @@ public final class Main {
         if (starts(args, "log", "verify") && args.size() == 3) {
             return VerifyCommand.run(Path.of(args.get(2)), out) ? DONE : REFUSED;
         }
+        if (starts(args, "restore") || starts(args, "recover")) {
+            return rebuild(args.get(0), args.subList(1, args.size()));
+        }
         MigrateCommand migrate = starts(args, "migrate") ? MigrateCommand.parse(args.subList(1, args.size())) : null;
         if (migrate != null) {
             migrate.run(out, err);
@@ -125,6 +131,23 @@ public final class Main {
         err.println("'" + String.join(" ", args) + "' is none of these commands:");
         err.print(Manual.SYNOPSIS);
         return USAGE;
+    }
+
+    private int rebuild(String command, List<String> args) throws StartRefused {
+        RebuildOptions options;
+        try {
+            options = RebuildOptions.parse(command, args);
+        } catch (IllegalArgumentException e) {
+            err.println(command + ": " + e.getMessage());
+            err.print(Manual.SYNOPSIS);
+            return USAGE;
+        }
+        if (command.equals("restore")) {
+            new RestoreCommand(options).run(out, err);
+        } else {
+            new RecoverCommand(options).run(out, err);
+        }
+        return DONE;
     }
 
     private int up(LoadedConfig loaded, Lost lost) throws StartRefused {

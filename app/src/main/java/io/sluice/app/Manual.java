@@ -10,6 +10,8 @@ final class Manual {
           sluice config print [--config FILE] [--SETTING VALUE …]
           sluice log verify DIR
           sluice migrate OLD… NEW --release DIR
+          sluice restore BACKUPS NEW --secret FILE [--id ID] [--nodes ID,…] [--replicas N] [--cluster-name NAME]
+          sluice recover SURVIVOR… NEW [--accept-loss] [the options of restore, except --id]
         """;
 
     private static final String DESCRIPTION = """
@@ -19,12 +21,19 @@ final class Manual {
           config print   shows the settings in force, and where each comes from.
           log verify     checks every record of a data folder that no node runs on.
           migrate        turns the stopped data folders OLD of format 0 into NEW; see docs/UPGRADES.md.
+          restore        makes data folders in NEW from a backup; see docs/DATA.md.
+          recover        makes them from the stopped survivors of a cluster that has lost its majority.
 
         OPTIONS
           --config FILE  YAML file with settings; else SLUICE_CONFIG. deploy/sluice.yaml is an example.
           --data DIR     folder of everything the node keeps (default: data)
           --replace      the node's data folder was lost: bring it back from the other nodes of the cluster
           --release DIR  of migrate: the built release that wrote OLD
+          --secret FILE  of restore: the cluster.secret of the former cluster
+          --id ID        of restore: the backup to use (default: the newest)
+          --nodes ID,…   of restore: the new nodes (default: the former ones)
+          --replicas N   of restore: nodes for each shard (default: as before, or 3 where one node grows)
+          --accept-loss  of recover: without it, the command only says what may be lost
           --new-secret   the file of cluster.secretKey was lost on all nodes: start with another one
 
         SETTINGS

@@ -278,7 +278,8 @@ final class NodeStarter {
                                 catchUp.isDone(shard.name(), shard.log().appliedIndex())));
     }
 
-    private TenantManager startTenants(TenantManagerEnvironment needed, AdminToken token) throws IOException {
+    private TenantManager startTenants(TenantManagerEnvironment needed, AdminToken token)
+            throws IOException, StartRefused {
         TenantManager tenants = TenantManager.start(
                 needed,
                 new AdminSettings(
@@ -288,6 +289,7 @@ final class NodeStarter {
                 config.node().id(),
                 membership.controlMembers());
         parts.add("tenant manager", tenants);
+        membership.requireFits(needed.logs().voters(ClusterMap.CONTROL));
         if (!membership.isAlone()) {
             parts.add("usage reports", tenants.shareUsage(config.node().id(), entry.nodes(needed.vertx())));
         }

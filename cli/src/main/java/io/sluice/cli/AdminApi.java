@@ -55,6 +55,19 @@ final class AdminApi {
         return call("GET", path, null);
     }
 
+    /** An answer that is no JSON. */
+    byte[] bytes(String path) {
+        HttpRequest request = HttpRequest.newBuilder(server.resolve(path))
+                .timeout(TIMEOUT)
+                .header("Authorization", authorization)
+                .build();
+        HttpResponse<byte[]> response = send(request, HttpResponse.BodyHandlers.ofByteArray());
+        if (response.statusCode() != 200) {
+            throw refusal(response.statusCode(), parse(new String(response.body(), StandardCharsets.UTF_8)));
+        }
+        return response.body();
+    }
+
     /** All items of a list, whatever its pages. @param name of the field that holds them */
     ArrayNode all(String path, String name) {
         ArrayNode items = JSON.createArrayNode();
@@ -124,8 +137,12 @@ final class AdminApi {
     }
 
     private HttpResponse<String> send(HttpRequest request) {
+        return send(request, HttpResponse.BodyHandlers.ofString());
+    }
+
+    private <T> HttpResponse<T> send(HttpRequest request, HttpResponse.BodyHandler<T> handler) {
         try {
-            return http.send(request, HttpResponse.BodyHandlers.ofString());
+            return http.send(request, handler);
         } catch (IOException e) {
             throw new CliException(unreached(e));
         } catch (InterruptedException e) {
@@ -169,9 +186,13 @@ final class AdminApi {
             }
             return body;
         }
-        String detail = body.path("detail").asText(body.path("title").asText("HTTP status " + response.statusCode()));
+        throw refusal(response.statusCode(), body);
+    }
+
+    private static CliException refusal(int status, JsonNode body) {
+        String detail = body.path("detail").asText(body.path("title").asText("HTTP status " + status));
         String field = body.path("field").asText("");
-        throw new CliException(field.isEmpty() || detail.contains(field) ? detail : field + ": " + detail);
+        return CliException.refused(status, field.isEmpty() || detail.contains(field) ? detail : field + ": " + detail);
     }
 
     static JsonNode parse(String text) {

@@ -33,6 +33,7 @@ final class SluiceCommand implements Runnable {
             PlanCommand.class,
             ApplyCommand.class,
             ExportCommand.class,
+            BackupCommand.class,
             ClusterNodeCommand.class,
             VersionCommand.class,
             TopCommand.class,

@@ -38,6 +38,20 @@ public record Membership(String self, List<String> nodes) {
         return new LogMembers(voters, nodes.subList(voters.size(), nodes.size()));
     }
 
+    /** Refuses the folder of a lone node in a cluster, and the reverse. @param voters as its control log names them */
+    public void requireFits(List<String> voters) throws StartRefused {
+        if (!isAlone() && voters.size() == 1) {
+            throw new StartRefused("the data folder is that of a node alone, and cluster.nodes names " + nodes
+                    + ": to grow it, start it as before, run `./sluice backup DIR`, and then"
+                    + " `./sluice restore DIR NEW --secret FILE --nodes " + String.join(",", nodes)
+                    + "` (docs/DATA.md)");
+        }
+        if (isAlone() && voters.size() > 1) {
+            throw new StartRefused("the data folder belongs to the cluster of " + voters + ": name its nodes in"
+                    + " cluster.nodes, or run `./sluice recover` if the others are lost for good (docs/DATA.md)");
+        }
+    }
+
     boolean votesInControl() {
         return controlMembers().voters().contains(self);
     }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class DataFolder implements AutoCloseable, OwnVersion {
     public static final String IDENTITY = "node.properties";
 
-    /** Stands in the folder that a migration writes to, until that is whole. */
+    /** Stands in the folder that a migration or a restore writes to, until that is whole. */
     public static final String UNFINISHED = "migration-unfinished";
 
     private static final String DIVERGED = "diverged";
@@ -88,19 +88,33 @@ public final class DataFolder implements AutoCloseable, OwnVersion {
     }
 
     /** Gives a new folder its identity, without a start. */
-    public static void create(Path path, String nodeId, String cluster) throws IOException, StartRefused {
+    public static void create(Path path, String nodeId, String cluster, int format) throws IOException, StartRefused {
         if (!Files.exists(path)) {
             PrivateFolder.make(path);
         }
-        nextBoot(path, nodeId, cluster, 0);
+        nextBoot(path, nodeId, cluster, format);
+    }
+
+    /** Only reads. @throws StartRefused unless it is a usable data folder on which no node runs */
+    public static String clusterOfStopped(Path path) throws IOException, StartRefused {
+        if (!Files.exists(path.resolve(IDENTITY))) {
+            throw new StartRefused(path + " has no " + IDENTITY + ": name the data folder of a node");
+        }
+        if (isInUse(path)) {
+            throw new StartRefused("a node runs on " + path + ": stop it first");
+        }
+        requireReadable(path);
+        refuseUnfinished(path);
+        refuseDiverged(path.resolve(DIVERGED));
+        return readIdentity(path).getProperty("cluster", "");
     }
 
     /** The migration of a cluster has its mark beside the folders of the nodes. */
     private static void refuseUnfinished(Path path) throws StartRefused {
         if (Files.exists(path.resolve(UNFINISHED))
                 || Files.exists(path.toAbsolutePath().normalize().resolveSibling(UNFINISHED))) {
-            throw new StartRefused("the data folder " + path.toAbsolutePath() + " is of a migration that is not"
-                    + " finished: wait for it, or delete its new folder and run `./sluice migrate` again");
+            throw new StartRefused("the data folder " + path.toAbsolutePath() + " is of a restore or a"
+                    + " migration that is not finished: wait for it, or delete its new folder and run it again");
         }
     }
 

@@ -4,19 +4,17 @@ import io.sluice.app.folder.ClusterSecret;
 import io.sluice.app.folder.DataFolder;
 import io.sluice.app.folder.DurableFile;
 import io.sluice.app.folder.KnownShards;
-import io.sluice.app.folder.PrivateFolder;
 import io.sluice.app.folder.StoredSecret;
 import io.sluice.app.start.StartRefused;
 import io.sluice.archive.ArchiveReader;
-import io.sluice.format0.migrate.Folders;
 import io.sluice.format0.migrate.OldCluster;
 import io.sluice.format0.migrate.Progress;
+import io.sluice.protocol.FormatVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,12 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * {@code sluice migrate}: exports data folders of format 0 as an archive, and imports that into new ones.
- *
- * <p><em>Invariants:</em> {@link DataFolder#UNFINISHED} is the first thing that is made in the new folder and the last
- * that is removed. While it is there, no node starts on that folder or on one in it.
- */
+/** {@code sluice migrate}: exports data folders of format 0 as an archive, and imports that into new ones. */
 public record MigrateCommand(List<Path> from, Path to, Path release) {
     /** That of a node with default settings, which also takes the largest definition of a tenant. */
     private static final int SEGMENT_BYTES = 32 << 20;
@@ -65,62 +58,9 @@ public record MigrateCommand(List<Path> from, Path to, Path release) {
         System.setProperty("slf4j.internal.verbosity", "ERROR");
         Progress progress = new Progress(err::println);
         try (OldCluster old = new OldCluster(from, release, progress)) {
-            checkTarget();
-            PrivateFolder.make(to);
-            Path scratch = Files.createDirectory(to.resolve(DataFolder.UNFINISHED));
-            DurableFile.write(scratch.resolve("README"), "A migration writes to the folder above, or was stopped.\n");
-            String result;
-            try {
-                result = migrate(old, scratch, progress);
-            } catch (IOException | StartRefused | RuntimeException e) {
-                discard(scratch, e);
-                throw e;
-            }
-            Folders.delete(scratch);
-            out.println(result);
-        } catch (FileSystemException e) {
-            throw new StartRefused("a file cannot be used (" + e + "): check its permissions and the free disk space");
+            out.println(new NewFolder(to, from).fill(scratch -> migrate(old, scratch, progress)));
         } catch (IOException | UncheckedIOException e) {
-            throw new StartRefused(String.valueOf(e.getMessage()));
-        }
-    }
-
-    private void checkTarget() throws IOException {
-        Path existing = to.toAbsolutePath().normalize();
-        while (!Files.exists(existing)) {
-            existing = existing.resolve("..").normalize();
-        }
-        for (Path old : from) {
-            if (existing.toRealPath().startsWith(old.toRealPath())) {
-                throw new IOException(to + " is inside " + old + ", which must not change: name a folder beside it");
-            }
-        }
-        if (Files.exists(to.resolve(DataFolder.UNFINISHED))) {
-            throw new IOException(to + " holds a migration that runs or was interrupted: if none runs, delete the"
-                    + " folder and migrate again");
-        }
-        if (Files.isRegularFile(to) || !contents().isEmpty()) {
-            throw new IOException(to + " is not empty: name a new or an empty folder");
-        }
-    }
-
-    /** A mount point has {@code lost+found}. */
-    private List<Path> contents() throws IOException {
-        return Folders.list(to).stream()
-                .filter(file -> !file.endsWith("lost+found"))
-                .toList();
-    }
-
-    private void discard(Path scratch, Exception failure) {
-        try {
-            for (Path file : contents()) {
-                if (!file.equals(scratch)) {
-                    Folders.delete(file);
-                }
-            }
-            Folders.delete(scratch);
-        } catch (IOException | UncheckedIOException e) {
-            failure.addSuppressed(e);
+            throw NewFolder.refusal(e);
         }
     }
 
@@ -136,7 +76,7 @@ public record MigrateCommand(List<Path> from, Path to, Path release) {
         copyToken(old.adminToken(shape.nodes().get(0)), to);
         for (var node : folders.entrySet()) {
             Path folder = node.getValue();
-            DataFolder.create(folder, node.getKey(), shape.name());
+            DataFolder.create(folder, node.getKey(), shape.name(), FormatVersion.NEWEST);
             KnownShards.write(folder, shape.shardCount());
             DurableFile.write(folder.resolve(ClusterSecret.FILE), Files.readString(to.resolve(ClusterSecret.FILE)));
             copyToken(old.adminToken(node.getKey()), folder);

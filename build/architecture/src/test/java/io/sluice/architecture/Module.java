@@ -30,7 +30,7 @@ enum Module {
     CONNECT("connect", Shows.NOTHING, CLIENT, LOCAL, PROTOCOL, CONFIG),
     JET("jet", Shows.NOTHING, CLIENT, PROTOCOL),
     SPRING("spring", Shows.NOTHING, CLIENT, PROTOCOL),
-    CLI("cli", Shows.NOTHING, CLIENT, LOCAL, PROTOCOL, CONFIG),
+    CLI("cli", Shows.NOTHING, CLIENT, LOCAL, PROTOCOL, ARCHIVE, CONFIG),
     APP(
             "app",
             Shows.NOTHING,

@@ -1,5 +1,6 @@
 package io.sluice.systemtests;
 
+import io.sluice.local.LocalNode;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,10 +18,14 @@ final class Cli {
     private final Path errors;
 
     Cli(Path dir, TestNode node, String tenant, String key) throws IOException {
+        this(dir, node.local(), tenant, key);
+    }
+
+    Cli(Path dir, LocalNode node, String tenant, String key) throws IOException {
         this.errors = Files.createTempFile(dir, tenant, ".errors");
-        environment.put("SLUICE_SERVER", node.local().http());
-        environment.put("SLUICE_ADMIN_TOKEN", node.local().adminToken());
-        environment.put("SLUICE_TCP", node.local().tcp());
+        environment.put("SLUICE_SERVER", node.http());
+        environment.put("SLUICE_ADMIN_TOKEN", node.adminToken());
+        environment.put("SLUICE_TCP", node.tcp());
         environment.put("SLUICE_TENANT", tenant);
         environment.put("SLUICE_KEY", key);
         environment.put("SLUICE_CONTEXTS", dir.resolve("contexts.json").toString());

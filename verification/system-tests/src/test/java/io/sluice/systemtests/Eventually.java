@@ -1,7 +1,10 @@
 package io.sluice.systemtests;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /** Waits for what must come to hold, however slow the machine is. */
@@ -42,5 +45,22 @@ final class Eventually {
             }
             throw refused;
         }
+    }
+
+    /** Repeats the attempt while it throws, and returns its result. */
+    static <T> T succeeds(Callable<T> attempt) {
+        List<T> result = new ArrayList<>();
+        AtomicReference<Throwable> last = new AtomicReference<>();
+        holds(
+                () -> {
+                    try {
+                        return result.add(attempt.call());
+                    } catch (IOException | RuntimeException | AssertionError e) {
+                        last.set(e);
+                        return false;
+                    }
+                },
+                () -> String.valueOf(last.get()));
+        return result.get(0);
     }
 }
