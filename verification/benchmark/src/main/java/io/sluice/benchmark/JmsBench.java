@@ -38,7 +38,7 @@ final class JmsBench implements Callable<Integer> {
 
     private record Rival(String name, ConnectionFactory connections, ProcessHandle process) {
         long cpuNs() {
-            return process.info().totalCpuDuration().orElseThrow().toNanos();
+            return PeerLoad.cpuNs(process);
         }
     }
 
@@ -77,11 +77,16 @@ final class JmsBench implements Callable<Integer> {
 
     private double measure(String figure, Rival rival, JmsLoad.Sends sends) throws Exception {
         long cpuNs = rival.cpuNs();
+        long clientNs = PeerLoad.cpuNs(ProcessHandle.current());
         JmsLoad.Moved moved = new JmsLoad(sends).run(rival.connections, options.seconds());
         medians.add(figure + rival.name, moved.perSecond(), Medians::rate);
         medians.add(
                 figure + rival.name + ", µs of CPU a message",
                 (rival.cpuNs() - cpuNs) / 1e3 / moved.count(),
+                Medians::plain);
+        medians.add(
+                figure + rival.name + ", the same in the clients",
+                (PeerLoad.cpuNs(ProcessHandle.current()) - clientNs) / 1e3 / moved.count(),
                 Medians::plain);
         Report.progress(figure + rival.name + " " + Medians.rate(moved.perSecond()));
         return moved.perSecond();

@@ -17,6 +17,11 @@ final class KafkaBroker implements AutoCloseable {
         controller.listener.names=CONTROLLER
         controller.quorum.voters=1@127.0.0.1:%2$s
         socket.send.buffer.bytes=-1
+        socket.receive.buffer.bytes=-1
+        offsets.topic.replication.factor=1
+        offsets.topic.num.partitions=1
+        log.initial.task.delay.ms=0
+        log.segment.delete.delay.ms=100
         log.dirs=data
         """;
     private static final String SETTINGS_FILE = "server.properties";
@@ -65,6 +70,10 @@ final class KafkaBroker implements AutoCloseable {
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
+    }
+
+    ProcessHandle process() {
+        return process.toHandle();
     }
 
     Path jars() {

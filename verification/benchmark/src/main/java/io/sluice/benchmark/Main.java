@@ -27,6 +27,7 @@ import picocli.CommandLine.Spec;
             RabbitBench.class,
             MqttBench.class,
             JmsBench.class,
+            PeersBench.class,
             WorkBench.class,
             TransactionBench.class,
             FormsBench.class,

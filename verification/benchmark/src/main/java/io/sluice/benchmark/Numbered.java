@@ -11,9 +11,13 @@ public final class Numbered {
 
     /** @param sizeBytes of the body, at least 16 */
     public static Message message(int sizeBytes, long number, long intendedNs) {
+        return Message.of(body(sizeBytes, number, intendedNs));
+    }
+
+    static byte[] body(int sizeBytes, long number, long intendedNs) {
         byte[] body = new byte[Math.max(HEAD_BYTES, sizeBytes)];
         ByteBuffer.wrap(body).putLong(number).putLong(intendedNs);
-        return Message.of(body);
+        return body;
     }
 
     public static long number(ByteBuffer body) {

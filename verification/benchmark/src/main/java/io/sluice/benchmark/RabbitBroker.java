@@ -34,6 +34,10 @@ final class RabbitBroker implements AutoCloseable {
                 .start();
     }
 
+    ProcessHandle process() {
+        return process.toHandle();
+    }
+
     /** @param vhost 0 to 7 */
     String url(int vhost) {
         return "amqp://test:test@127.0.0.1:" + port + "/t" + vhost;
