@@ -29,6 +29,10 @@ final class ManifestCheck {
         require(2 * tenant.keys().size() <= Bounds.SECRETS_PER_TENANT, "number of keys");
         tenant.limits().amounts().forEach(ManifestCheck::limit);
         manifest.plan().limits().amounts().forEach(ManifestCheck::limit);
+        tenant.limits().allRules().forEach(rule -> {
+            require(rule.scope() != null, "limit rule");
+            limit(rule.limit(), rule.amount());
+        });
         tenant.groups().forEach(ManifestCheck::group);
         tenant.keys().forEach(ManifestCheck::key);
         manifest.trust().rules().forEach(rule -> permissions(rule.permissions()));

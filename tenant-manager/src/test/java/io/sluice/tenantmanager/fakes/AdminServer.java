@@ -40,6 +40,7 @@ public final class AdminServer implements AutoCloseable {
 
     private final HttpServer server;
     private volatile boolean asynchronous;
+    private volatile byte[] lastDownload = new byte[0];
     private final HttpClient client = HttpClient.newHttpClient();
 
     public AdminServer(Vertx vertx, LogNode log) throws Exception {
@@ -120,7 +121,7 @@ public final class AdminServer implements AutoCloseable {
         return send("DELETE", path, null, "Bearer " + TOKEN);
     }
 
-    /** Bodies may be written with {@code '} for {@code "}. */
+    /** Bodies may be written with {@code '} for {@code "}. The body {@code DOWNLOAD} is the last binary answer. */
     public Answer send(String method, String path, @Nullable String body, @Nullable String authorization)
             throws IOException, InterruptedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url() + path))
@@ -128,7 +129,9 @@ public final class AdminServer implements AutoCloseable {
                         method,
                         body == null
                                 ? HttpRequest.BodyPublishers.noBody()
-                                : HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
+                                : body.equals("DOWNLOAD")
+                                        ? HttpRequest.BodyPublishers.ofByteArray(lastDownload)
+                                        : HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
         if (asynchronous) {
             request.header("Prefer", "respond-async");
         }
@@ -138,7 +141,7 @@ public final class AdminServer implements AutoCloseable {
         if (authorization != null) {
             request.header("Authorization", authorization);
         }
-        HttpResponse<String> response = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        HttpResponse<String> response = client.send(request.build(), this::text);
         boolean json = response.headers().firstValue("Content-Type").orElse("").contains("json");
         JsonObject answer = json ? new JsonObject(response.body()) : new JsonObject();
         if (json) {
@@ -154,5 +157,14 @@ public final class AdminServer implements AutoCloseable {
         server.close().await(WAIT_S, TimeUnit.SECONDS);
         manager.close();
         log.close();
+    }
+
+    private HttpResponse.BodySubscriber<String> text(HttpResponse.ResponseInfo head) {
+        return HttpResponse.BodySubscribers.mapping(HttpResponse.BodySubscribers.ofByteArray(), bytes -> {
+            if (head.headers().allValues("Content-Type").contains("application/octet-stream")) {
+                lastDownload = bytes;
+            }
+            return new String(bytes, StandardCharsets.UTF_8);
+        });
     }
 }

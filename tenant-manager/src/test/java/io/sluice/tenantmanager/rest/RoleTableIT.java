@@ -23,7 +23,7 @@ class RoleTableIT {
             return "metrics";
         } else if (path.equals("/encryption")) {
             return method.equals("GET") ? "viewer" : "admin";
-        } else if (path.matches("/(operators|identity|backups/|cluster/|version/).*")) {
+        } else if (path.matches("/(operators|imports|tenants/acme/archive|identity|backups/|cluster/|version/).*")) {
             return "admin";
         }
         return method.equals("GET") ? "viewer" : "operator";
