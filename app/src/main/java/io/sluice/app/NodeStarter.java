@@ -12,6 +12,7 @@ import io.sluice.app.grid.Grid;
 import io.sluice.app.operator.AdminToken;
 import io.sluice.app.operator.OperatorListener;
 import io.sluice.app.operator.OperatorRoutes;
+import io.sluice.app.operator.OtlpSpans;
 import io.sluice.app.report.CatchUp;
 import io.sluice.app.report.ClusterReports;
 import io.sluice.app.report.LastReports;
@@ -33,6 +34,7 @@ import io.sluice.format0.wire.Format0Dialect;
 import io.sluice.gateway.Gateway;
 import io.sluice.gateway.spi.GatewayProtocol;
 import io.sluice.gateway.spi.HttpRoutes;
+import io.sluice.gateway.spi.SpanSink;
 import io.sluice.log.LogNodes;
 import io.sluice.log.api.LogNode;
 import io.sluice.log.api.LogNodeOptions;
@@ -62,6 +64,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -145,6 +148,7 @@ final class NodeStarter {
         entry.joinGrid(vertx, meters, reports);
         Gateway gateway = startGateway(vertx, groups, tenants, cluster, meters, routes);
         certificate.serve(gateway);
+        link.reportDeparturesTo(gateway.departures());
         Endpoints endpoints = endpoints(gateway);
         reports.own().serves(endpoints);
         reports.report();
@@ -315,23 +319,27 @@ final class NodeStarter {
                                 config.gateway().tcpPort(),
                                 config.gateway().httpPort(),
                                 config.gateway().host()),
-                Gateway.start(new Gateway.Parts(
-                        vertx,
-                        config.node().id(),
-                        config.gateway(),
-                        Grid.eventLoops(config),
-                        tenants.directory(),
-                        tenants.admission(),
-                        tenants.keys(),
-                        groups.router(),
-                        meters,
-                        http,
-                        protocols,
-                        cluster::clientAddresses)));
+                Gateway.start(
+                        new Gateway.Parts(
+                                vertx,
+                                config.node().id(),
+                                config.gateway(),
+                                Grid.eventLoops(config),
+                                tenants.directory(),
+                                tenants.admission(),
+                                tenants.keys(),
+                                groups.router(),
+                                meters,
+                                http,
+                                protocols,
+                                cluster::clientAddresses),
+                        config.tracing(),
+                        startSpans()));
         parts.add("gateway", () -> StartStep.await("closing the gateway", gateway.close()));
         listening.set(true);
         tenants.chargeBodies(gateway.bodyMemory());
         tenants.showClients(gateway.clients());
+        tenants.showTraces(gateway.traces());
         String self = config.node().id();
         meters.events().happened(Kind.NODE_STARTED, self, "Node " + self + " has started.");
         LOG.info(
@@ -339,6 +347,17 @@ final class NodeStarter {
                 config.gateway().maxConnections(),
                 loaded.sources().get("gateway.maxConnections"));
         return gateway;
+    }
+
+    private @Nullable SpanSink startSpans() {
+        return config.tracing().otlpEndpoint().isEmpty()
+                ? null
+                : parts.add(
+                        "spans",
+                        new OtlpSpans(
+                                config.tracing(),
+                                config.cluster().name(),
+                                config.node().id()));
     }
 
     private static void warnOfSmallHeap() {

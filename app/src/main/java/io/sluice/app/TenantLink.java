@@ -1,6 +1,7 @@
 package io.sluice.app;
 
 import io.sluice.metrics.Meters;
+import io.sluice.queuegroups.api.DepartureListener;
 import io.sluice.queuegroups.api.GroupBlueprint;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.TenantLookup;
@@ -29,6 +30,7 @@ final class TenantLink implements TenantLookup, UsageListener {
     private final Meters meters;
     private final Directory directory;
     private final Admission admission;
+    private volatile @Nullable DepartureListener departures;
     private final StorageKeys storageKeys;
 
     /** Admission must listen to the directory already: a gate that closes later would still count. */
@@ -157,5 +159,14 @@ final class TenantLink implements TenantLookup, UsageListener {
                 listener.accept(change.tenantId());
             }
         });
+    }
+
+    void reportDeparturesTo(DepartureListener listener) {
+        departures = listener;
+    }
+
+    @Override
+    public @Nullable DepartureListener departures() {
+        return departures;
     }
 }

@@ -17,7 +17,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Queues of a group. */
-@Command(name = "queue", description = "Manage queues.", mixinStandardHelpOptions = true)
+@Command(
+        name = "queue",
+        description = "Manage queues.",
+        subcommands = QueueTraceCommand.class,
+        mixinStandardHelpOptions = true)
 final class QueueCommand extends CommandGroup {
     private static final int PEEK_MOST = 100;
     private static final int BODY_WIDTH = 60;
@@ -356,7 +360,7 @@ final class QueueCommand extends CommandGroup {
         return subscription == null ? queue.toString() : "subscription " + subscription + " of " + queue;
     }
 
-    private static String path(TenantItem queue) {
+    static String path(TenantItem queue) {
         String[] parts = Addresses.split(queue.name());
         return AdminApi.path("tenants", queue.tenant(), "groups", parts[0], "queues", parts[1]);
     }

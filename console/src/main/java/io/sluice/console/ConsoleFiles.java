@@ -67,6 +67,7 @@ public final class ConsoleFiles {
             "pages/subscriptions.js",
             "pages/tenant.js",
             "pages/tenants.js",
+            "pages/trace.js",
             "pages/trial.js",
             "pages/workbench.js");
 

@@ -26,6 +26,7 @@ import io.sluice.tenantmanager.lease.LeasedTokenSource;
 import io.sluice.tenantmanager.lists.ConnectionList;
 import io.sluice.tenantmanager.lists.EventList;
 import io.sluice.tenantmanager.lists.NodeLists;
+import io.sluice.tenantmanager.lists.TraceList;
 import io.sluice.tenantmanager.lists.VersionList;
 import io.sluice.tenantmanager.rest.Access;
 import io.sluice.tenantmanager.rest.AdminRoutes;
@@ -41,6 +42,7 @@ import io.sluice.tenantmanager.service.Redrives;
 import io.sluice.tenantmanager.spi.BodyMemory;
 import io.sluice.tenantmanager.spi.ClusterBuckets;
 import io.sluice.tenantmanager.spi.NodeClients;
+import io.sluice.tenantmanager.spi.NodeTraces;
 import io.sluice.tenantmanager.spi.OwnVersion;
 import io.sluice.tenantmanager.spi.TenantManagerEnvironment;
 import io.sluice.tenantmanager.spi.TokenSource;
@@ -74,6 +76,7 @@ public final class TenantManager implements AutoCloseable {
     private final NodeLists lists;
     private final ConnectionList connections;
     private final EventList events;
+    private final TraceList traces;
     private final VersionList versions;
     private final Backups backups;
     private final Access access;
@@ -97,6 +100,7 @@ public final class TenantManager implements AutoCloseable {
         this.lists = new NodeLists(parts.vertx(), parts.cluster());
         this.connections = new ConnectionList(lists, parts.cluster().self());
         this.events = new EventList(lists, parts.meters().events());
+        this.traces = new TraceList(lists, parts.cluster().self());
         this.versions = new VersionList(lists);
         this.transfers = new TenantTransfers(control, parts);
         this.backups = new Backups(parts, control.state());
@@ -287,8 +291,8 @@ public final class TenantManager implements AutoCloseable {
         BodyMemory memory = (tenantId, weight, bytes) -> bodyMemory.take(tenantId, weight, bytes);
         List<Handler<RoutingContext>> beforeBody = List.of(
                 access, new OperationCharge(operations), new BodyCharge(memory, control.directory(), maxBodyBytes));
-        AdminRoutes.Figures figures =
-                new AdminRoutes.Figures(admission, samples, transfers, usage, connections, events, versions, backups);
+        AdminRoutes.Figures figures = new AdminRoutes.Figures(
+                admission, samples, transfers, usage, connections, events, traces, versions, backups);
         SignInRoutes signIn = new SignInRoutes(control.directory().providers(), settings.clientSecret());
         return AdminRoutes.create(parts, control, figures, beforeBody, maxBodyBytes)
                 .map(signIn::addTo);
@@ -302,6 +306,11 @@ public final class TenantManager implements AutoCloseable {
     /** The clients of this node can be looked at from now on. */
     public void showClients(NodeClients clients) {
         connections.serve(clients);
+    }
+
+    /** The same for the events of messages. */
+    public void showTraces(NodeTraces ofNode) {
+        traces.serve(ofNode);
     }
 
     /** Whether the value of an {@code Authorization} header shows a valid token or key. */

@@ -827,6 +827,37 @@ paths:
           $ref: "#/components/responses/MessagePage"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/queues/{queue}/trace:
+    get:
+      operationId: traceMessage
+      x-permission: consume
+      summary: Recent events of the messages with an id or a key, the oldest first
+      description: >-
+        Each node gives its newest 500. Events of the same messages in other queues of the group are included, if the
+        caller may consume from those. The operator sees no `id` and no `key`.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Queue"
+        - name: id
+          in: query
+          description: The header `message-id`, the MessageId of SQS, or a trace id.
+          schema:
+            type: string
+        - name: key
+          in: query
+          description: The key of the message. With `id`, both must match.
+          schema:
+            type: string
+      responses:
+        "200":
+          description: What the nodes still know.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/MessageTrace"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/tenants/{tenant}/groups/{group}/queues/{queue}/redrive:
     post:
       operationId: redrive
@@ -4539,6 +4570,58 @@ components:
           description: As `group/queue`.
         discarded:
           type: integer
+    MessageTrace:
+      type: object
+      required: [events, complete, silent]
+      properties:
+        events:
+          type: array
+          items:
+            $ref: "#/components/schemas/MessageEvent"
+        complete:
+          type: boolean
+          description: False if a node is silent, or has sampled or forgotten events of the tenant since it started.
+        silent:
+          type: array
+          description: Nodes that did not answer.
+          items:
+            type: string
+    MessageEvent:
+      type: object
+      required: [time, message, event, queue]
+      properties:
+        time:
+          type: string
+        message:
+          type: integer
+          description: Numbers the messages of this answer. Those with equal id, traceparent and body share a number.
+        event:
+          type: string
+          enum: [published, rejected, unconfirmed, delivered, acked, nacked, discarded, released, extended, unsettled,
+            dead-lettered, dropped]
+        queue:
+          type: string
+          description: "`group/queue`; `group/*` for an exchange, and for a receipt of a local queue."
+        delivery:
+          type: integer
+          description: 1 for the first delivery in this queue.
+        node:
+          type: string
+        protocol:
+          type: string
+        by:
+          type: string
+          description: The name of the client's key.
+        detail:
+          type: string
+        id:
+          type: string
+          description: Its first 64 characters.
+        key:
+          type: string
+          description: Its first 64 characters.
+        traceId:
+          type: string
     MessagePage:
       type: object
       required: [messages, next]

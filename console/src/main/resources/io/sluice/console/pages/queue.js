@@ -2,7 +2,7 @@
 
 // @ts-expect-error The node serves this module from a library.
 import { html, nothing } from "../lit-html.js";
-import { call, get, mayWith } from "../api.js";
+import { call, get, isOperator, mayWith } from "../api.js";
 import { chart } from "../charts.js";
 import { bytes, count, duration, several } from "../format.js";
 import { reload, use } from "../store.js";
@@ -12,6 +12,7 @@ import { settings } from "./queue-settings.js";
 import { retains } from "./queues.js";
 import { queueForm } from "./redeploy.js";
 import { subscriptions } from "./subscriptions.js";
+import { trace } from "./trace.js";
 
 /** @typedef {import("./queues.js").Row & {name: string, form: string}} Queue */
 
@@ -64,7 +65,8 @@ export function queuePage(data, group, name, query) {
     ${queue.consumers > 0 ? consumers(tenant, address) : nothing}
     ${subscriptions(tenant, group, queue)}
     <h2>Messages</h2>
-    ${messages(data, group, name, query)}`);
+    ${messages(data, group, name, query)}
+    ${isOperator() || mayWith("consume", address) ? trace(path, entry) : nothing}`);
 }
 
 /** @param {string} tenant @param {string} address @param {string} path @param {Queue} queue */

@@ -5,6 +5,7 @@ import io.sluice.tenantmanager.backup.Backups;
 import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.lists.ConnectionList;
 import io.sluice.tenantmanager.lists.EventList;
+import io.sluice.tenantmanager.lists.TraceList;
 import io.sluice.tenantmanager.lists.VersionList;
 import io.sluice.tenantmanager.samples.Samples;
 import io.sluice.tenantmanager.service.ChangeRequests;
@@ -54,6 +55,7 @@ public final class AdminRoutes {
             UsageRecords usage,
             ConnectionList connections,
             EventList events,
+            TraceList traces,
             VersionList versions,
             Backups backups) {}
 
@@ -162,6 +164,7 @@ public final class AdminRoutes {
         handlers.put("getNow", now::now);
         handlers.put("getTenantNow", now::tenant);
         handlers.put("getHistory", now::history);
+        handlers.put("traceMessage", new TraceHandlers(state, figures.traces())::trace);
     }
 
     private static void addKeys(Map<String, Consumer<Request>> handlers, KeyHandlers keys) {
