@@ -35,7 +35,7 @@ public record PublisherOptions(
         boolean callbacksOnEventLoop,
         boolean mandatory) {
     public static final PublisherOptions DEFAULT =
-            new PublisherOptions("", 16_384, 8 << 20, true, false, true, 0, 2_048, 512 << 10, 30_000, false, false);
+            new PublisherOptions("", 16_384, 8 << 20, true, false, true, 0, 1_024, 512 << 10, 30_000, false, false);
 
     public PublisherOptions {
         if (outcomeTimeoutMs < 1) {
