@@ -69,6 +69,7 @@ public final class ConsoleFiles {
             "pages/tenants.js",
             "pages/trace.js",
             "pages/trial.js",
+            "pages/usage.js",
             "pages/workbench.js");
 
     /** By the name under which the pages ask for them. */

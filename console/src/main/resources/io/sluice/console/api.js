@@ -119,6 +119,15 @@ export async function call(method, path, body) {
 
 export const get = (path) => call("GET", path);
 
+/** @returns the answer as a Blob; throws a Problem */
+export async function file(path) {
+  const headers = { Authorization: sessionStorage.getItem(KEY) };
+  const response = await fetch(new URL(path, BASE), { headers }).catch(() => undefined);
+  if (!response) throw new Problem(0, { detail: "The node does not answer." });
+  if (!response.ok) throw new Problem(response.status, await response.json().catch(() => ({})));
+  return response.blob();
+}
+
 /** All pages of a list. */
 export async function all(path, field) {
   const items = [];

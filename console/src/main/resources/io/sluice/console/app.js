@@ -17,15 +17,17 @@ import { allQueues } from "./pages/queues.js";
 import { finishSignOn, signOn } from "./pages/sign-on.js";
 import { tenant } from "./pages/tenant.js";
 import { tenants } from "./pages/tenants.js";
+import { usage } from "./pages/usage.js";
 
 const PAGES = {
-  now, tenants, tenant, new: onboarding, queues: allQueues, connections, cluster, plans, history, access,
+  now, tenants, tenant, new: onboarding, queues: allQueues, connections, cluster, plans, history, usage, access,
 };
 const MENU = [
   ["now", "Now"], ["tenants", "Tenants"], ["queues", "Queues"], ["connections", "Connections"],
-  ["cluster", "Cluster"], ["plans", "Plans"], ["history", "History"], ["access", "Access"],
+  ["cluster", "Cluster"], ["plans", "Plans"], ["usage", "Usage"], ["history", "History"], ["access", "Access"],
 ];
 const KEYS = {
+  u: "usage",
   n: "now", t: "tenants", q: "queues", o: "connections", c: "cluster", p: "plans", h: "history", a: "access",
 };
 /** Parts of the address go into requests. With `..`, a link could send the credential to any path of this host. */

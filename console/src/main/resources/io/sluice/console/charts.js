@@ -28,14 +28,16 @@ export function bar(share, text, warns = true) {
 }
 
 const charts = new WeakMap();
+const PLAIN = { value: count, moment: time, zone: "" };
 
 /**
  * Lines over time in an element of its own, which lit-html leaves alone.
  *
  * @param data times in seconds, then the values of each series
  * @param marks moments at which something changed: {time (seconds), text}
+ * @param shown how a value and a moment are written, and the time zone of the ticks
  */
-export function chart(element, names, data, marks = [], height = 220) {
+export function chart(element, names, data, marks = [], height = 220, shown = PLAIN) {
   let plot = charts.get(element);
   if (!plot) {
     // Looked up for each drawing: the system may change between light and dark.
@@ -46,16 +48,17 @@ export function chart(element, names, data, marks = [], height = 220) {
       {
         width: element.clientWidth || 600,
         height,
+        ...(shown.zone ? { tzDate: (at) => uPlot.tzDate(new Date(at * 1000), shown.zone) } : {}),
         padding: [12, 12, 0, 0],
         scales: { y: { range: (u, low, high) => [0, Math.max(high * 1.1, 1)] } },
         axes: [
-          { ...axis, values: (u, ticks) => ticks.map((tick) => time(tick * 1000)), space: 90, size: 28 },
-          { ...axis, values: (u, ticks) => ticks.map((tick) => count(tick)), size: 64 },
+          { ...axis, values: (u, ticks) => ticks.map((tick) => shown.moment(tick * 1000)), space: 90, size: 28 },
+          { ...axis, values: (u, ticks) => ticks.map((tick) => shown.value(tick)), size: 64 },
         ],
         series: [
           { value: (u, at) => (at == null ? "–" : time(at * 1000)) },
           ...names.map((label, i) => ({
-            label, stroke: colors[i], width: 2, points: { show: false }, value: (u, value) => count(value),
+            label, stroke: colors[i], width: 2, points: { show: false }, value: (u, value) => shown.value(value),
           })),
         ],
         hooks: { draw: [(u) => drawMarks(u, color(element, "--warn"))] },

@@ -180,6 +180,13 @@ export function table(columns, rows, empty = "Nothing here yet.") {
   </table></div>`;
 }
 
+/** Has the browser save a Blob as a file. */
+export function save(name, blob) {
+  const href = URL.createObjectURL(blob);
+  Object.assign(document.createElement("a"), { href, download: name }).click();
+  URL.revokeObjectURL(href);
+}
+
 export async function copy(text) {
   try {
     await navigator.clipboard.writeText(text);

@@ -56,9 +56,7 @@ function filtered(loaded, shownColumns, here, query, fileName) {
 }
 
 function download(name, shown) {
-  const href = URL.createObjectURL(new Blob([JSON.stringify(shown, null, 2)], { type: "application/json" }));
-  Object.assign(document.createElement("a"), { href, download: name }).click();
-  URL.revokeObjectURL(href);
+  ui.save(name, new Blob([JSON.stringify(shown, null, 2)], { type: "application/json" }));
 }
 
 function lookInside(tenant, address) {

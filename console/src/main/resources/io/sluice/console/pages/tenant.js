@@ -20,11 +20,12 @@ import { sessions } from "./sessions.js";
 import { definition } from "./definition.js";
 import { queuePage } from "./queue.js";
 import { isUnattended, queues } from "./queues.js";
+import { ownUsage } from "./usage.js";
 
 const TABS = [
   ["", "Overview"], ["queues", "Queues"], ["exchanges", "Exchanges"],
   ["connections", "Connections"], ["sessions", "Sessions"],
-  ["limits", "Limits"], ["keys", "Keys"],
+  ["limits", "Limits"], ["usage", "Usage"], ["keys", "Keys"],
   ["shards", "Shards"], ["definition", "Definition"], ["history", "History"],
 ];
 
@@ -87,6 +88,7 @@ async function change(name, action) {
 }
 
 const PAGES = {
+  usage: ownUsage,
   definition,
   exchanges,
   "": overview, queues, connections: ownConnections, sessions, limits, keys, shards: placement, history: ownHistory,

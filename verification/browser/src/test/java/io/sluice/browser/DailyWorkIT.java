@@ -8,11 +8,13 @@ import io.sluice.protocol.Message;
 import io.sluice.testkit.SluiceExtension;
 import io.sluice.testkit.Tenant;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A tenant runs its queues in the console. */
 @Tag("long")
@@ -110,5 +112,21 @@ class DailyWorkIT {
             browser.click("Send");
             browser.sees("high noon");
         }
+    }
+
+    @Test
+    void aTenantSeesAndDownloadsItsUsage(LocalCluster cluster, Tenant shop, @TempDir Path folder) throws Exception {
+        signIn(cluster, shop);
+        shop.connect().publisher("orders").publish("done", Message.of("12345")).join();
+        browser.click("Usage");
+        browser.sees("By the hour");
+        browser.click("Month");
+        browser.sees("By the day");
+        browser.sees("orders/done");
+        browser.sees("bytes out");
+        assertThat(browser.download("Download CSV", folder.resolve("usage-month.csv")))
+                .contains(",orders/done,1,15,0,");
+        assertThat(browser.barriers()).isEmpty();
+        assertThat(browser.complaints()).isEmpty();
     }
 }

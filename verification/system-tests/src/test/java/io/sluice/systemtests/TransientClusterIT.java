@@ -66,6 +66,7 @@ class TransientClusterIT {
             awaitPong(live);
             Eventually.holds(() -> isSettled(second), () -> "the interrupted change does not end");
             assertThat(TestNode.held(cluster.queue(second, "acme", "kept/q"))).isEqualTo(4);
+            assertThat(BillIT.records(cluster.node(third))).contains("\"kept/q\",\"published\":4,");
             assertThat(TestNode.held(cluster.queue(second, "acme", "jobs/q")))
                     .as("all or nothing")
                     .isIn(0L, 40L);
