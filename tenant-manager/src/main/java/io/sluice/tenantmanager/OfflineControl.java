@@ -54,6 +54,12 @@ public final class OfflineControl {
                 .allMatch(keys.ids()::contains);
     }
 
+    /** Whether the keys open all messages that are encrypted at rest. */
+    public boolean canDecrypt() {
+        List<String> ids = keys.ids();
+        return state.encryption().keys().values().stream().allMatch(key -> ids.contains(key.clusterKey()));
+    }
+
     /** Spreads the shards over other nodes. @param origin for the audit log */
     public void refound(List<String> nodes, int replicaCount, String origin) {
         Refounding.apply(

@@ -77,6 +77,10 @@ final class ClusterRebuild implements Closeable {
             throw new IOException(
                     "the secret lacks the key that the cluster used: name the cluster.secret of that time with --secret");
         }
+        if (!control.canDecrypt()) {
+            throw new IOException("messages are encrypted under a key that this secret lacks:"
+                    + " name the former cluster.secret with --secret");
+        }
         shards = new OfflineShards(former.replicas().size());
         for (int shard = 0; shard < former.replicas().size(); shard++) {
             replay(source, ClusterMap.log(shard), shards.machine(shard));

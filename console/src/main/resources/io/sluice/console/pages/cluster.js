@@ -6,6 +6,7 @@ import { bytes, count, duration, percent } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
 import { encryption } from "./encryption.js";
+import { backup } from "./backup.js";
 import { redeploy } from "./redeploy.js";
 
 export function cluster() {
@@ -18,6 +19,7 @@ export function cluster() {
     <p class="faint">
       To add a node, start it with this cluster's configuration and call <code>./sluice node add</code>.
     </p>
+    ${backup()}
     ${encryption()}`;
 }
 

@@ -35,8 +35,8 @@ final class NodeRules {
         if (before.members().size() < FEWEST) {
             return Refused.conflict(
                     "",
-                    "two nodes are less available than one: start three with all of them in cluster.nodes, and move"
-                            + " the data by publishing it again");
+                    "two nodes are less available than one: start three from a backup of this one, with"
+                            + " `sluice restore --nodes` (docs/DATA.md)");
         }
         Refused busy = busy(before);
         if (busy != null) {
