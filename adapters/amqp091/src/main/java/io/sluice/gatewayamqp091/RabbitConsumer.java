@@ -28,6 +28,7 @@ final class RabbitConsumer {
     private final ConsumeRequest request;
     private final int handle;
     private final int prefetchBytes;
+    private final UnackedBytes unackedBytes;
     private final Promise<Void> stopped = Promise.promise();
     private final Promise<Void> closed = Promise.promise();
     /** Not written yet; the two fields below tell how much of the first is. */
@@ -56,6 +57,8 @@ final class RabbitConsumer {
         this.handle = subscribed.handle();
         this.prefetchCount = subscribed.prefetchCount();
         this.prefetchBytes = subscribed.prefetchBytes();
+        this.unackedBytes = new UnackedBytes(
+                prefetchBytes, bytes -> channel.session.connection.core.widenPrefetch(subscribed.handle(), bytes));
     }
 
     /** In a stream, it continues after the last delivery, or where this consumer began. */
@@ -123,6 +126,7 @@ final class RabbitConsumer {
         }
         if (!request.noAck()) {
             unackedCount++;
+            unackedBytes.written(MessageFormat.sizeBytes(run.messages(), at), unackedCount);
             channel.consumers.countUnacked(1);
         }
         long tag = request.noAck() ? channel.tags.next() : channel.tags.add(this, gatewayTag);

@@ -346,6 +346,13 @@ final class Connection implements ClientConnection {
         return session != null && state == State.OPEN && session.rules().applyToPublishes() ? session.rules() : null;
     }
 
+    @Override
+    public void widenPrefetch(int handle, long bytes) {
+        if (session != null && state == State.OPEN) {
+            session.widenPrefetch(handle, bytes);
+        }
+    }
+
     private static long batchOf(Limits.@Nullable Rate rate) {
         return rate == null ? Long.MAX_VALUE : Math.max(1, rate.perSecond() / BATCHES_PER_SECOND);
     }

@@ -29,6 +29,8 @@ final class ConsumerPrefetch {
     private boolean stopped;
     private boolean halted;
     private int ceilingCount;
+    /** Not part of {@link #current}, so that it takes nothing from the connection's other consumers. */
+    private long widenedBytes;
 
     /** Of the client's request that waits for its answer, or 0. */
     private int requestId;
@@ -93,6 +95,17 @@ final class ConsumerPrefetch {
         }
     }
 
+    void widen(long bytes) {
+        if (bytes > bytes()) {
+            widenedBytes = bytes;
+            set(current);
+        }
+    }
+
+    private long bytes() {
+        return Math.max(current.bytes(), widenedBytes);
+    }
+
     void applied(ShardEvent.PrefetchApplied applied) {
         if (applied.number() == number) {
             answerTag = Math.min(answerTag, applied.lastTag());
@@ -128,7 +141,7 @@ final class ConsumerPrefetch {
     }
 
     void compare(ShardEvent.ConsumerState shard) {
-        unconfirmed = shard.prefetchCount() != current.count() || shard.prefetchBytes() != current.bytes();
+        unconfirmed = shard.prefetchCount() != current.count() || shard.prefetchBytes() != bytes();
         if (answerTag != NOT_APPLIED) {
             // A delivery that was lost on the bus never comes if its lease has ended meanwhile.
             answerTag = Math.min(answerTag, shard.lastTag());
@@ -146,7 +159,7 @@ final class ConsumerPrefetch {
     }
 
     private void command() {
-        commands.setPrefetch(current, requestId == 0 ? 0 : number, halted);
+        commands.setPrefetch(current.count(), bytes(), requestId == 0 ? 0 : number, halted);
     }
 
     /** The consumer leaves: a change that waits for the tenant's rate is not sent. */

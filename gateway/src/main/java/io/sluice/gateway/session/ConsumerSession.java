@@ -159,6 +159,12 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         }
     }
 
+    void widenPrefetch(long bytes) {
+        if (state == State.ACTIVE) {
+            prefetch.widen(bytes);
+        }
+    }
+
     private void followPrefetch() {
         prefetch.grow(deliveries.unackedCount() + settles.openTags());
         prefetch.answer(handle, deliveries.sentTag());

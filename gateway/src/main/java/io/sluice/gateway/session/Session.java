@@ -266,6 +266,13 @@ final class Session {
                 Prefetch.bounded(wanted.prefetchCount(), wanted.prefetchBytes(), others, scope.loop.settings()));
     }
 
+    void widenPrefetch(int handle, long bytes) {
+        ConsumerSession consumer = consumers.get(handle);
+        if (consumer != null) {
+            consumer.widenPrefetch(bytes);
+        }
+    }
+
     private long prefetchBytes() {
         long bytes = 0;
         for (ConsumerSession consumer : consumers.open()) {

@@ -37,7 +37,7 @@ public final class ConsumerCommands implements SettleBatcher.Target {
     }
 
     public void subscribe(Prefetch prefetch, SubscriptionSpec subscription, String keyName) {
-        prefetches(prefetch);
+        prefetches(prefetch.count(), prefetch.bytes());
         open(new SubscribeCommand(queue.queueId(), prefetch.count(), prefetch.bytes(), subscription, keyName)
                 .from(tenantId, queue.groupId(), origin, sender));
     }
@@ -73,14 +73,13 @@ public final class ConsumerCommands implements SettleBatcher.Target {
         return new ConsumerAsk(queue.groupId(), sender, epoch, ConsumerAsk.NO_TAG, ConsumerAsk.NO_TAG);
     }
 
-    public void setPrefetch(Prefetch prefetch, int number, boolean stop) {
-        prefetches(prefetch);
-        send(new SetPrefetchCommand(prefetch.count(), prefetch.bytes(), number, stop)
-                .from(tenantId, queue.groupId(), origin, sender));
+    public void setPrefetch(int count, long bytes, int number, boolean stop) {
+        prefetches(count, bytes);
+        send(new SetPrefetchCommand(count, bytes, number, stop).from(tenantId, queue.groupId(), origin, sender));
     }
 
-    private void prefetches(Prefetch prefetch) {
-        patientPrefetch = prefetch.bytes() < PATIENT_BYTES ? 0 : prefetch.count();
+    private void prefetches(int count, long bytes) {
+        patientPrefetch = bytes < PATIENT_BYTES ? 0 : count;
     }
 
     public void unsubscribe() {

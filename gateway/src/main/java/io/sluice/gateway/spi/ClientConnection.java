@@ -71,6 +71,12 @@ public interface ClientConnection {
         return null;
     }
 
+    /**
+     * Lets a consumer have so many bytes unacked, beyond the bounds of its prefetch. For protocols that promise a
+     * prefetch by count, once the client has taken about that much. The tenant's memory still bounds what is unsent.
+     */
+    default void widenPrefetch(int handle, long bytes) {}
+
     /** The size of a batch. Its first message may exceed the bytes. */
     record BatchRoom(long count, long bytes) {}
 
