@@ -41,6 +41,16 @@ final class HeldFlooder implements ClientLink, HeldPublishers.Answers {
         connection.accept(TestClient.connect("acme"));
     }
 
+    /** @param batches as AMQP and MQTT do */
+    void publish(String queue, String body, boolean batches) {
+        HeldPublish publish = new HeldPublish(null, queue, 0, false, MessageWriter.toBuffer(Message.of(body)));
+        if (batches) {
+            publishers.sender(wire, this).publish(QUEUE.group(), publish);
+        } else {
+            publishers.publish(QUEUE, "", publish);
+        }
+    }
+
     /** What it does in a millisecond. */
     void step() {
         for (int i = 0; i < EACH_MS && wire.isRead(); i++) {

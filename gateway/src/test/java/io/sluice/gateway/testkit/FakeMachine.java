@@ -207,7 +207,7 @@ final class FakeMachine {
             ArrayDeque<Stored> queue = queue(head.getLong());
             int count = head.getInt();
             head.getInt();
-            head.get();
+            head.getShort();
             for (int j = 0; j < count; j++) {
                 byte[] message = new byte[MessageFormat.sizeBytes(messages, messages.position())];
                 messages.get(message);

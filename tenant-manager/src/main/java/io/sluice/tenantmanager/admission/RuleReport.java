@@ -25,7 +25,7 @@ final class RuleReport {
         this.rule = rule;
         this.sink = sink;
         // Without the name: tenants choose those, and series stay.
-        String[] tags = {"scope", rule.scope().replaceFirst(":.*", ""), "limit", rule.limit()};
+        String[] tags = {"limit", rule.limit(), "scope", rule.scope().replaceFirst(":.*", "")};
         this.counter = rule.observe()
                 ? sink.meters.counter("sluice.limit.observed", "What exceeded an observed limit", tags)
                 : sink.meters.counter("sluice.limit.enforced", "Pauses and refusals by a limit below the tenant");
