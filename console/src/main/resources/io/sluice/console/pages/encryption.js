@@ -1,5 +1,6 @@
 // Encryption at rest: whether it is on, and which keys of the cluster are needed.
 
+// @ts-expect-error The node serves this module from a library.
 import { html, nothing } from "../lit-html.js";
 import { call, me } from "../api.js";
 import { count } from "../format.js";
@@ -20,7 +21,7 @@ function view({ enabled, clusterKeys }) {
     ["Tenants", (key) => count(key.tenants), "number"],
   ];
   return html`<p>New message bodies are <strong>${enabled ? "encrypted" : "not encrypted"}</strong> on disk.
-      ${me.operatorRole === "admin"
+      ${me?.operatorRole === "admin"
         ? html`<button ?disabled=${ui.busy("encryption")} @click=${change(!enabled)}>
             Switch ${enabled ? "off" : "on"}…</button>`
         : nothing}</p>
