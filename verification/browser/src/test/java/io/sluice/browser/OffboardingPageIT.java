@@ -1,0 +1,45 @@
+package io.sluice.browser;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.local.LocalCluster;
+import io.sluice.local.LocalNode;
+import io.sluice.testkit.SluiceExtension;
+import io.sluice.testkit.Tenant;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.openqa.selenium.Keys;
+
+/** The console undeletes, protects and purges a tenant. */
+@ExtendWith(SluiceExtension.class)
+class OffboardingPageIT {
+    @AutoClose
+    private static final Browser browser = new Browser();
+
+    @Test
+    void anOperatorUndoesADeletionAndPurgesTheNext(LocalCluster cluster, Tenant shop) throws Exception {
+        LocalNode node = cluster.node(0);
+        shop.createQueue("orders/created");
+        node.admin("DELETE", "/v1/tenants/" + shop.name(), "");
+        browser.open(node.http() + "/console/#token=" + node.adminToken());
+        browser.sees("Sign out");
+        browser.go("tenants?find=" + shop.name());
+        browser.click("Undelete…");
+        browser.sees("Its keys work again");
+        browser.first("dialog input").sendKeys(Keys.END, "-b");
+        browser.agree();
+        browser.click("Protect");
+        browser.sees("Allow deletion");
+        browser.click("Allow deletion");
+        browser.sees("Protect");
+        node.admin("DELETE", "/v1/tenants/" + shop.name() + "-b", "");
+        browser.go("tenants?find=" + shop.name());
+        browser.click("Purge…");
+        browser.sees("It can't be undone");
+        browser.first("dialog input").sendKeys(shop.name() + "-b");
+        browser.agree();
+        browser.sees("Receipts of purges");
+        assertThat(browser.complaints()).isEmpty();
+    }
+}
