@@ -45,7 +45,7 @@ class BillIT {
             client.consumer("kept/q", ConsumerOptions.DEFAULT.withAutoAck(true), message -> {});
             Eventually.holds(() -> bill().getLong("acked") == 33 && bill().getLong("connections") > 0, () -> "no acks");
         }
-        admin("DELETE", TENANT + "/groups/kept?force=true", "");
+        admin("DELETE", TENANT + "/groups/kept", "");
         node.restart();
 
         assertThat(records(node.local())).contains("\"connections\":1");
