@@ -156,6 +156,11 @@ final class KeySession implements ClientLink, HeldPublishers.Answers {
     }
 
     @Override
+    public String protocol() {
+        return "sqs";
+    }
+
+    @Override
     public Peer peer() {
         return peer;
     }

@@ -94,6 +94,7 @@ class DescriptionIT {
             "POST " + QUEUES + "/paid/redrive {'positions':[7,8]}",
             "DELETE " + QUEUES + "/paid/redrive",
             "POST " + QUEUES + "/paid/discard {'positions':[7]}",
+            "GET " + QUEUES + "/paid/trace?id=17&key=a",
             "POST " + QUEUES + "/paid/purge",
             "DELETE " + QUEUES + "/paid",
             "PUT " + QUEUES + "/events {'form':'topic','subscriptions':{'audit':'#'}}",

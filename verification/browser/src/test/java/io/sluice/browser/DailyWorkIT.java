@@ -129,4 +129,25 @@ class DailyWorkIT {
         assertThat(browser.barriers()).isEmpty();
         assertThat(browser.complaints()).isEmpty();
     }
+
+    @Test
+    void aMessageIsFollowedByItsId(LocalCluster cluster, Tenant shop) throws Exception {
+        signIn(cluster, shop);
+        try (var client = shop.connect()) {
+            client.publisher("orders")
+                    .publish("created", Message.of("x").withHeader("message-id", "<o&1>"))
+                    .join();
+            client.receiver("orders/created")
+                    .receive(1, 60_000)
+                    .get(0)
+                    .receipt()
+                    .nack()
+                    .join();
+        }
+        browser.open(cluster.node(0).http() + "/console/#tenant/" + shop.name() + "/queues/orders/created");
+        browser.type("wanted", "<o&1>");
+        browser.enter();
+        browser.sees("nacked");
+        assertThat(browser.barriers()).isEmpty();
+    }
 }

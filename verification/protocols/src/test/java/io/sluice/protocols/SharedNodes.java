@@ -15,14 +15,18 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * <p>A test gets the one node, or with {@link InCluster} the three. Killed nodes start again before the next test.
  */
 public final class SharedNodes implements ParameterResolver {
+    public static final SpanCollector SPANS = new SpanCollector();
+
     private static final List<String> PLAIN = List.of("--amqp-port=0", "--mqtt-port=0", "--log-shards=2");
     private static final SluiceExtension NODE = SluiceExtension.nodes(
             1,
             spec -> spec.withFlags(PLAIN)
+                    .withFlags(SPANS.flags())
                     .withFlags(List.of("--amqp-tls-port=0", "--mqtt-tls-port=0", "--gateway-tls-ports=dedicated"))
                     .withFlags(List.of("--gateway-tls-client-certificates=tcp"))
                     .withFlags(NodeTls.flags()));
-    private static final SluiceExtension CLUSTER = SluiceExtension.nodes(3, spec -> spec.withFlags(PLAIN));
+    private static final SluiceExtension CLUSTER =
+            SluiceExtension.nodes(3, spec -> spec.withFlags(PLAIN).withFlags(SPANS.flags()));
     private static final AtomicInteger TENANT_COUNT = new AtomicInteger();
 
     @Override

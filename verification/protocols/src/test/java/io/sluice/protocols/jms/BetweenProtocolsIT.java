@@ -16,6 +16,7 @@ import io.sluice.client.SluiceClient;
 import io.sluice.protocol.Message;
 import io.sluice.protocols.Account;
 import io.sluice.protocols.SharedNodes;
+import io.sluice.protocols.SpanCollector;
 import io.vertx.core.json.JsonObject;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.JMSException;
@@ -47,6 +48,7 @@ import software.amazon.awssdk.services.sqs.model.MessageAttributeValue;
 class BetweenProtocolsIT {
     private static final List<String> PROTOCOLS = List.of("sluice", "rabbit", "jms", "mqtt", "sqs");
     private static final String BODY = "grüße ".repeat(100);
+    private static final String CONTEXT = SpanCollector.newTraceparent();
     private static final String TYPE = "application/octet-stream";
 
     private record Seen(String by, String from, String body, String correlationId, String replyTo, String type) {
@@ -94,6 +96,13 @@ class BetweenProtocolsIT {
                 .toList();
         Account.eventually(() -> seen.size() >= expected.size());
         assertThat(seen).containsExactlyInAnyOrderElementsOf(expected);
+        for (String step : List.of("publish", "wait", "deliver")) {
+            assertThat(SharedNodes.SPANS.await(CONTEXT, step, expected.size()).stream()
+                            .map(span -> SpanCollector.attribute(span, "sluice.protocol"))
+                            .distinct())
+                    .hasSameSizeAs(PROTOCOLS)
+                    .doesNotContain("other");
+        }
     }
 
     @Test
@@ -108,7 +117,17 @@ class BetweenProtocolsIT {
     }
 
     private static Map<String, String> headers(String from) {
-        return Map.of("sender", from, "correlation-id", "c-1", "reply-to", "answers", "content-type", TYPE);
+        return Map.of(
+                "sender",
+                from,
+                "correlation-id",
+                "c-1",
+                "reply-to",
+                "answers",
+                "content-type",
+                TYPE,
+                "traceparent",
+                CONTEXT);
     }
 
     private void sluice(SluiceClient client) {
@@ -142,7 +161,7 @@ class BetweenProtocolsIT {
                 },
                 tag -> {});
         AMQP.BasicProperties properties = new AMQP.BasicProperties.Builder()
-                .headers(Map.of("sender", "rabbit"))
+                .headers(Map.of("sender", "rabbit", "traceparent", CONTEXT))
                 .correlationId("c-1")
                 .replyTo("answers")
                 .contentType(TYPE)
@@ -180,6 +199,7 @@ class BetweenProtocolsIT {
                     .contentType(TYPE)
                     .userProperties()
                     .add("sender", "mqtt")
+                    .add("traceparent", CONTEXT)
                     .applyUserProperties()
                     .send()
                     .join();
@@ -214,6 +234,7 @@ class BetweenProtocolsIT {
             BytesMessage message = session.createBytesMessage();
             message.writeBytes(BODY.getBytes(UTF_8));
             message.setStringProperty("sender", "jms");
+            message.setStringProperty("traceparent", CONTEXT);
             message.setJMSCorrelationID("c-1");
             message.setJMSReplyTo(session.createQueue("answers"));
             session.createProducer(session.createQueue(to)).send(message);
@@ -273,6 +294,11 @@ class BetweenProtocolsIT {
                             .messageAttributeNames("All"))
                     .messages()
                     .get(0);
+            if (got.messageAttributes().get("sender").stringValue().equals("sqs")) {
+                assertThat(account.admin("GET", "/groups/amqp/queues/sqs/trace?id=" + got.messageId(), "")
+                                .getJsonArray("events"))
+                        .hasSize(2);
+            }
             seen.add(Seen.of(
                     "sqs", got.body(), name -> got.messageAttributes().get(name).stringValue()));
         }
