@@ -39,14 +39,34 @@ public final class MessageReader {
         }
         int at = MessageFormat.originPosition(buffer, position);
         int end = at + 4 + buffer.getInt(at);
-        int historyBytes = historyBytes(buffer, at);
-        int start = historyBytes < 0 ? at + 4 : at + HISTORY_AT + historyBytes;
+        int start = protocolPosition(buffer, at);
         if (start == end) {
             return null;
         }
         byte[] metadata = new byte[end - start - 1];
         buffer.get(start + 1, metadata);
         return new OriginSection(buffer.get(start) & 0xFF, metadata);
+    }
+
+    private static int protocolPosition(ByteBuffer buffer, int at) {
+        int historyBytes = historyBytes(buffer, at);
+        return historyBytes < 0 ? at + 4 : at + HISTORY_AT + historyBytes;
+    }
+
+    /** Of the types of its headers ({@link OriginSection#AMQP_1}); -1 if it has none, or its origin is malformed. */
+    static int headerTypesPosition(ByteBuffer buffer, int position) {
+        if ((MessageFormat.flags(buffer, position) & MessageFormat.HAS_ORIGIN) == 0) {
+            return -1;
+        }
+        int at = MessageFormat.originPosition(buffer, position);
+        int room = position + MessageFormat.sizeBytes(buffer, position) - at - 4;
+        if (room < 0 || Integer.compareUnsigned(buffer.getInt(at), room) > 0) {
+            return -1;
+        }
+        int start = protocolPosition(buffer, at);
+        return at + 4 + buffer.getInt(at) - start > Long.BYTES && buffer.get(start) == OriginSection.AMQP_1
+                ? start + 1
+                : -1;
     }
 
     /** The bytes of its {@link OriginSection#HISTORY}, or null where there is none. */

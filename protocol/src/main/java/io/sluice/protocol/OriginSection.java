@@ -13,7 +13,9 @@ public record OriginSection(int protocol, byte[] metadata) {
     /** Messages of Amazon SQS. */
     public static final int SQS = 1;
 
+    /** Its metadata begin with a {@code u64} whose bit n is set if header n is a number or a boolean, and no text. */
     public static final int AMQP_1 = 2;
+
     public static final int MQTT = 3;
     public static final int AMQP_091 = 4;
 

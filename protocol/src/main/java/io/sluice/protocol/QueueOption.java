@@ -131,6 +131,9 @@ public final class QueueOption<T> {
     public static final QueueOption<String> DEAD_LETTER_KEY =
             new QueueOption<>(V3, 33, "deadLetterKey", String.class, "", Function.identity());
 
+    /** Whose {@link #PRIORITY} counts: that of {@code all} messages, or of {@code keyless} ones only. */
+    public static final QueueOption<String> PRIORITY_FOR = choice(34, "priorityFor", "all", "keyless");
+
     /** Two quotation marks: the {@link #DEAD_LETTER_KEY} that removes the key. */
     public static final String EMPTY_KEY = "\"\"";
 
@@ -166,7 +169,8 @@ public final class QueueOption<T> {
             TTL_RULE,
             BOUNDS,
             DEAD_LETTER_EXCHANGE,
-            DEAD_LETTER_KEY);
+            DEAD_LETTER_KEY,
+            PRIORITY_FOR);
 
     private final int since;
     private final int tag;

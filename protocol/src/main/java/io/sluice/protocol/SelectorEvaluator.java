@@ -30,6 +30,7 @@ public final class SelectorEvaluator {
     private final ByteBuffer buffer;
     private final int position;
     private final long publishedMs;
+    private final int typesPosition;
     private int steps;
     private int limit;
     private int overrunCount;
@@ -39,11 +40,15 @@ public final class SelectorEvaluator {
 
     private @Nullable String lastValue;
 
+    /** Its place among the headers; -1 for the key. */
+    private int lastIndex;
+
     /** For the message at the position, whose optional fields lie within it. */
     public SelectorEvaluator(ByteBuffer buffer, int position, long publishedMs) {
         this.buffer = buffer;
         this.position = position;
         this.publishedMs = publishedMs;
+        this.typesPosition = MessageReader.headerTypesPosition(buffer, position);
     }
 
     /** Of all calls so far. */
@@ -71,7 +76,7 @@ public final class SelectorEvaluator {
     /** The field's value, to be looked up among those of {@link Selector.Equality}; null if it has none. */
     public @Nullable Object value(Selector.Field field) {
         limit = Integer.MAX_VALUE;
-        String text = field(field.name());
+        String text = fieldAs(field.name(), !field.numeric());
         if (text != null && !field.numeric()) {
             // For its hash.
             steps += text.length() / 4;
@@ -110,7 +115,7 @@ public final class SelectorEvaluator {
             case IN -> in(term);
             case LIKE -> like(text(term.operand(0)), term.bytes());
             case IS_NULL -> of(isNull(term.operand(0)));
-            default -> toTruth(text(term));
+            default -> toTruth(convertible(term));
         };
     }
 
@@ -126,7 +131,8 @@ public final class SelectorEvaluator {
         return switch (term.type()) {
             case CONDITION -> truth(term) == UNKNOWN;
             case NUMBER -> number(term) == null;
-            case TEXT, FIELD -> text(term) == null;
+            case TEXT -> false;
+            case FIELD -> field(term.bytes()) == null;
         };
     }
 
@@ -150,6 +156,12 @@ public final class SelectorEvaluator {
         }
         String a = text(left);
         String b = text(right);
+        if (typesPosition >= 0 && a == null && b == null) {
+            // Neither of two typed headers is a text.
+            Number x = number(left);
+            Number y = number(right);
+            return x == null || y == null ? truth(left) * truth(right) : ofOrder(op, SelectorNumbers.compare(x, y));
+        }
         return a == null || b == null || !spend(Math.min(a.length(), b.length()) / COPIED_BYTES_PER_STEP)
                 ? UNKNOWN
                 : ofOrder(op, a.compareTo(b));
@@ -202,7 +214,7 @@ public final class SelectorEvaluator {
             case NUMBER -> term.number();
             case PRIORITY -> Long.valueOf(MessageFormat.priority(buffer, position));
             case TIMESTAMP -> Long.valueOf(publishedMs);
-            case FIELD, TEXT -> toNumber(text(term));
+            case FIELD, TEXT -> toNumber(convertible(term));
             default -> {
                 Number left = number(term.operand(0));
                 Number right = number(term.operand(1));
@@ -218,12 +230,26 @@ public final class SelectorEvaluator {
     }
 
     private @Nullable String text(SelectorTerm term) {
-        return term.op() == Op.TEXT ? term.bytes() : field(term.bytes());
+        return term.op() == Op.TEXT ? term.bytes() : fieldAs(term.bytes(), true);
+    }
+
+    /** A value that may be read as a number or a boolean. */
+    private @Nullable String convertible(SelectorTerm term) {
+        return term.op() == Op.TEXT ? term.bytes() : fieldAs(term.bytes(), false);
+    }
+
+    /** Null also if the message has typed headers, and this one has the other type. */
+    private @Nullable String fieldAs(String name, boolean text) {
+        String value = field(name);
+        return typesPosition < 0 || lastIndex < 0 || text == ((buffer.getLong(typesPosition) >>> lastIndex & 1) == 0)
+                ? value
+                : null;
     }
 
     private @Nullable String field(String name) {
         if (spend(TERM_STEPS) && !name.equals(lastName)) {
             lastName = name;
+            lastIndex = -1;
             lastValue = name.equals(KEY) ? key() : header(name);
         }
         return lastValue;
@@ -246,6 +272,7 @@ public final class SelectorEvaluator {
         int end = headers + 4 + buffer.getInt(headers);
         int at = headers + 6;
         while (end - at >= 6 && spend(1)) {
+            lastIndex++;
             int nameBytes = buffer.getShort(at) & 0xFFFF;
             int value = at + 2 + nameBytes + 4;
             int valueBytes = value > end ? -1 : buffer.getInt(value - 4);

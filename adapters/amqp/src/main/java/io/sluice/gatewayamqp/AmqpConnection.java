@@ -2,6 +2,7 @@ package io.sluice.gatewayamqp;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.sluice.gateway.api.ClosingSteps;
 import io.sluice.gateway.api.GatewayRefusal;
 import io.sluice.gateway.api.GatewayRequests;
 import io.sluice.gateway.spi.ClientConnection;
@@ -41,12 +42,6 @@ final class AmqpConnection implements ClientLink, FrameInput.Framing {
     private static final int SINCE_VERSION = 3;
     private static final int LEAST_HEARTBEAT_MS = 50;
 
-    /** Time for the client to read why its connection ends. */
-    private static final int LINGER_MS = 300;
-
-    /** Time for publishes to get their outcomes when the connection ends without the client's close. */
-    private static final int FINISH_MS = 3_000;
-
     private enum Phase {
         SASL_HEADER,
         SASL,
@@ -66,6 +61,7 @@ final class AmqpConnection implements ClientLink, FrameInput.Framing {
     final GatewayRequests requests;
 
     private final FrameOutput output;
+    private final ClosingSteps closing;
     private final SaslLogin sasl;
     private Phase phase = Phase.SASL_HEADER;
     private @Nullable Connected connected;
@@ -76,6 +72,7 @@ final class AmqpConnection implements ClientLink, FrameInput.Framing {
         this.node = node;
         this.services = services;
         this.wire = wire;
+        this.closing = new ClosingSteps(services);
         this.output = services.output(wire, meters);
         this.writer = new AmqpWriter(output, codec);
         this.sasl = new SaslLogin(writer);
@@ -316,10 +313,7 @@ final class AmqpConnection implements ClientLink, FrameInput.Framing {
     /** The last step may run twice. */
     private void finish(Runnable last) {
         Future<Void> answered = container == null ? Future.succeededFuture() : container.publishing.answered();
-        if (!answered.isComplete()) {
-            services.timers().after(FINISH_MS, last);
-        }
-        answered.onComplete(done -> services.turn().atEnd(last));
+        closing.finish(answered, last);
     }
 
     private void broken(AmqpFault fault) {
@@ -345,7 +339,7 @@ final class AmqpConnection implements ClientLink, FrameInput.Framing {
             writer.write(0, new Close().setError(error));
         }
         core.leaving();
-        services.timers().after(LINGER_MS, output::close);
+        closing.linger(output::close);
     }
 
     private void abandon() {
@@ -370,7 +364,7 @@ final class AmqpConnection implements ClientLink, FrameInput.Framing {
     public void close() {
         if (connected == null && (phase == Phase.AMQP_HEADER || phase == Phase.OPENING)) {
             // A refused client reads the reason only after it has sent its open.
-            services.timers().after(FINISH_MS, output::close);
+            closing.atLatest(output::close);
             return;
         }
         end(dismissal == null ? null : dismissal.error());

@@ -24,8 +24,16 @@ import org.jspecify.annotations.Nullable;
 
 /** A link on which the client consumes. It holds what the shard gave out beyond the link's credit. */
 final class ConsumerLink implements LinkRole {
-    /** @param ownsSubscription whether closing the link for good deletes its durable subscription */
-    record Terms(SubscriptionSpec spec, boolean ownsSubscription, boolean noLocal, boolean presettled) {}
+    /** How long the messages for a link are kept. */
+    enum Keeping {
+        /** Only while it consumes: a subscription that is not durable. */
+        WHILE_ATTACHED,
+        /** Until the link is closed for good, which deletes its durable subscription. */
+        UNTIL_CLOSED,
+        ALWAYS
+    }
+
+    record Terms(SubscriptionSpec spec, Keeping keeping, boolean noLocal, boolean presettled) {}
 
     private record Held(long tag, LeavingMessage message) {}
 
@@ -192,7 +200,11 @@ final class ConsumerLink implements LinkRole {
         link.container.consumers.remove(handle);
         handle = 0;
         abandon();
-        if (!closing && end.code().retryable()) {
+        if (!closing && end.code().retryable() && terms.keeping == Keeping.WHILE_ATTACHED) {
+            // Clients recover from a lost connection. JMS failover would not replace a detached link.
+            connection.dismiss(
+                    "the subscription of " + queue + " has ended, and messages may be missing: " + end.message());
+        } else if (!closing && end.code().retryable()) {
             subscribe().onFailure(cause -> link.fail(AmqpFault.of(cause)));
         } else if (!closing) {
             link.fail(
@@ -209,7 +221,7 @@ final class ConsumerLink implements LinkRole {
     @Override
     public Future<Void> close(boolean forGood) {
         closing = true;
-        deleting = forGood && terms.ownsSubscription;
+        deleting = forGood && terms.keeping == Keeping.UNTIL_CLOSED;
         abandon();
         if (handle != 0 && enlistedCount == 0) {
             unsubscribe();

@@ -67,7 +67,7 @@ final class Container {
                 && "QpidJMS".equals(open.getProperties().get(Symbol.valueOf("product")));
         this.idHash =
                 UUID.nameUUIDFromBytes(id.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits();
-        this.destinations = new Destinations(connection);
+        this.destinations = new Destinations(connection, isQpidJms);
         this.publishing = new AmqpPublishing(connection);
         this.transactions = new LocalTransactions(connection, publishing, maxTransactionBytes);
     }

@@ -23,18 +23,32 @@ import io.sluice.tenantmanager.api.QueueAdmin;
 import io.sluice.tenantmanager.api.QueueView;
 import io.sluice.tenantmanager.api.TenantView;
 import io.vertx.core.Future;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Finds and makes the queues of one connection, and holds its presence, which owns client id and temporary queues. */
 final class Destinations {
+    /** JMS has priority and groups on every queue. Its priorities do not age, so here they age slowly. */
+    private static final Map<String, Object> JMS_QUEUE = Map.of(
+            QueueOption.PRIORITY.label(),
+            true,
+            QueueOption.PRIORITY_FOR.label(),
+            "keyless",
+            QueueOption.PRIORITY_AGE_MS.label(),
+            3_600_000L,
+            QueueOption.ORDER_BY_KEY.label(),
+            true);
+
+    private final boolean isJms;
     private final AmqpProtocol node;
     private final GatewayRequests requests;
     private final QueueAdmin.Caller caller;
     private boolean present;
 
-    Destinations(AmqpConnection connection) {
+    Destinations(AmqpConnection connection, boolean isJms) {
+        this.isJms = isJms;
         this.node = connection.node;
         this.requests = connection.requests;
         this.caller = new QueueAdmin.Caller(
@@ -100,11 +114,14 @@ final class Destinations {
                     : ": make it first, with a key that may manage it";
             return Future.failedFuture(new AmqpFault(AmqpFault.NOT_FOUND, "there is no queue " + queue + remedy));
         }
-        Map<String, Object> options = Map.of(
+        Map<String, Object> options = new HashMap<>(Map.of(
                 QueueOption.FORM.label(),
                 address.form() == GroupForm.TOPIC ? "topic" : "work",
                 QueueOption.ALIAS.label(),
-                address.alias());
+                address.alias()));
+        if (isJms && address.form() != GroupForm.TOPIC) {
+            options.putAll(JMS_QUEUE);
+        }
         return makeGroup(queue.group())
                 .compose(made -> requests.administer(
                         () -> node.admin().create(caller, queue, new QueueAdmin.Settings(options, Map.of()))))

@@ -1,6 +1,7 @@
 package io.sluice.gatewayamqp;
 
 import io.sluice.gateway.spi.SubscriptionPlace;
+import io.sluice.gatewayamqp.ConsumerLink.Keeping;
 import io.sluice.gatewayamqp.message.JmsSelector;
 import io.sluice.gatewayamqp.wire.AmqpFault;
 import io.sluice.protocol.GroupForm;
@@ -115,7 +116,7 @@ final class SourceSetup {
                 granted.setDistributionMode(COPY);
                 return Future.succeededFuture(new BrowserLink(link, address.queue(), where));
             }
-            return consume(address.queue(), plain, false);
+            return consume(address.queue(), plain, Keeping.ALWAYS);
         }
         if (!address.subscription().isEmpty()) {
             if (COPY.equals(wanted.getDistributionMode())) {
@@ -123,18 +124,18 @@ final class SourceSetup {
                         AmqpFault.NOT_IMPLEMENTED, "a subscription cannot be browsed: consume it as a queue");
             }
             return consume(
-                    address.queue(), plain.withName(address.subscription()).withDurable(true), false);
+                    address.queue(), plain.withName(address.subscription()).withDurable(true), Keeping.ALWAYS);
         }
         granted.setDistributionMode(COPY);
         if (!isDurable()) {
-            return consume(address.queue(), isShared() ? plain.withName(name()) : plain, false);
+            return consume(address.queue(), isShared() ? plain.withName(name()) : plain, Keeping.WHILE_ATTACHED);
         }
         return link.connection
                 .core
                 .findSubscription(name(), address.queue().toString())
                 .compose(found ->
                         found.map(old -> deleteIfChanged(old, address.queue())).orElseGet(Future::succeededFuture))
-                .compose(done -> consume(address.queue(), durable().withWhere(where), true));
+                .compose(done -> consume(address.queue(), durable().withWhere(where), Keeping.UNTIL_CLOSED));
     }
 
     private boolean isDurable() {
@@ -166,7 +167,8 @@ final class SourceSetup {
                     "the subscription is in use on " + old.topic()
                             + " with another topic or selector: close its consumers first");
         }
-        return consume(old.topic(), durable().withExclusive(true), true).compose(consumer -> consumer.close(true));
+        return consume(old.topic(), durable().withExclusive(true), Keeping.UNTIL_CLOSED)
+                .compose(consumer -> consumer.close(true));
     }
 
     /** An attach without a source asks for the durable subscription of that name, mostly to delete it. */
@@ -175,16 +177,16 @@ final class SourceSetup {
             SubscriptionPlace place = found.orElseThrow(
                     () -> new AmqpFault(AmqpFault.NOT_FOUND, "there is no durable subscription " + asked.getName()));
             granted.setAddress(place.topic().toString());
-            return consume(place.topic(), durable(), true);
+            return consume(place.topic(), durable(), Keeping.UNTIL_CLOSED);
         });
     }
 
-    private Future<LinkRole> consume(QueueAddress queue, SubscriptionSpec spec, boolean ownsSubscription) {
-        if (ownsSubscription) {
+    private Future<LinkRole> consume(QueueAddress queue, SubscriptionSpec spec, Keeping keeping) {
+        if (keeping == Keeping.UNTIL_CLOSED) {
             granted.setDurable(TerminusDurability.CONFIGURATION).setExpiryPolicy(TerminusExpiryPolicy.NEVER);
         }
-        ConsumerLink.Terms terms = new ConsumerLink.Terms(
-                spec, ownsSubscription, noLocal, asked.getSenderSettleMode() == SenderSettleMode.SETTLED);
+        ConsumerLink.Terms terms =
+                new ConsumerLink.Terms(spec, keeping, noLocal, asked.getSenderSettleMode() == SenderSettleMode.SETTLED);
         ConsumerLink consumer = new ConsumerLink(link, queue, terms, defaultOutcome());
         return consumer.subscribe().map(consumer);
     }

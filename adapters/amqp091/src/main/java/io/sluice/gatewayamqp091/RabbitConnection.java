@@ -1,6 +1,7 @@
 package io.sluice.gatewayamqp091;
 
 import io.netty.buffer.ByteBuf;
+import io.sluice.gateway.api.ClosingSteps;
 import io.sluice.gateway.api.GatewayRefusal;
 import io.sluice.gateway.api.GatewayRequests;
 import io.sluice.gateway.spi.ClientConnection;
@@ -37,10 +38,6 @@ import org.slf4j.LoggerFactory;
 final class RabbitConnection implements ClientLink, FrameInput.Framing {
     private static final Logger LOG = LoggerFactory.getLogger(RabbitConnection.class);
     private static final int SINCE_VERSION = 3;
-    /** Time for the client to read why its connection ends. */
-    private static final int LINGER_MS = 300;
-    /** Time for publishes to get their outcomes when the connection ends without the client's close. */
-    private static final int FINISH_MS = 3_000;
 
     final RabbitProtocol node;
     final LoopServices services;
@@ -51,6 +48,7 @@ final class RabbitConnection implements ClientLink, FrameInput.Framing {
     final RabbitHandshake handshake;
     final GatewayRequests requests;
     private final FrameOutput output;
+    private final ClosingSteps closing;
     private boolean greeted;
     /** The next step of the handshake, if it is the client's. */
     private MethodId expected = MethodId.CONNECTION_START_OK;
@@ -67,6 +65,7 @@ final class RabbitConnection implements ClientLink, FrameInput.Framing {
         this.node = node;
         this.services = services;
         this.wire = wire;
+        this.closing = new ClosingSteps(services);
         this.output = services.output(wire, meters);
         this.writer = new RabbitWriter(output);
         this.handshake = new RabbitHandshake(writer);
@@ -265,10 +264,7 @@ final class RabbitConnection implements ClientLink, FrameInput.Framing {
     /** Serves what the client has sent so far, for a limited time. The last step may run twice. */
     private void finish(Runnable last) {
         Future<?> served = session == null || told ? Future.succeededFuture() : session.served();
-        if (!served.isComplete()) {
-            services.timers().after(FINISH_MS, last);
-        }
-        served.onComplete(done -> services.turn().atEnd(last));
+        closing.finish(served, last);
     }
 
     private void closedByClient() {
@@ -313,7 +309,7 @@ final class RabbitConnection implements ClientLink, FrameInput.Framing {
     }
 
     private void closeSoon() {
-        services.timers().after(LINGER_MS, () -> core.accept(new Close()));
+        closing.linger(() -> core.accept(new Close()));
     }
 
     private void abandon() {
@@ -356,6 +352,6 @@ final class RabbitConnection implements ClientLink, FrameInput.Framing {
                 ReplyCode.CONNECTION_FORCED.because("the client has missed its heartbeats, or does not read"),
                 MethodId.NONE);
         close();
-        services.timers().after(LINGER_MS, output::abort);
+        closing.linger(output::abort);
     }
 }

@@ -149,8 +149,7 @@ class MachineSelectorsTest {
     void aDefinitionThatRulesOutSelectorsClosesTheirConsumersAndLosesNothing() {
         define(Map.of());
         clients.send(QUEUE, messages(3, i -> "" + i));
-        for (Map<String, ?> change :
-                List.of(Map.of("orderByKey", true), Map.of("form", "topic"), Map.of("priority", true))) {
+        for (Map<String, ?> change : List.of(Map.of("form", "topic"), Map.of("fairBy", "key"))) {
             define(Map.of());
             Taker taker = clients.subscribe(QUEUE, 9, where("id = 1"));
             TestScreener.settle(clients);
@@ -161,8 +160,45 @@ class MachineSelectorsTest {
         assertThat(subscribe(1, i -> where("id = 1")))
                 .singleElement()
                 .asString()
-                .contains("priority");
+                .contains("fairBy");
         assertThat(clients.subscribe(QUEUE, 9).ids()).containsExactlyInAnyOrder(0L, 1L, 2L);
+    }
+
+    @Test
+    void matchesGoByPriorityButThoseOfAKeyInOrder() {
+        define(Map.of("priority", true, "priorityFor", "keyless", "orderByKey", true));
+        int[] priorities = {1, 0, 9, 8, 9};
+        clients.send(
+                QUEUE,
+                IntStream.range(0, 5)
+                        .mapToObj(i -> new Messages.Spec(i)
+                                .withHeader("" + i)
+                                .withPriority(priorities[i])
+                                .withKey(i == 1 || i == 2 ? "k" : ""))
+                        .toList());
+        Taker taker = clients.subscribe(QUEUE, 9, where("id < 4"));
+        TestScreener.settle(clients);
+        assertThat(taker.ids()).containsExactly(3L, 1L, 2L, 0L);
+        assertThat(only(define(Map.of()), ShardEvent.ConsumerClosed.class)).hasSize(1);
+        assertThat(h.stats(QUEUE).ready()).isEqualTo(5);
+    }
+
+    @Test
+    void searchesABacklogThatIsSortedIntoLanesMeanwhile() {
+        define(Map.of());
+        clients.send(
+                QUEUE,
+                IntStream.range(0, 5_000)
+                        .mapToObj(i ->
+                                new Messages.Spec(i).withHeader("" + i % 50).withPriority(i % 7))
+                        .toList());
+        Taker taker = clients.subscribe(QUEUE, 999, where("id = 1"));
+        define(Map.of("priority", true));
+        for (int i = 0; i < 10; i++) {
+            TestScreener.settle(clients);
+            clients.pass(1);
+        }
+        assertThat(taker.ids()).hasSize(100).allMatch(id -> id % 50 == 1);
     }
 
     private List<Sent> receive(long number) {

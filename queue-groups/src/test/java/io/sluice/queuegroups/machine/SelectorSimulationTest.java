@@ -63,6 +63,16 @@ class SelectorSimulationTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"priority", "orderByKey", "priority orderByKey"})
+    void selectorsWorkBesidePriorityAndOrder(String options) {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            World world = new World("work", seed, UnaryOperator.identity());
+            world.arrange(options.contains("priority"), options.contains("orderByKey"));
+            world.run();
+        }
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"work", "stream"})
     void findsPlantedFaults(String form) {
         UnaryOperator<ScreenCommand> tooFar = s -> changed(s, s.endPosition() + 1, s.matches());
@@ -99,6 +109,8 @@ class SelectorSimulationTest {
         private final List<ShardCommand> screens = new ArrayList<>();
         private ShardMachine replica;
         private long nextId = 1;
+        private boolean ranked;
+        private boolean ordered;
 
         World(String form, int seed, UnaryOperator<ScreenCommand> fault) {
             this.form = form;
@@ -109,6 +121,48 @@ class SelectorSimulationTest {
             h.queue(QUEUE, QueueOptions.DEFAULT.with(Map.of("form", form, "maxDeliveries", 1_000)));
             open.put("", new TreeSet<>());
             replica = ShardMachine.restore(Harness.join(h.machine.capture()));
+        }
+
+        void arrange(boolean priority, boolean orderByKey) {
+            ranked = priority;
+            ordered = orderByKey;
+            h.queue(
+                    QUEUE,
+                    QueueOptions.DEFAULT.with(Map.of(
+                            "priority",
+                            ranked,
+                            "priorityFor",
+                            "keyless",
+                            "orderByKey",
+                            ordered,
+                            "maxDeliveries",
+                            1_000)));
+        }
+
+        private boolean isOrdered(long id) {
+            return ordered && id % 20 >= 15;
+        }
+
+        /** One consumer has the key, and it has the oldest of the key's messages that it wants. */
+        private void checkOrder() {
+            List<Taker> owners = takers.keySet().stream()
+                    .filter(taker -> taker.ids().stream().anyMatch(this::isOrdered))
+                    .toList();
+            assertThat(owners).as("seed %d: owners of a key", seed).hasSizeLessThan(2);
+            for (Taker owner : owners) {
+                assertThat(open.get("").stream().filter(this::isOrdered).filter(takers.get(owner).wants::test))
+                        .as("seed %d: order of a key", seed)
+                        .startsWith(owner.ids().stream().filter(this::isOrdered).toArray(Long[]::new));
+            }
+        }
+
+        /** A key waits for its oldest returned message, which may be of use to no consumer. */
+        private boolean isBlocked(long id) {
+            return isOrdered(id)
+                    && open.get("").stream()
+                            .anyMatch(before -> before < id
+                                    && isOrdered(before)
+                                    && takers.values().stream().noneMatch(wish -> wish.wants.test(before)));
         }
 
         void run() {
@@ -158,7 +212,8 @@ class SelectorSimulationTest {
             List<Messages.Spec> batch = new ArrayList<>();
             for (int left = 1 + random.nextInt(8); left > 0; left--) {
                 long id = nextId++;
-                batch.add(new Messages.Spec(id)
+                Messages.Spec message = new Messages.Spec(id);
+                batch.add((ranked ? message.withPriority(3 + random.nextInt(3)) : message)
                         .withHeader(id % 7 == 0 ? "" : "" + id % 7)
                         .withKey(id % 20 < 15 ? "" : "k.x"));
                 open.values().forEach(ids -> ids.add(id));
@@ -189,7 +244,9 @@ class SelectorSimulationTest {
             } else if (choice == 2 && form.equals("stream")) {
                 seek(takers.get(taker), random.nextLong(1, nextId + 1));
             } else if (!taker.out.isEmpty() && choice < 10) {
-                taker.settle(Outcome.REQUEUE, any(taker.ids()), 50L * random.nextInt(2));
+                long id = any(taker.ids());
+                taker.out.values().removeIf(later -> isOrdered(id) && isOrdered(later) && later > id);
+                taker.settle(Outcome.REQUEUE, id, 50L * random.nextInt(2));
             } else if (!taker.out.isEmpty()) {
                 ack(taker, any(taker.ids()));
             }
@@ -213,6 +270,7 @@ class SelectorSimulationTest {
         }
 
         private void check() {
+            checkOrder();
             Set<String> out = new HashSet<>();
             takers.forEach((taker, wish) -> assertThat(taker.ids())
                     .as("seed %d: not its own, or out twice", seed)
@@ -234,7 +292,7 @@ class SelectorSimulationTest {
             takers.values()
                     .forEach(wish -> assertThat(open.get(name(wish)))
                             .as("seed %d: left behind", seed)
-                            .noneMatch(wish.wants::test));
+                            .noneMatch(id -> wish.wants.test(id) && !isBlocked(id)));
             if (form.equals("work")) {
                 assertThat(h.stats(QUEUE).ready()).isEqualTo(open.get("").size());
             }

@@ -209,11 +209,13 @@ final class QueueRules {
                     "topic " + name + " cannot have " + lanes
                             + ": its subscriptions share one order of messages; take a queue of form 'work'");
         }
-        if (options.get(QueueOption.ORDER_BY_KEY) && !lanes.isEmpty()) {
+        boolean keepsOrder =
+                fairBy.isEmpty() && options.get(QueueOption.PRIORITY_FOR).equals("keyless");
+        if (options.get(QueueOption.ORDER_BY_KEY) && !lanes.isEmpty() && !keepsOrder) {
             return Refused.invalid(
                     field + lanes,
                     lanes + " of queue " + name + " lets later messages go first, which orderByKey forbids: set one of"
-                            + " them");
+                            + " them" + (fairBy.isEmpty() ? ", or priorityFor=keyless" : ""));
         }
         return lanes.equals("priority") && !fairBy.isEmpty()
                 ? Refused.invalid(

@@ -17,11 +17,12 @@ import org.jspecify.annotations.Nullable;
  * A message that a client sent, and its stored form.
  *
  * <p>The stored body is the content of a single binary or string; any other body stays encoded. The origin section is
- * {@code u64 hash of the sender's container id, u8 durable, u8 priority, u32 length}, that many bytes from the message
- * annotations up to the body, and then the bytes after the body. The header is written anew for each delivery.
+ * {@code u64 types of the headers, u64 hash of the sender's container id, u8 durable, u8 priority, u32 length},
+ * that many bytes from the message annotations up to the body, and then the bytes after the body. The header is
+ * written anew for each delivery.
  */
 public final class ArrivedMessage {
-    static final int ORIGIN_HEAD_BYTES = 14;
+    static final int ORIGIN_HEAD_BYTES = 22;
     static final int DEFAULT_PRIORITY = 4;
     static final String SUBJECT = "subject";
     static final String GROUP_ID = "group-id";
@@ -57,6 +58,8 @@ public final class ArrivedMessage {
     private int firstBodySection = -1;
     private boolean durable;
     private boolean toTopic;
+    private boolean toJmsQueue;
+    private long headerTypes;
     private int priority = Message.NO_PRIORITY;
     private long ttlMs;
     private long delayMs = Message.QUEUE_DELAY;
@@ -114,14 +117,23 @@ public final class ArrivedMessage {
                     annotate(name, number);
                 }
             } else if (!headers.containsKey(name)) {
-                Interchange.extract(headers, name, value);
+                extract(name, value);
             }
+        }
+    }
+
+    private void extract(String name, @Nullable Object value) {
+        int index = headers.size();
+        Interchange.extract(headers, name, value);
+        if (headers.size() > index && (value instanceof Number || value instanceof Boolean)) {
+            headerTypes |= 1L << index;
         }
     }
 
     private void annotate(String name, long value) {
         if (name.equals("x-opt-jms-dest")) {
             toTopic = value == 1;
+            toJmsQueue = value == 0;
             headers.put("JMSDeliveryMode", durable ? "PERSISTENT" : "NON_PERSISTENT");
         } else if (name.equals("x-opt-delivery-time")) {
             delayMs = Math.max(nowMs, value) - nowMs;
@@ -139,11 +151,13 @@ public final class ArrivedMessage {
                 to = address;
             } else if (field == EXPIRY_FIELD && ttlMs == 0 && value instanceof Long expiryMs && expiryMs > 0) {
                 ttlMs = Math.max(1, Math.min(expiryMs - nowMs, MessageValidator.MAX_DURATION_MS));
-            } else if (value instanceof String text && (header.equals(GROUP_ID) || header.equals(SUBJECT))) {
+            } else if (value instanceof String text
+                    && (header.equals(GROUP_ID) || header.equals(SUBJECT) && !toJmsQueue)) {
+                // In a queue that orders by key, a JMSType must not act as a group.
                 key = text;
             }
             if (value != null && !header.isEmpty()) {
-                Interchange.extract(headers, header, value);
+                extract(header, value);
             }
         }
     }
@@ -177,8 +191,10 @@ public final class ArrivedMessage {
     public ByteBuffer stored(long containerHash) {
         int before = bodyStart - keptStart;
         ByteBuffer origin = ByteBuffer.allocate(ORIGIN_HEAD_BYTES + before + end - bodyEnd);
-        origin.putLong(containerHash).put((byte) (durable ? 1 : 0)).put((byte)
-                (priority < 0 ? DEFAULT_PRIORITY : priority));
+        origin.putLong(headerTypes)
+                .putLong(containerHash)
+                .put((byte) (durable ? 1 : 0))
+                .put((byte) (priority < 0 ? DEFAULT_PRIORITY : priority));
         origin.putInt(before).put(bytes, keptStart, before).put(bytes, bodyEnd, end - bodyEnd);
         Message message = new Message(
                 Arrays.copyOfRange(bytes, bodyStart, bodyEnd),

@@ -47,7 +47,7 @@ public record LeavingMessage(ByteBuffer buffer, int at, long publishedMs, boolea
     /** Whether a connection with that container id has sent it. */
     public boolean isFrom(long containerHash) {
         ByteBuffer origin = origin();
-        return origin != null && origin.getLong() == containerHash;
+        return origin != null && origin.getLong(Long.BYTES) == containerHash;
     }
 
     private @Nullable ByteBuffer origin() {
@@ -71,7 +71,7 @@ public record LeavingMessage(ByteBuffer buffer, int at, long publishedMs, boolea
     private @Nullable ByteBuf restore(ByteBuffer origin, ByteBuffer body, long nowMs) {
         byte[] bytes = new byte[HEADER_BYTES + origin.remaining() + body.remaining()];
         ByteBuf out = Unpooled.wrappedBuffer(bytes).clear();
-        origin.position(Long.BYTES);
+        origin.position(2 * Long.BYTES);
         writeHeader(out, origin.get() != 0, origin.get(), nowMs);
         int before = origin.getInt();
         if (before < 0 || before > origin.remaining()) {

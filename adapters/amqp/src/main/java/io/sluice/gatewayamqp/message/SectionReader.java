@@ -1,6 +1,7 @@
 package io.sluice.gatewayamqp.message;
 
 import io.sluice.gatewayamqp.wire.AmqpFault;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.UUID;
@@ -171,7 +172,7 @@ final class SectionReader {
     }
 
     private static Object unsigned(long value) {
-        return value < 0 ? Long.toUnsignedString(value) : (Object) value;
+        return value < 0 ? new BigInteger(Long.toUnsignedString(value)) : (Object) value;
     }
 
     private void skip() {

@@ -13,6 +13,8 @@ import io.sluice.protocol.MessageReader;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.OriginSection;
+import io.sluice.protocol.Selector;
+import io.sluice.protocol.SelectorEvaluator;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -88,11 +90,24 @@ class ArrivedMessageTest {
     @Test
     void forgedOriginSectionIsIgnored() {
         for (byte fill : new byte[] {0, 1, -1}) {
-            byte[] forged = new byte[20];
+            byte[] forged = new byte[28];
             Arrays.fill(forged, fill);
             ByteBuffer stored = MessageWriter.toBuffer(
                     Message.of("body").withOrigin(new OriginSection(OriginSection.AMQP_1, forged)));
             assertThat(MessageReader.body(store(deliver(stored)), 0)).asString().isEqualTo("body");
         }
+    }
+
+    @Test
+    void selectorsKeepTheTypesOfProperties() {
+        ByteBuffer stored = store(codec.encode(
+                new ApplicationProperties(Map.of("n", 5, "real", 5.0, "text", "5", "flag", true, "word", "true"))));
+        SelectorEvaluator message = new SelectorEvaluator(stored, 0, NOW_MS);
+        assertThat(List.of("n = 5", "n = real", "text = '5'", "flag", "flag = flag", "word = 'true'", "n IS NOT NULL"))
+                .allMatch(where -> message.matches(Selector.parse(where)));
+        assertThat(List.of("text = 5", "text >= 5", "n = '5'", "n = text", "n LIKE '5'", "word", "flag = word"))
+                .noneMatch(where -> message.matches(Selector.parse(where)));
+        assertThat(message.value(new Selector.Field("n", false))).isNull();
+        assertThat(message.value(new Selector.Field("text", true))).isNull();
     }
 }

@@ -16,6 +16,7 @@ import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.DelayedRuns;
+import io.sluice.queuegroups.machine.store.LaneSource;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.Ttl;
 
@@ -260,8 +261,16 @@ public record QueueDefinition(
     /** Whether messages that were in the queue under that definition belong into other lanes now. */
     public boolean sortsAnew(QueueDefinition before) {
         return options.get(QueueOption.PRIORITY)
-                ? !before.options.get(QueueOption.PRIORITY)
+                ? !before.options.get(QueueOption.PRIORITY) || ranksKeylessOnly() != before.ranksKeylessOnly()
                 : fairByKey() && !before.fairByKey();
+    }
+
+    public boolean hasPriority() {
+        return options.get(QueueOption.PRIORITY);
+    }
+
+    private boolean ranksKeylessOnly() {
+        return hasPriority() && options.get(QueueOption.PRIORITY_FOR).equals("keyless");
     }
 
     private boolean fairByKey() {
@@ -270,6 +279,10 @@ public record QueueDefinition(
 
     /** The messages in their lane of this queue. They keep the one they have where only their bytes could tell. */
     public Run inLane(Run run) {
+        if (((run.key() | run.idleKey()) != 0 || run.mayHaveUnnotedKey()) && ranksKeylessOnly()) {
+            // One lane keeps the order of each key.
+            return run.inLane(LaneSource.MEDIUM_LANE);
+        }
         if (run.priorityLane() == 0) {
             return run;
         }

@@ -85,7 +85,9 @@ public final class Consumers {
     /** Before a queue gets this definition: closes the consumers whose selectors it rules out. */
     void closeSelective(QueueDefinition next) {
         Queue queue = queues.find(next.queueId());
-        boolean allows = next.form() == GroupForm.WORK && !next.orderByKey() && !next.inLanes();
+        // Lanes outlast the option that made them.
+        boolean hadLanes = queue != null && queue.definition().inLanes();
+        boolean allows = next.form() == GroupForm.WORK && (next.hasPriority() || !next.inLanes() && !hadLanes);
         if (allows
                 || queue == null
                 || queue.backlog() == null
@@ -93,7 +95,7 @@ public final class Consumers {
             return;
         }
         String why = "queue " + next.name()
-                + " got orderByKey, fairBy, priority or another form: subscribe again without this selector";
+                + " got fairBy or another form, or lost priority: subscribe again without this selector";
         for (Subscription subscription : queue.subscriptions()) {
             for (Subscriber subscriber : subscription.subscribers().stream()
                     .filter(Subscriber::hasSelector)

@@ -180,7 +180,7 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
         } else if (!where.isEmpty() && !subscription.dispatcher().servesSelectors()) {
             refuse.accept(
                     ErrorCode.FORBIDDEN,
-                    queue + " has orderByKey, fairBy or priority, which rule selectors out:"
+                    queue + " has the lanes of fairBy or of a former priority, which rule selectors out:"
                             + " turn that off while the queue is empty, or use a topic");
         } else if (!where.isEmpty() && !subscription.screening().hasRoomFor(Selector.parse(where))) {
             refuse.accept(

@@ -370,12 +370,37 @@ public final class LaneSource implements ReadyRuns {
     public boolean rewrite(
             Predicate<Chunk> wanted, Predicate<Run> wantedRun, RunDeque.Rewriter rewriter, WorkBudget budget) {
         long oldMinExpiryMs = minExpiryMs;
+        changeLines(lines(), line -> line.rewrite(wanted, wantedRun, rewriter, budget));
+        minExpiryMs = budget.exhausted() ? Math.min(oldMinExpiryMs, minExpiryMs) : minExpiryMs;
+        return !budget.exhausted();
+    }
+
+    @Override
+    public void pick(Predicate<Chunk> wanted, Predicate<Run> wantedRun, RunDeque.Rewriter rewriter) {
+        Stream<RunDeque> sorted = lanes.values().stream()
+                .sorted(Comparator.comparingInt(lane -> -lane.id))
+                .map(lane -> lane.ready);
+        changeLines(
+                Stream.concat(sorted, unsorted.lines().stream()).toList(),
+                line -> line.pick(wanted, wantedRun, rewriter));
+    }
+
+    @Override
+    public long endPosition() {
+        long end = 0;
+        for (RunDeque line : lines()) {
+            end = Math.max(end, line.endPosition());
+        }
+        return end;
+    }
+
+    private void changeLines(Iterable<RunDeque> all, Consumer<RunDeque> change) {
         messages = 0;
         bytes = 0;
         minExpiryMs = Run.NEVER;
         minTtlFromMs = Run.NEVER;
-        for (RunDeque line : lines()) {
-            line.rewrite(wanted, wantedRun, rewriter, budget);
+        for (RunDeque line : all) {
+            change.accept(line);
             messages += line.messages();
             bytes += line.bytes();
             minExpiryMs = Math.min(minExpiryMs, line.minExpiryMs());
@@ -383,8 +408,6 @@ public final class LaneSource implements ReadyRuns {
         }
         List.copyOf(lanes.values()).forEach(this::settle);
         unsorted.removeEmpty();
-        minExpiryMs = budget.exhausted() ? Math.min(oldMinExpiryMs, minExpiryMs) : minExpiryMs;
-        return !budget.exhausted();
     }
 
     @Override

@@ -28,6 +28,12 @@ public interface ReadyRuns extends Source {
     /** Rewrites all lines, see {@link RunDeque#rewrite}. */
     boolean rewrite(Predicate<Chunk> wanted, Predicate<Run> wantedRun, RunDeque.Rewriter rewriter, WorkBudget budget);
 
+    /** Rewrites all lines, the most urgent first, and keeps their parts small where that divides runs. */
+    void pick(Predicate<Chunk> wanted, Predicate<Run> wantedRun, RunDeque.Rewriter rewriter);
+
+    /** The position behind the last message; 0 if there is none. */
+    long endPosition();
+
     /** Hands over all lines and is empty then. */
     void drainTo(Consumer<RunDeque> taker);
 

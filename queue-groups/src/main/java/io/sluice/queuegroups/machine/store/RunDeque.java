@@ -331,7 +331,13 @@ public final class RunDeque implements ReadyRuns {
         return !budget.exhausted();
     }
 
-    /** The position behind the last message; 0 if there is none. */
+    @Override
+    public void pick(Predicate<Chunk> wanted, Predicate<Run> wantedRun, Rewriter rewriter) {
+        rewrite(wanted, wantedRun, rewriter, new WorkBudget(Integer.MAX_VALUE));
+        splitLargeParts();
+    }
+
+    @Override
     public long endPosition() {
         if (tail.isEmpty() && !sealed.isEmpty()) {
             return sealed.getLast().endPosition();

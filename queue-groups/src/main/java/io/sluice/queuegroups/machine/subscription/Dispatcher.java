@@ -156,9 +156,9 @@ public final class Dispatcher {
         return screening.task(sieve, source);
     }
 
-    /** Whether its consumers may each have a selector: it reads a work queue without lanes or order by key. */
+    /** Whether its consumers may each have a selector: it reads a work queue whose lanes, if any, are priorities. */
     public boolean servesSelectors() {
-        return source instanceof RunDeque && !holdings.definition().orderByKey();
+        return source instanceof RunDeque || holdings.definition().hasPriority();
     }
 
     LooseRuns loose() {
@@ -246,7 +246,7 @@ public final class Dispatcher {
             return;
         }
         if (screening.isAsked()) {
-            stepsLeft = Math.max(0, screening.serve(source, loose, pulls, stepsLeft));
+            stepsLeft = Math.max(0, screening.serve(source, loose, pulls, this::oneAtATime, stepsLeft));
             pending = stepsLeft == 0;
         }
         if (pulls != null) {
@@ -414,7 +414,11 @@ public final class Dispatcher {
             return false;
         }
         Subscriber owner = redeliveries.soleOwner(run.key());
-        if (owner != null && owner.hasCredit() && owner.mayContinue(run.key()) && !goesSingly(run)) {
+        if (owner != null
+                && !owner.hasSelector()
+                && owner.hasCredit()
+                && owner.mayContinue(run.key())
+                && !goesSingly(run)) {
             giveFresh(owner, run.count());
         } else {
             redeliveries.add(new Waiting(take(run.count()), Attempts.NONE, 0));

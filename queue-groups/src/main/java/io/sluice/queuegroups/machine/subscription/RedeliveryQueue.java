@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * and what is checked out.
  */
 public final class RedeliveryQueue {
+    /** Positions that are examined for selectors with the first message of a key, so that the next ones can follow it. */
+    private static final int FOLLOWING_POSITIONS = 256;
+
     private final TreeMap<Long, Waiting> all = new TreeMap<>();
     private final Offers offers = new Offers();
     private final TreeMap<Long, Waiting> suspects = new TreeMap<>();
@@ -252,6 +255,13 @@ public final class RedeliveryQueue {
         return line == null || !line.waiting.isEmpty() ? null : line.owner;
     }
 
+    /** The consumer that has messages of the key, or null. */
+    @Nullable
+    Subscriber owner(int key) {
+        KeyLine line = keys.get(key);
+        return line == null ? null : line.owner;
+    }
+
     /** Whether a consumer has a message with a key that was given out without regard to it. */
     boolean anyIdleKeyIsOut() {
         return idleKeysOut > 0;
@@ -317,7 +327,7 @@ public final class RedeliveryQueue {
     }
 
     private void offer(Waiting waiting) {
-        offered.add(waiting.position(), waiting.run().endPosition());
+        offered.add(waiting.position(), waiting.run().endPosition() + (waiting.key() == 0 ? 0 : FOLLOWING_POSITIONS));
         if (waiting.attempts().alone()) {
             suspects.put(waiting.position(), waiting);
         } else {

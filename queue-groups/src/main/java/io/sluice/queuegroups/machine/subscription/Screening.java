@@ -10,13 +10,14 @@ import io.sluice.queuegroups.machine.context.ScreenRequests;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.LineReader;
+import io.sluice.queuegroups.machine.store.ReadyRuns;
 import io.sluice.queuegroups.machine.store.Run;
-import io.sluice.queuegroups.machine.store.RunDeque;
 import io.sluice.queuegroups.machine.store.Source;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -189,7 +190,7 @@ public final class Screening {
     /** After {@link #plan}. */
     void endSearchedWaits(Pulls pulls, Source source) {
         for (Selection selection : selections.values()) {
-            long searchedMs = selection.advanceGoal(((RunDeque) source).endPosition(), parts.context.nowMs());
+            long searchedMs = selection.advanceGoal(((ReadyRuns) source).endPosition(), parts.context.nowMs());
             selection.pulls.expire(searchedMs, pulls::tellNothing);
         }
         closeIdle();
@@ -258,14 +259,14 @@ public final class Screening {
     }
 
     /** Serves the clients with selectors. @return the steps that are left */
-    int serve(Source source, LooseRuns loose, @Nullable Pulls pulls, int steps) {
+    int serve(Source source, LooseRuns loose, @Nullable Pulls pulls, BooleanSupplier oneAtATime, int steps) {
 
-        SelectiveDelivery delivery = new SelectiveDelivery(parts, loose, steps);
+        SelectiveDelivery delivery = new SelectiveDelivery(parts, loose, oneAtATime, steps);
         for (Selection selection : selections.values()) {
             if (pulls != null) {
-                delivery.servePulls(selection, (RunDeque) source, pulls);
+                delivery.servePulls(selection, (ReadyRuns) source, pulls);
             }
-            delivery.serve(selection, (RunDeque) source);
+            delivery.serve(selection, (ReadyRuns) source);
         }
         takenEnd = Math.max(takenEnd, delivery.takenEnd());
         parts.context.shard().touched(selections.size() / SELECTIONS_PER_STEP);
@@ -287,7 +288,7 @@ public final class Screening {
             if (!offered.isEmpty()) {
                 selection.nextPass.add(offered.start(), offered.end());
             }
-            selection.plan(((RunDeque) source).endPosition(), paused);
+            selection.plan(((ReadyRuns) source).endPosition(), paused);
         }
         offered.clear();
     }
@@ -299,7 +300,7 @@ public final class Screening {
         }
         Selection selection = selections.get(sieve / 2);
         if (selection != null) {
-            return selection.task(sieve, (RunDeque) source);
+            return selection.task(sieve, (ReadyRuns) source);
         }
         return screen == null || sieve != 0 ? null : screen.task((LineReader) source);
     }

@@ -5,6 +5,7 @@ import io.sluice.protocol.Selector;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.store.ReadyRuns;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
 import java.util.Iterator;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -121,9 +123,27 @@ final class Selection {
     }
 
     @Nullable
-    ScreenTask task(int sieve, RunDeque runs) {
-        Sieve.Scan ofReady = (from, visitor) -> runs.visit(chunk -> chunk.endPosition() > from, visitor);
+    ScreenTask task(int sieve, ReadyRuns runs) {
+        Sieve.Scan ofReady = (from, visitor) -> scanReady(runs, from, visitor);
         return sieve(sieve).task(KeyFilter.ALL, selector, sieve(sieve) == ready ? ofReady : this::scanPass);
+    }
+
+    /** Merges the lanes by position, so that one cursor serves them all. */
+    private static void scanReady(ReadyRuns runs, long from, Predicate<Run> visitor) {
+        TreeMap<Long, Run> first = new TreeMap<>();
+        for (RunDeque each : runs.lines()) {
+            each.visit(chunk -> chunk.endPosition() > from, run -> {
+                if (run.endPosition() > from) {
+                    first.put(run.position(), run);
+                }
+                return first.size() <= Sieve.MOST_RUNS || first.pollLastEntry().getKey() != run.position();
+            });
+        }
+        for (Run run : first.values()) {
+            if (!visitor.test(run)) {
+                return;
+            }
+        }
     }
 
     private void scanPass(long from, Predicate<Run> visitor) {

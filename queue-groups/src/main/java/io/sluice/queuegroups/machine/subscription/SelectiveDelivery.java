@@ -1,14 +1,19 @@
 package io.sluice.queuegroups.machine.subscription;
 
 import io.sluice.queuegroups.api.DropReason;
-import io.sluice.queuegroups.machine.state.WorkBudget;
+import io.sluice.queuegroups.machine.store.LaneSource;
+import io.sluice.queuegroups.machine.store.ReadyRuns;
 import io.sluice.queuegroups.machine.store.Run;
-import io.sluice.queuegroups.machine.store.RunDeque;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One dispatch for clients with selectors: takes their matches out of the middle of a work queue. */
+/**
+ * One dispatch for clients with selectors: takes their matches out of the middle of a work queue.
+ *
+ * <p>Priority holds among the matches of one SCREEN. A match whose key is taken waits among the returned messages.
+ */
 final class SelectiveDelivery {
     private static final int MAX_TURN = 256;
 
@@ -17,15 +22,17 @@ final class SelectiveDelivery {
 
     private final Screening.Parts parts;
     private final LooseRuns loose;
+    private final BooleanSupplier oneAtATime;
     private int stepsLeft;
     private int passedCount;
     private long takenEnd;
     /** Set during the turn of a pull receive. */
     private @Nullable Subscriber holder;
 
-    SelectiveDelivery(Screening.Parts parts, LooseRuns loose, int steps) {
+    SelectiveDelivery(Screening.Parts parts, LooseRuns loose, BooleanSupplier oneAtATime, int steps) {
         this.parts = parts;
         this.loose = loose;
+        this.oneAtATime = oneAtATime;
         this.stepsLeft = steps;
     }
 
@@ -39,7 +46,7 @@ final class SelectiveDelivery {
         return takenEnd;
     }
 
-    void servePulls(Selection selection, RunDeque ready, Pulls pulls) {
+    void servePulls(Selection selection, ReadyRuns ready, Pulls pulls) {
         holder = pulls.holder();
         boolean more = selection.ready.hasMatches() || selection.returned.hasMatches();
         while (more && !selection.pulls.isEmpty()) {
@@ -50,7 +57,7 @@ final class SelectiveDelivery {
         holder = null;
     }
 
-    void serve(Selection selection, RunDeque ready) {
+    void serve(Selection selection, ReadyRuns ready) {
         while (selection.returned.hasMatches() && canGive(selection, selection.returned)) {
             serveReturned(selection);
         }
@@ -62,7 +69,9 @@ final class SelectiveDelivery {
     private boolean canGive(Selection selection, Sieve sieve) {
         return stepsLeft > 0
                 && (holder == null ? selection.next() != null : holder.hasCredit())
-                && (sieve == selection.returned || !loose.full());
+                && (sieve == selection.returned || !loose.full())
+                && (!oneAtATime.getAsBoolean()
+                        || sieve == selection.returned && parts.checkedOut().unacked() == 0);
     }
 
     private void serveReturned(Selection selection) {
@@ -71,11 +80,14 @@ final class SelectiveDelivery {
         Waiting waiting = redeliveries.from(sieve.matchStart());
         if (waiting == null || waiting.position() >= sieve.matchEnd()) {
             sieve.passTo(sieve.matchEnd());
-        } else if (waiting.attempts().dead() || waiting.notBeforeMs() > redeliveries.promotedMs()) {
+        } else if (waiting.attempts().dead()
+                || waiting.notBeforeMs() > redeliveries.promotedMs()
+                || awaitsKey(selection, waiting.run(), waiting.attempts())) {
             sieve.passTo(waiting.run().endPosition());
         } else if (parts.returned().isSpent(waiting)) {
             parts.returned().moveSpent(waiting);
         } else {
+            sieve.passTo(waiting.position());
             redeliveries.remove(waiting);
             divide(
                     selection,
@@ -87,15 +99,18 @@ final class SelectiveDelivery {
         stepsLeft--;
     }
 
-    private void serveReady(Selection selection, RunDeque ready) {
+    private void serveReady(Selection selection, ReadyRuns ready) {
+        if (ready instanceof LaneSource lanes && lanes.canSort()) {
+            // The messages of a key may be in several lines. A tick sorts them, and dispatches again.
+            stepsLeft = 0;
+            return;
+        }
         Sieve sieve = selection.ready;
         passedCount = 0;
-        ready.rewrite(
+        ready.pick(
                 chunk -> wants(selection, chunk.startPosition(), chunk.endPosition()),
                 run -> wants(selection, run.position(), run.endPosition()),
-                (run, stays) -> divide(selection, sieve, run, Attempts.NONE, stays),
-                new WorkBudget(Integer.MAX_VALUE));
-        ready.splitLargeParts();
+                (run, stays) -> divide(selection, sieve, run, Attempts.NONE, stays));
         if (canGive(selection, sieve)) {
             // Others have taken the matches that are left.
             sieve.passTo(sieve.cursor());
@@ -113,14 +128,13 @@ final class SelectiveDelivery {
         passedCount++;
         Run rest = run;
         while (sieve.hasMatchIn(rest.position(), rest.endPosition()) && canGive(selection, sieve)) {
-            sieve.passTo(rest.position());
-            int count = (int) (sieve.matchStart() - rest.position());
-            if (count > 0) {
-                stays.accept(rest.first(count));
+            long start = rest.position();
+            int count = (int) Math.min(rest.count(), sieve.edgeAfter(start) - start);
+            if (sieve.hasMatchIn(start, start + 1)) {
+                count = take(selection, sieve, rest, count, attempts, stays);
+                sieve.remove(start, start + count);
             } else {
-                count = give(
-                        selection, rest, (int) Math.min(rest.count(), sieve.matchEnd() - rest.position()), attempts);
-                sieve.passTo(rest.position() + count);
+                stays.accept(rest.first(count));
             }
             if (count == rest.count()) {
                 return;
@@ -130,12 +144,49 @@ final class SelectiveDelivery {
         stays.accept(rest);
     }
 
-    /** Returns how many of the run's first messages, which match, have left. */
-    private int give(Selection selection, Run run, int matchCount, Attempts attempts) {
+    /** Returns how many of the run's first messages, which match, were dropped, given out, or left to wait for their key. */
+    private int take(
+            Selection selection, Sieve sieve, Run rest, int matchCount, Attempts attempts, Consumer<Run> stays) {
         stepsLeft--;
+        Run run = parts.holdings().definition().ordering(rest, parts.context().shard());
         if (parts.holdings().expired(run, parts.context().nowMs())) {
             parts.holdings().drop(run.first(matchCount), DropReason.EXPIRED);
-            return matchCount;
+        } else if (sieve == selection.ready && (run.key() == Run.UNKNOWN_KEY || awaitsKey(selection, run, attempts))) {
+            parts.redeliveries().add(new Waiting(run.first(matchCount), Attempts.NONE, 0));
+            takenEnd = Math.max(takenEnd, run.position() + matchCount);
+        } else if (awaitsKey(selection, run, attempts)) {
+            stays.accept(run.first(matchCount));
+        } else {
+            return give(selection, run, goesSingly(run) ? 1 : matchCount, attempts);
+        }
+        return matchCount;
+    }
+
+    /** Whether an earlier message of its key waits, or is with a consumer that cannot take this one now. */
+    private boolean awaitsKey(Selection selection, Run run, Attempts attempts) {
+        Waiting oldest = parts.redeliveries().oldestOf(run.key());
+        Subscriber owner = parts.redeliveries().owner(run.key());
+        return oldest != null && oldest.position() < run.position()
+                || owner != null && (attempts.alone() || !continues(owner, selection, run));
+    }
+
+    private boolean continues(Subscriber owner, Selection selection, Run run) {
+        return (holder == null ? owner.selection == selection : owner == holder)
+                && owner.hasCredit()
+                && owner.mayContinue(run.key())
+                && !goesSingly(run);
+    }
+
+    private boolean goesSingly(Run run) {
+        return run.key() == Run.UNKNOWN_KEY
+                || oneAtATime.getAsBoolean()
+                || run.key() != 0 && parts.holdings().definition().ordersByHeader();
+    }
+
+    private int give(Selection selection, Run run, int matchCount, Attempts attempts) {
+        Subscriber owner = parts.redeliveries().owner(run.key());
+        if (owner != null) {
+            return checkOut(owner, run, matchCount, attempts);
         }
         if (holder != null) {
             return checkOut(holder, run, matchCount, attempts.together());
@@ -152,9 +203,8 @@ final class SelectiveDelivery {
 
     private int checkOut(Subscriber taker, Run run, int most, Attempts attempts) {
         Run given = run.first(Math.min(most, taker.room(run)));
-        Run ordered =
-                parts.holdings().definition().ordering(given, parts.context().shard());
-        parts.checkedOut().give(taker, ordered, attempts);
+
+        parts.checkedOut().give(taker, given, attempts);
         takenEnd = Math.max(takenEnd, given.endPosition());
         return given.count();
     }

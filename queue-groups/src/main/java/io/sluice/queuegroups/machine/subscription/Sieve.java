@@ -126,6 +126,18 @@ final class Sieve {
         }
     }
 
+    /** Forgets a part of one range of matches. */
+    void remove(long start, long end) {
+        Map.Entry<Long, Long> range = matches.higherEntry(start);
+        matches.remove(range.getKey());
+        if (range.getValue() < start) {
+            matches.put(start, range.getValue());
+        }
+        if (end < range.getKey()) {
+            matches.put(range.getKey(), end);
+        }
+    }
+
     void write(StateWriter out) {
         out.varint(cursor);
         out.varint(round);

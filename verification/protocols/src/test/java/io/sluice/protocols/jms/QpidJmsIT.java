@@ -32,6 +32,7 @@ import jakarta.jms.TransactionRolledBackException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -112,7 +113,8 @@ class QpidJmsIT {
             send(async.createSession(), queue, texts);
         }
         assertThat(browse(null)).hasSize(texts.length);
-        assertThat(browse("text > 1197")).hasSize(2);
+        assertThat(browse("text IN ('1198', '1199')")).hasSize(2);
+        assertThat(browse("text > 1197")).isEmpty();
         Session manual = app.connect("jms.prefetchPolicy.all=50").createSession(Session.CLIENT_ACKNOWLEDGE);
         MessageConsumer consumer = manual.createConsumer(queue);
         expect(consumer, texts).acknowledge();
@@ -282,6 +284,37 @@ class QpidJmsIT {
         members.send(member);
         members.send(member);
         expect(owner, "member", "member");
+    }
+
+    @Test
+    void aNewQueueHasPriorityGroupsAndSelectorsTogether() throws Exception {
+        MessageProducer producer = session.createProducer(queue);
+        for (String text : List.of("1", "0 grouped", "9 grouped", "8", "9 other")) {
+            Message message = session.createTextMessage(text);
+            message.setJMSType(text.endsWith("other") ? "other" : "order");
+            if (text.endsWith("grouped")) {
+                message.setStringProperty("JMSXGroupID", "g");
+            }
+            producer.send(message, DeliveryMode.PERSISTENT, text.charAt(0) - '0', 0);
+        }
+        Session tx = connection.createSession(Session.SESSION_TRANSACTED);
+        MessageConsumer grouped = tx.createConsumer(queue, "JMSXGroupID = 'g'");
+        expect(grouped, "0 grouped");
+        tx.rollback();
+        expect(grouped, "0 grouped", "9 grouped");
+        tx.commit();
+        MessageConsumer rest = session.createConsumer(queue);
+        expect(rest, "9 other", "8", "1");
+        assertThat(rest.receiveNoWait()).isNull();
+    }
+
+    @Test
+    void aSubscriberLearnsThatItsSubscriptionHasEnded() throws Exception {
+        CompletableFuture<JMSException> told = new CompletableFuture<>();
+        connection.setExceptionListener(told::complete);
+        session.createConsumer(session.createTopic("prices"));
+        account.admin("PUT", "/groups/amqp/queues/prices?force=true", "{\"form\":\"state\",\"ttlMs\":0}");
+        assertThat(told.get()).hasMessageContaining("messages may be missing");
     }
 
     @Test
