@@ -16,7 +16,7 @@ import it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap;
  * <p><em>Confined to:</em> one thread at a time.
  */
 public final class HeavyTenants {
-    public static final long LONGEST_PAUSE_NS = 20_000_000;
+    public static final long LONGEST_PAUSE_NS = 50_000_000;
 
     private static final int REQUEST_BYTES = 256;
     private static final double SECOND_NS = 1e9;
