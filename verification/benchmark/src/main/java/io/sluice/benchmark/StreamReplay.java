@@ -50,6 +50,7 @@ final class StreamReplay implements Scenario.Measurement {
                     kafka.fill(count, new byte[SIZE_BYTES], oneByOne);
                     replay(() -> kafka.replay(count), warmupSeconds);
                 }
+                replay(() -> replayOnce(client), warmupSeconds);
                 beside(client, victim, warmupSeconds, new Medians(""));
                 for (int run = 0; run < options.runs(); run++) {
                     medians.add("replayed", replay(() -> replayOnce(client), options.seconds()), Medians::rate);
