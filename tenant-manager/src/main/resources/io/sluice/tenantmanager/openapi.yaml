@@ -3213,6 +3213,8 @@ components:
           $ref: "#/components/schemas/FairBy"
         priority:
           $ref: "#/components/schemas/Priority"
+        priorityFor:
+          $ref: "#/components/schemas/PriorityFor"
         priorityAgeMs:
           $ref: "#/components/schemas/PriorityAgeMs"
         ackTimeoutMs:
@@ -3407,9 +3409,13 @@ components:
       type: string
       maxLength: 256
     Priority:
-      description: Whether messages with a higher priority (0 to 9, 4 if a message names none) go first. Not together
-        with orderByKey.
+      description: Whether messages with a higher priority (0 to 9, 4 if a message names none) go first. Together with
+        orderByKey it needs priorityFor `keyless`.
       type: boolean
+    PriorityFor:
+      description: Whether the priority of `all` messages counts, or of `keyless` ones only. The others then count as 4.
+      type: string
+      enum: [all, keyless]
     PriorityAgeMs:
       description: >-
         A message goes before one of the next higher priority that was published so much later. So none waits without
@@ -3496,6 +3502,8 @@ components:
           $ref: "#/components/schemas/FairBy"
         priority:
           $ref: "#/components/schemas/Priority"
+        priorityFor:
+          $ref: "#/components/schemas/PriorityFor"
         priorityAgeMs:
           $ref: "#/components/schemas/PriorityAgeMs"
         ackTimeoutMs:
@@ -4097,6 +4105,8 @@ components:
           type: string
         priority:
           type: boolean
+        priorityFor:
+          type: string
         priorityAgeMs:
           type: integer
         ackTimeoutMs:

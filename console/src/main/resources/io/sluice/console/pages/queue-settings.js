@@ -32,6 +32,7 @@ const OPTIONS = [
   ["orderBy", "Order by header:NAME instead", "", NOT_STATE],
   ["fairBy", "Turns by key or header:NAME", "", "work"],
   ["priority", "Higher priority first", false, "work"],
+  ["priorityFor", "Messages whose priority counts", ["all", "keyless"], "work"],
   ["priorityAgeMs", "Wait that equals one priority", 0, "work"],
   ["dedupeHeader", "Header that tells repeats", "", NOT_STATE],
   ["dedupeWindowMs", "How long repeats are found", 0, NOT_STATE],
