@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Backup, restore and recovery by the commands that an operator types. */
 @Timeout(420)
 class BackupIT {
-    private static final String[] FLAGS = {"--log-shards", "2", "--groups-gateway-lost-ms", "3s"};
+    private static final String[] FLAGS = {"--log-shards", "2", "--groups-gateway-lost-ms", "5s"};
     private static final int ORDER_COUNT = 40;
 
     @TempDir
