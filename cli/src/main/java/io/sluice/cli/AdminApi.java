@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -92,6 +93,29 @@ final class AdminApi {
             answer(response);
         }
         return response;
+    }
+
+    /** An answer of any size. The caller closes its body. */
+    HttpResponse<InputStream> stream(String path) throws IOException {
+        HttpResponse<InputStream> response = send(untimed(path).build(), HttpResponse.BodyHandlers.ofInputStream());
+        if (response.statusCode() != 200) {
+            try (InputStream body = response.body()) {
+                throw refusal(response.statusCode(), parse(new String(body.readAllBytes(), StandardCharsets.UTF_8)));
+            }
+        }
+        return response;
+    }
+
+    /** Posts a body of any size. */
+    JsonNode upload(String path, InputStream body) {
+        return answer(send(untimed(path)
+                .header("Content-Type", "application/octet-stream")
+                .POST(HttpRequest.BodyPublishers.ofInputStream(() -> body))
+                .build()));
+    }
+
+    private HttpRequest.Builder untimed(String path) {
+        return HttpRequest.newBuilder(server.resolve(path)).header("Authorization", authorization);
     }
 
     JsonNode put(String path, JsonNode body) {

@@ -44,4 +44,9 @@ final class ProgressLine {
         err.println((shown ? "\r\u001b[K" : "") + text);
         err.flush();
     }
+
+    void erase() {
+        err.print(shown ? "\r\u001b[K" : "");
+        err.flush();
+    }
 }

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
         name = "tenant",
         description = "Onboard and manage tenants.",
         mixinStandardHelpOptions = true,
-        subcommands = PlaceCommand.class,
+        subcommands = {PlaceCommand.class, TenantExportCommand.class, TenantImportCommand.class},
         subcommandsRepeatable = false)
 final class TenantCommand extends CommandGroup {
     static final String REPLACE = "take away the limits that are not named; without it they stay";

@@ -37,6 +37,7 @@ public final class ConsoleFiles {
             "ui.js",
             "pages/access.js",
             "pages/activity.js",
+            "pages/archive.js",
             "pages/backup.js",
             "pages/cluster.js",
             "pages/connections.js",

@@ -117,6 +117,23 @@ export async function call(method, path, body) {
   return answer;
 }
 
+/**
+ * Downloads a file, or uploads one.
+ * @param {string} path
+ * @param {Blob} [body]
+ * @returns {Promise<Response>} throws a Problem
+ */
+export async function transfer(path, body) {
+  const response = await fetch(new URL(path, BASE), {
+    method: body ? "POST" : "GET",
+    headers: { Authorization: sessionStorage.getItem(KEY) },
+    body,
+  }).catch(() => undefined);
+  if (!response) throw new Problem(0, { detail: "The node does not answer." });
+  if (!response.ok) throw new Problem(response.status, await response.json().catch(() => ({})));
+  return response;
+}
+
 export const get = (path) => call("GET", path);
 
 /** @returns the answer as a Blob; throws a Problem */

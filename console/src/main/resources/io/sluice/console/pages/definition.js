@@ -5,6 +5,7 @@ import { html, nothing } from "../lit-html.js";
 import * as api from "../api.js";
 import { use } from "../store.js";
 import * as ui from "../ui.js";
+import { exportButton } from "./archive.js";
 import { parse } from "./document.js";
 import { redeploy } from "./redeploy.js";
 
@@ -31,5 +32,5 @@ export function definition({ tenant }) {
         ${mayApply ? html`<button ?disabled=${ui.busy("definition")}>Apply…</button>
           <span class="faint">A missing option returns to its default. No queue or key is deleted.</span>` : nothing}
       </p>
-    </form>${ui.trouble("definition")}`);
+    </form>${ui.trouble("definition")}${exportButton(tenant)}`);
 }

@@ -5,6 +5,7 @@ import { all } from "../api.js";
 import { count, time } from "../format.js";
 import { use } from "../store.js";
 import { filter, loaded, table } from "../ui.js";
+import { importForm } from "./archive.js";
 import { deletedTenants } from "./deleted.js";
 
 const SHOWN = 200;
@@ -16,6 +17,7 @@ export function tenants({ query }) {
   return html`<div class="title"><h1>Tenants</h1><a class="button primary" href="#new">New tenant…</a></div>
     ${filter("tenants", query, "Filter by name")}
     ${loaded(list, (rows) => view(rows.filter((row) => isCalled(row, wanted.toLowerCase())), wanted))}
+    ${importForm()}
     ${deletedTenants(wanted.toLowerCase())}`;
 }
 
