@@ -2,7 +2,7 @@ package io.sluice.tenantmanager.transfer;
 
 import io.sluice.archive.ArchiveReader;
 import io.sluice.archive.Item;
-import io.sluice.protocol.MessageValidator;
+import io.sluice.protocol.MessageFormat;
 import io.sluice.queuegroups.api.ForeignImage;
 import io.sluice.queuegroups.api.command.AdoptGroupCommand;
 import io.sluice.queuegroups.api.command.GroupState;
@@ -34,7 +34,7 @@ final class ArchivedGroups {
     private final ArchiveReader archive;
     private final DataShards shards;
     private final long latestMs;
-    private final MessageValidator validator = new MessageValidator(Integer.MAX_VALUE);
+
     private long roomBytes = Runtime.getRuntime().maxMemory() / HEAP_SHARE;
 
     /** Takes the commands in order. */
@@ -85,12 +85,20 @@ final class ArchivedGroups {
                 .toList();
         long count = MessageRange.messages(ranges);
         ByteBuffer bytes = bodies.bytes();
-        String problem = count < 1 || count > bytes.limit()
-                ? "it announces " + count + " messages"
-                : validator.check(bytes, 0, bytes.limit(), (int) count).problem();
-        if (problem != null) {
-            throw archive.damaged(problem);
+        // Only the lengths: the source has stored these messages, perhaps under the limits of another protocol.
+        long found = 0;
+        int at = 0;
+        for (; bytes.limit() - at >= MessageFormat.FIXED_BYTES; found++) {
+            int size = MessageFormat.sizeBytes(bytes, at);
+            if (size < MessageFormat.FIXED_BYTES || size > bytes.limit() - at) {
+                break;
+            }
+            at += size;
         }
+        if (count < 1 || found != count || at != bytes.limit()) {
+            throw archive.damaged("it does not hold the " + count + " messages that it announces");
+        }
+
         return ranges;
     }
 

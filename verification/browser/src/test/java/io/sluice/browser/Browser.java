@@ -149,7 +149,7 @@ final class Browser implements AutoCloseable {
                 Map.of("behavior", "allow", "downloadPath", String.valueOf(file.getParent())));
         click(button);
         waiting(file + " is saved").until(any -> file.toFile().length() > 0);
-        return Files.readString(file);
+        return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
     }
 
     /** Answers a question with its red button. */
