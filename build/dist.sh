@@ -20,6 +20,7 @@ if [ "${1:-}" = connect ]; then
   rm -r "$folder/clients" "$folder/deploy"
   mkdir "$folder/connectors"
   cp -Rp connectors/example "$folder/connectors"
+  cp -Rp connectors/connect/licenses "$folder"
 else
   "$folder/sluice" completion >"$folder/deploy/completion.sh"
 fi

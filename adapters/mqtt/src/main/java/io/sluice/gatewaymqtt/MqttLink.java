@@ -5,6 +5,8 @@ import io.netty.handler.codec.mqtt.MqttConnectMessage;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
+import io.sluice.gateway.api.GatewayRefusal;
+import io.sluice.gateway.api.GatewayRequests;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientLink;
 import io.sluice.gateway.spi.FrameInput;
@@ -43,7 +45,7 @@ final class MqttLink implements ClientLink, FrameInput.Framing {
     final MqttLoop loop;
     final ClientConnection connection;
     final FrameInput input;
-    final CoreRequests requests;
+    final GatewayRequests requests;
     private final Wire wire;
     private final LinkMeters meters;
     private final FrameOutput output;
@@ -67,7 +69,7 @@ final class MqttLink implements ClientLink, FrameInput.Framing {
         this.writer = new PacketWriter(output, codec, MqttProperties.NO_PROPERTIES);
         this.connection = loop.services.connect(this);
         this.input = loop.services.input(wire, connection, meters, this);
-        this.requests = new CoreRequests(connection, loop.services.timers());
+        this.requests = new GatewayRequests(connection, loop.services.timers());
         // A bad network must not count as failures of messages.
         connection.leaving();
     }
@@ -176,17 +178,13 @@ final class MqttLink implements ClientLink, FrameInput.Framing {
                     } else if (made.result() instanceof Verdict.Refused refused) {
                         fail(refused.code(), refused.message());
                     } else {
-                        requests.askPatiently(asked::claim, answer -> claimed(asked, access, answer));
+                        requests.ask(Claimed.class, asked::claim)
+                                .onComplete(answer -> claimed(asked, access, answer), this::fail);
                     }
                 });
     }
 
-    private void claimed(ConnectRequest asked, TopicAccess access, Frame answer) {
-        if (answer instanceof Failure failure) {
-            fail(failure.code(), failure.message());
-            return;
-        }
-        Claimed claimed = (Claimed) answer;
+    private void claimed(ConnectRequest asked, TopicAccess access, Claimed claimed) {
         session = new MqttSession(new SessionContext(this, writer, asked, access, claimed.presenceId()));
         session.resume(claimed.state(), () -> accept(asked, claimed.resumed()));
     }
@@ -234,6 +232,13 @@ final class MqttLink implements ClientLink, FrameInput.Framing {
         }
     }
 
+    /** @param cause of a failed request */
+    void fail(Throwable cause) {
+        fail(
+                cause instanceof GatewayRefusal refusal ? refusal.code : ErrorCode.INTERNAL,
+                String.valueOf(cause.getMessage()));
+    }
+
     void fail(ErrorCode code, String why) {
         if (request == null) {
             earlyRefusal = why;
@@ -265,7 +270,7 @@ final class MqttLink implements ClientLink, FrameInput.Framing {
         if (!ending) {
             ending = true;
             input.stop();
-            requests.close();
+            requests.abandon();
             if (session != null) {
                 session.stop();
             }

@@ -106,7 +106,7 @@ final class MqttSession {
         if (flags != 0 || expiryMs != ChangePresence.SAME_EXPIRY) {
             context.link()
                     .requests
-                    .ask(id -> new ChangePresence(id, SessionContext.GROUP, flags, expiryMs, Map.of()), answer -> {});
+                    .askOnce(id -> new ChangePresence(id, SessionContext.GROUP, flags, expiryMs, Map.of()));
         }
         context.link().close();
     }

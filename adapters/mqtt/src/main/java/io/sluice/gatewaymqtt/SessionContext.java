@@ -3,7 +3,6 @@ package io.sluice.gatewaymqtt;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gatewaymqtt.wire.PacketWriter;
 import io.sluice.protocol.frame.ChangePresence;
-import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.tenantmanager.api.TopicRules;
 import java.util.Map;
@@ -36,13 +35,9 @@ record SessionContext(MqttLink link, PacketWriter writer, ConnectRequest request
 
     /** The same, also in a session that is not kept. */
     void change(Map<String, String> entries, Runnable then) {
-        link.requests.ask(requestId -> ChangePresence.set(requestId, GROUP, entries), answer -> {
-            if (answer instanceof Failure failure) {
-                link.fail(failure.code(), failure.message());
-            } else {
-                then.run();
-            }
-        });
+        link.requests
+                .askOnce(requestId -> ChangePresence.set(requestId, GROUP, entries))
+                .onComplete(changed -> then.run(), link::fail);
     }
 
     /** A number in the stored state, or -1. Clients of Sluice's own protocol can store any text there. */

@@ -5,13 +5,13 @@ import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
 import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
 import io.netty.handler.codec.mqtt.MqttTopicSubscription;
+import io.sluice.gateway.api.GatewayRefusal;
 import io.sluice.gatewaymqtt.wire.PacketProperties;
 import io.sluice.gatewaymqtt.wire.PacketRefused;
 import io.sluice.gatewaymqtt.wire.ReasonCode;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.PresenceState;
 import io.sluice.protocol.frame.ConsumerClosed;
-import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.SetPrefetch;
 import io.sluice.protocol.frame.Subscribe;
 import io.sluice.protocol.frame.Subscribed;
@@ -195,34 +195,35 @@ final class SessionFilters {
         int prefetch = filter.handle == 0 ? Math.min(FIRST_PREFETCH, ceiling) : 0;
         context.link()
                 .requests
-                .askPatiently(
+                .ask(
+                        Subscribed.class,
                         id -> new Subscribe(
-                                id, prefetch, PREFETCH_BYTES, filter.queue.toString(), filter.spec(retained)),
-                        answer -> {
-                            if (answer instanceof Failure failure) {
-                                refusal = failure.message();
-                                ReasonCode code = failure.code() == ErrorCode.ALREADY_EXISTS
-                                        ? ReasonCode.QUOTA_EXCEEDED
-                                        : ReasonCode.of(failure.code(), ReasonCode.BAD_FILTER);
-                                if (code.isRefusal()) {
-                                    opened.complete(code);
-                                } else {
-                                    context.link().fail(code, refusal);
-                                }
-                                return;
-                            }
-                            Subscribed subscribed = (Subscribed) answer;
-                            if (prefetch == 0) {
-                                close(subscribed.handle()).onSuccess(done -> opened.complete(ReasonCode.SUCCESS));
-                                return;
-                            }
-                            filter.handle = subscribed.handle();
-                            byHandle.put(filter.handle, filter);
-                            context.tell(
-                                    SetPrefetch.growing(filter.handle, ceiling).withBytes(subscribed.prefetchBytes()));
-                            opened.complete(ReasonCode.SUCCESS);
-                        });
+                                id, prefetch, PREFETCH_BYTES, filter.queue.toString(), filter.spec(retained)))
+                .onFailure(cause -> refused(cause, opened))
+                .onSuccess(subscribed -> {
+                    if (prefetch == 0) {
+                        close(subscribed.handle()).onSuccess(done -> opened.complete(ReasonCode.SUCCESS));
+                        return;
+                    }
+                    filter.handle = subscribed.handle();
+                    byHandle.put(filter.handle, filter);
+                    context.tell(SetPrefetch.growing(filter.handle, ceiling).withBytes(subscribed.prefetchBytes()));
+                    opened.complete(ReasonCode.SUCCESS);
+                });
         return opened.future();
+    }
+
+    private void refused(Throwable cause, Promise<ReasonCode> opened) {
+        ErrorCode error = cause instanceof GatewayRefusal known ? known.code : ErrorCode.INTERNAL;
+        ReasonCode code = error == ErrorCode.ALREADY_EXISTS
+                ? ReasonCode.QUOTA_EXCEEDED
+                : ReasonCode.of(error, ReasonCode.BAD_FILTER);
+        refusal = String.valueOf(cause.getMessage());
+        if (code.isRefusal()) {
+            opened.complete(code);
+        } else {
+            context.link().fail(code, refusal);
+        }
     }
 
     /** A prefetch stays reserved once it has grown, so it leaves room in the quota for the tenant's other clients. */

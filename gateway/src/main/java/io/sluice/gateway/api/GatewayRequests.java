@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the requests of one connection into futures. AMQP has no answer "try again", so requests that are throttled or
+ * Turns the requests of one connection into futures. AMQP and MQTT have no answer "try again", so requests that are throttled or
  * meet an election are repeated for a while.
  */
 public final class GatewayRequests {
@@ -24,7 +24,7 @@ public final class GatewayRequests {
 
     private final ClientConnection core;
     private final Timers timers;
-    private final Int2ObjectOpenHashMap<Promise<Frame>> open = new Int2ObjectOpenHashMap<>();
+    private final Int2ObjectOpenHashMap<Promise<Frame>> open = new Int2ObjectOpenHashMap<>(2);
     private int lastId;
     private boolean ended;
 
@@ -41,6 +41,11 @@ public final class GatewayRequests {
     /** The future completes during the gateway's answer, before any frame that follows it. */
     public <T> Future<T> ask(Class<T> answer, IntFunction<Frame> request) {
         return patiently(() -> send(nextId(), request), timers.nowNs()).map(answer::cast);
+    }
+
+    /** For a request that must not fall behind later ones, as a repeated one would. */
+    public Future<Frame> askOnce(IntFunction<Frame> request) {
+        return ended ? closed() : send(nextId(), request);
     }
 
     /** For a request that is either refused at once, or never answered. */
@@ -70,7 +75,7 @@ public final class GatewayRequests {
 
     private <T> Future<T> patiently(Supplier<Future<T>> attempt, long sinceNs) {
         if (ended) {
-            return Future.failedFuture(new GatewayRefusal(ErrorCode.UNAVAILABLE, "the connection is closed", 0));
+            return closed();
         }
         return attempt.get().recover(cause -> {
             if (cause instanceof GatewayRefusal refusal
@@ -95,5 +100,15 @@ public final class GatewayRequests {
 
     public void end() {
         ended = true;
+    }
+
+    /** As {@link #end}, and answers that are still on their way are ignored. */
+    public void abandon() {
+        end();
+        open.clear();
+    }
+
+    private static <T> Future<T> closed() {
+        return Future.failedFuture(new GatewayRefusal(ErrorCode.UNAVAILABLE, "the connection is closed", 0));
     }
 }

@@ -18,6 +18,7 @@ import io.sluice.protocol.Retain;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.DropReason;
+import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.ClaimCommand;
 import io.sluice.queuegroups.api.command.MessageRange;
@@ -90,6 +91,11 @@ final class RetainedMessagesTest {
     }
 
     private void retain(long ttlMs, String... keys) {
+        clients.apply(retained(ttlMs, keys));
+        clients.fanOut();
+    }
+
+    private ShardCommand retained(long ttlMs, String... keys) {
         ByteBuf bytes = Unpooled.buffer();
         long first = sequence;
         for (String key : keys) {
@@ -102,9 +108,8 @@ final class RetainedMessagesTest {
         }
         var section = new PublishCommand.Section(
                 QUEUE, keys.length, bytes.readableBytes(), MessageFormat.flags(bytes.nioBuffer(), 0));
-        clients.apply(new PublishCommand(epoch, first, false, List.of(section), bytes.nioBuffer())
-                .from(TENANT, GROUP, ORIGIN, PRODUCER));
-        clients.fanOut();
+        return new PublishCommand(epoch, first, false, List.of(section), bytes.nioBuffer())
+                .from(TENANT, GROUP, ORIGIN, PRODUCER);
     }
 
     private void retainMany(int count) {
@@ -212,5 +217,11 @@ final class RetainedMessagesTest {
     void aConsumerWithMuchCreditGetsAllWithoutAnAck() {
         retainMany(300);
         assertThat(subscribe("#", 1000).ids()).hasSize(300);
+    }
+
+    @Test
+    void aMandatoryOneIsKeptWithoutASubscription() {
+        clients.apply(retained(0, "alone").mandatory());
+        assertThat(subscribe("#", 10).ids()).containsExactly(1L);
     }
 }
