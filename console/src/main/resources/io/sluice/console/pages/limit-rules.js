@@ -31,11 +31,11 @@ export const overrides = (tenant, limit) =>
 export function limitRules(tenant, limits) {
   /** @type {[string, (rule: Rule) => unknown][]} */
   const columns = [
-    ["Rule", (rule) => html`${rule.scope.replace(":", " ")}<div class="faint">${rule.limit}</div>`],
-    ["Value", (rule) => html`${shown(rule.limit, rule.value)}${rule.observe ? ", observed" : ""}
+    ["Rule", (rule) => html`<strong>${rule.scope.replace(":", " ")}</strong>
+      <div>${rule.limit}: ${shown(rule.limit, rule.value)}${rule.observe ? ", observed" : ""}</div>
       ${rule.until ? html`<div class="faint">until ${time(rule.until)}</div>` : nothing}
       ${exceeded(tenant.tenant, rule)}`],
-    ["", (rule) => (mayChange(rule.scope) ? removal(tenant.tenant, rule) : nothing)],
+    ["Change", (rule) => (mayChange(rule.scope) ? removal(tenant.tenant, rule) : nothing)],
   ];
   return html`<h2>Limit rules</h2>
     <p class="faint">A rule limits a group, queue or key. An observed rule only reports what it would have done.
@@ -96,7 +96,7 @@ function form({ tenant, groups, keys }, limits) {
     const end = until ? new Date(until).toISOString() : undefined;
     return send(tenant, { scope, limit, value, observe: mode === "observe", until: end });
   });
-  return html`<form class="row" @submit=${submit}>
+  return html`<h2>Set a rule</h2><form class="row" @submit=${submit}>
     <label>Scope <select name="scope">${scopes.map((scope) => html`<option>${scope}</option>`)}</select></label>
     <label>Limit <select name="limit">${offered.map((limit) => html`<option>${limit}</option>`)}</select></label>
     <label>Amount <input name="amount" size="12" required pattern="[0-9]{1,16}(:[0-9]{1,16})?|unlimited"

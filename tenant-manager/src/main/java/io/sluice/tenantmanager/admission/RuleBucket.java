@@ -66,7 +66,8 @@ final class RuleBucket implements RuleGate {
 
     private long waitNs(long tokens) {
         long waitNs = rule.observe() ? 0 : bucket.waitNs(tokens);
-        if (waitNs > 0) {
+        // A short wait for a lease does not mean that the limit is reached.
+        if (waitNs > 0 && bucket.available() < tokens) {
             report.exceeded(1);
         }
         return waitNs;

@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /** How {@link LimitRule}s may change. */
 final class LimitRuleChanges {
-    private static final int MOST_PER_TENANT = 1_000;
+    /** Each busy rule calls the grid, which all tenants share. */
+    private static final int MOST_PER_TENANT = 100;
+
     private static final String FIELD = "limitRules";
     private static final List<LimitName> BELOW_TENANT = List.of(
             LimitName.PUBLISH_MESSAGES, LimitName.PUBLISH_BYTES, LimitName.DELIVER_MESSAGES, LimitName.DELIVER_BYTES);

@@ -3,12 +3,16 @@ package io.sluice.protocols.rabbit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Channel;
+import io.sluice.client.Publisher;
+import io.sluice.protocol.Message;
 import io.sluice.protocols.Account;
 import io.sluice.protocols.SharedNodes;
 import io.vertx.core.json.JsonObject;
 import jakarta.jms.JMSContext;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.eclipse.paho.client.mqttv3.MqttAsyncClient;
 import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
@@ -65,6 +69,20 @@ final class LimitedQueuesIT {
             oneOfThreePassesUntilTheRuleEnds(account);
             assertThat(JavaRabbit.drain(channel, "slow")).containsExactly(LARGE, "b", "c");
         }
+    }
+
+    @Test
+    void theJavaClientIsPacedWithoutARefusal(Account account) {
+        makeQueues(account);
+        Publisher publisher = account.connect().publisher("amqp");
+        var confirms = IntStream.range(0, 300)
+                .mapToObj(i -> publisher.publish("slow", Message.of(LARGE)))
+                .toList();
+        awaitReached(account, SLOW);
+        assertThat(confirms.get(1)).isNotDone();
+        limit(account, SLOW, 1_000_000);
+        confirms.forEach(confirm -> assertThat(confirm).succeedsWithin(Duration.ofMillis(JavaRabbit.WAIT_MS)));
+        Account.eventually(() -> depth(account, "slow") == confirms.size());
     }
 
     @Test
