@@ -23,7 +23,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** Backup, restore and recovery by the commands that an operator types. */
 @Timeout(420)
 class BackupIT {
-    private static final String[] FLAGS = {"--log-shards", "2", "--groups-gateway-lost-ms", "5s"};
+    /** Without relocation, so that even a small backlog stays in its segment between two backups. */
+    private static final String[] FLAGS = {
+        "--log-shards", "2", "--groups-gateway-lost-ms", "5s", "--log-relocate-below-percent", "0"
+    };
+
     private static final int ORDER_COUNT = 40;
 
     @TempDir
