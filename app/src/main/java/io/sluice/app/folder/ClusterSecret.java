@@ -54,7 +54,7 @@ public final class ClusterSecret {
 
     /** For a node that encrypts messages. @param configured path, or empty */
     public static void warnIfBesideData(String configured, Path data) throws IOException {
-        if (Files.exists(data.resolve(FILE)) || Path.of(configured).toRealPath().startsWith(data.toRealPath())) {
+        if (configured.isEmpty() || Path.of(configured).toRealPath().startsWith(data.toRealPath())) {
             LOG.warn("the cluster's secret is in the data folder, so a copy of that folder can be decrypted:"
                     + " move the file to another volume, and set cluster.secretKey");
         }
