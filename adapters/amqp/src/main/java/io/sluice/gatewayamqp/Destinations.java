@@ -111,7 +111,9 @@ final class Destinations {
         if (queue.queue().startsWith("amq.") || !caller.key().permissions().mayManage(queue.group(), queue.queue())) {
             String remedy = address.isTemporary()
                     ? ": it has ended with its link"
-                    : ": make it first, with a key that may manage it";
+                    : queue.queue().startsWith("amq.")
+                            ? ": names that begin with amq. are reserved, so take another"
+                            : ": make it first, with a key that may manage it";
             return Future.failedFuture(new AmqpFault(AmqpFault.NOT_FOUND, "there is no queue " + queue + remedy));
         }
         Map<String, Object> options = new HashMap<>(Map.of(

@@ -149,7 +149,11 @@ final class SourceSetup {
     /** Durable and other subscriptions have names of their own, and so has each client id. */
     private String name() {
         String owner = Capabilities.has(wanted.getCapabilities(), "global") ? "" : "|" + link.container.id;
-        return MappedNames.subscription(asked.getName().split("\\|", 2)[0] + (isDurable() ? "|" : "|volatile") + owner);
+        return MappedNames.subscription(givenName() + (isDurable() ? "|" : "|volatile") + owner);
+    }
+
+    private String givenName() {
+        return asked.getName().split("\\|", 2)[0];
     }
 
     private SubscriptionSpec durable() {
@@ -175,7 +179,7 @@ final class SourceSetup {
     private Future<LinkRole> reattach() {
         return link.connection.core.findSubscription(name(), "").compose(found -> {
             SubscriptionPlace place = found.orElseThrow(
-                    () -> new AmqpFault(AmqpFault.NOT_FOUND, "there is no durable subscription " + asked.getName()));
+                    () -> new AmqpFault(AmqpFault.NOT_FOUND, "there is no durable subscription " + givenName()));
             granted.setAddress(place.topic().toString());
             return consume(place.topic(), durable(), Keeping.UNTIL_CLOSED);
         });

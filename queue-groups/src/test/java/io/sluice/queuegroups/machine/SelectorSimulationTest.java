@@ -139,30 +139,39 @@ class SelectorSimulationTest {
                             1_000)));
         }
 
-        private boolean isOrdered(long id) {
-            return ordered && id % 20 >= 15;
+        /** Selectors divide the messages of k.x, but not those of k.whole. */
+        private String key(long id) {
+            return ordered && id % 7 == 3 ? "k.whole" : id % 20 < 15 ? "" : "k.x";
         }
 
-        /** One consumer has the key, and it has the oldest of the key's messages that it wants. */
+        private boolean shareOrder(long id, long other) {
+            return ordered && !key(id).isEmpty() && key(id).equals(key(other));
+        }
+
+        private List<Long> ofKey(String key, Collection<Long> ids) {
+            return ids.stream().filter(id -> ordered && key(id).equals(key)).toList();
+        }
+
         private void checkOrder() {
-            List<Taker> owners = takers.keySet().stream()
-                    .filter(taker -> taker.ids().stream().anyMatch(this::isOrdered))
-                    .toList();
-            assertThat(owners).as("seed %d: owners of a key", seed).hasSizeLessThan(2);
-            for (Taker owner : owners) {
-                assertThat(open.get("").stream().filter(this::isOrdered).filter(takers.get(owner).wants::test))
+            assertThat(takers.keySet().stream()
+                            .filter(taker -> !ofKey("k.x", taker.ids()).isEmpty())
+                            .count())
+                    .as("seed %d: owners of a key", seed)
+                    .isLessThan(2);
+            for (Taker taker : takers.keySet()) {
+                List<Long> held = ofKey("k.whole", taker.ids());
+                assertThat(held)
                         .as("seed %d: order of a key", seed)
-                        .startsWith(owner.ids().stream().filter(this::isOrdered).toArray(Long[]::new));
+                        .isEqualTo(ofKey("k.whole", open.get("")).subList(0, held.size()));
             }
         }
 
         /** A key waits for its oldest returned message, which may be of use to no consumer. */
         private boolean isBlocked(long id) {
-            return isOrdered(id)
-                    && open.get("").stream()
-                            .anyMatch(before -> before < id
-                                    && isOrdered(before)
-                                    && takers.values().stream().noneMatch(wish -> wish.wants.test(before)));
+            return open.get("").stream()
+                    .anyMatch(before -> before < id
+                            && shareOrder(id, before)
+                            && takers.values().stream().noneMatch(wish -> wish.wants.test(before)));
         }
 
         void run() {
@@ -215,7 +224,7 @@ class SelectorSimulationTest {
                 Messages.Spec message = new Messages.Spec(id);
                 batch.add((ranked ? message.withPriority(3 + random.nextInt(3)) : message)
                         .withHeader(id % 7 == 0 ? "" : "" + id % 7)
-                        .withKey(id % 20 < 15 ? "" : "k.x"));
+                        .withKey(key(id)));
                 open.values().forEach(ids -> ids.add(id));
             }
             clients.send(QUEUE, batch);
@@ -245,7 +254,8 @@ class SelectorSimulationTest {
                 seek(takers.get(taker), random.nextLong(1, nextId + 1));
             } else if (!taker.out.isEmpty() && choice < 10) {
                 long id = any(taker.ids());
-                taker.out.values().removeIf(later -> isOrdered(id) && isOrdered(later) && later > id);
+                List<Long> held = taker.ids();
+                taker.out.values().removeIf(other -> shareOrder(id, other) && held.indexOf(other) > held.indexOf(id));
                 taker.settle(Outcome.REQUEUE, id, 50L * random.nextInt(2));
             } else if (!taker.out.isEmpty()) {
                 ack(taker, any(taker.ids()));
