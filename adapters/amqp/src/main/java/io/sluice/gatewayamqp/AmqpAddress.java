@@ -59,7 +59,7 @@ record AmqpAddress(
         int slash = parts[0].indexOf('/');
         boolean hasGroup = slash > 0 && Names.isValid(parts[0].substring(0, slash));
         String name = hasGroup ? parts[0].substring(slash + 1) : parts[0];
-        if (name.isEmpty() || name.startsWith("$") || name.startsWith("/")) {
+        if (name.isEmpty() || name.startsWith("$") || name.startsWith("/") || address.endsWith("::")) {
             throw new AmqpFault(
                     AmqpFault.NOT_FOUND, "there is no node \"" + address + "\"; an address is queue or group/queue");
         }
