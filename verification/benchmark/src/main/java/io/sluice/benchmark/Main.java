@@ -22,6 +22,7 @@ import picocli.CommandLine.Spec;
             CrashBench.class,
             FailoverBench.class,
             IdleBench.class,
+            PlatformBench.class,
             ConsoleBench.class,
             SqsBench.class,
             RabbitBench.class,
