@@ -57,8 +57,9 @@ public final class QueueProbes {
     static void requirePositions(SluiceClient client, String queue) {
         SluiceException refusal = refusal(client, queue, probe());
         if (refusal != null || refusal(client, queue, probe().withWhere("nothing = 1")) == null) {
-            throw new ConnectorProblem("positions need a state queue that the key may consume: `sluice queue put "
-                    + queue + " --set form=state`" + (refusal == null ? "" : " (" + refusal.getMessage() + ")"));
+            throw new ConnectorProblem("positions need a state queue that the key may consume. Check the"
+                    + " settings queue and positions; if nothing else uses that queue: `sluice queue put " + queue
+                    + " --set form=state`" + (refusal == null ? "" : " (" + refusal.getMessage() + ")"));
         }
         String group = QueueAddress.of(queue).group();
         try (Publisher unused = client.publisher(group)) {
