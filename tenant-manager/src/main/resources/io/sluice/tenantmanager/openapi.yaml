@@ -2990,8 +2990,8 @@ components:
           maxLength: 160
           pattern: "^(tenant|(group|key):[a-z0-9._-]+|queue:[a-z0-9._-]+/[A-Za-z0-9._-]+)$"
         limit:
-          type: string
           description: Groups, queues and keys have the first four.
+          type: string
           enum: [publish.messagesPerSecond, publish.bytesPerSecond, deliver.messagesPerSecond, deliver.bytesPerSecond,
             operations.perSecond, connections, queues, groups, storageBytes, messageBytes, unackedMessages]
         value:
