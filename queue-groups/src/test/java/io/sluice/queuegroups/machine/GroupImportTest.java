@@ -1,0 +1,122 @@
+package io.sluice.queuegroups.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sluice.protocol.LocalQueueIds;
+import io.sluice.queuegroups.api.ExportPart;
+import io.sluice.queuegroups.api.ForeignImage;
+import io.sluice.queuegroups.api.Peek;
+import io.sluice.queuegroups.machine.context.Effects;
+import io.sluice.queuegroups.machine.context.MachineLimits;
+import io.sluice.queuegroups.machine.context.ShardScope;
+import io.sluice.queuegroups.machine.group.GroupMachine;
+import io.sluice.queuegroups.machine.group.Groups;
+import io.sluice.queuegroups.machine.move.DetachedGroup;
+import io.sluice.queuegroups.machine.move.GroupCapture;
+import io.sluice.queuegroups.machine.move.GroupImage;
+import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.WorkBudget;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Groups in the states that the simulations reach are exported, and get other ids. */
+class GroupImportTest {
+    private static final long NEW_GROUP = 1L << 40;
+
+    @Test
+    void aCopyBehavesAlikeUnderAnyIdsAndItsSourceDoesNotChange() {
+        int copies = 0;
+        for (List<RecordedLogs.Step> log : RecordedLogs.record(2).logs()) {
+            ShardMachine machine = new ShardMachine(MachineLimits.DEFAULT);
+            for (RecordedLogs.Step step : log) {
+                List<GroupCapture> late = machine.appliedIndex() % 3 == 0 ? capture(machine) : List.of();
+                List<GroupImage> atOnce = late.isEmpty()
+                        ? List.of()
+                        : capture(machine).stream().map(GroupImportTest::finish).toList();
+                machine.apply(machine.appliedIndex() + 1, step.entry().duplicate(), Effects.DROP);
+                for (int i = 0; i < late.size(); i++) {
+                    assertThat(finish(late.get(i)).state())
+                            .isEqualTo(atOnce.get(i).state());
+                    compare(late.get(i).summary(), atOnce.get(i));
+                    copies++;
+                }
+                assertThat(machine.stateHash()).isEqualTo(step.stateHash());
+            }
+        }
+        assertThat(copies).isGreaterThan(200);
+    }
+
+    @Test
+    void anImageFromTheFutureIsRefused() {
+        Harness h = new Harness();
+        h.tick(1_000);
+        GroupImage image = finish(h.machine.captureGroup(Harness.GROUP));
+        ForeignImage early =
+                new ForeignImage(image.state().version(), bytes(image), 1, Map.of(), h.machine.timeMs() - 1);
+        assertThatThrownBy(() -> DetachedGroup.localize(early)).hasMessageContaining("ahead of this cluster's clock");
+    }
+
+    private static List<GroupCapture> capture(ShardMachine machine) {
+        return machine.groups().all().stream()
+                .filter(group -> !group.deleted())
+                .map(group -> machine.captureGroup(group.groupId()))
+                .toList();
+    }
+
+    private static GroupImage finish(GroupCapture capture) {
+        while (capture.step()) {
+            // Until it is complete.
+        }
+        return capture.image();
+    }
+
+    private static ByteBuffer bytes(GroupImage image) {
+        return image.slice(0, Integer.MAX_VALUE);
+    }
+
+    private static void compare(ExportPart.CapturedGroup group, GroupImage image) {
+        Map<Long, Long> same = new HashMap<>(Map.of(group.id(), group.id()));
+        Map<Long, Long> others = new HashMap<>(Map.of(group.id(), NEW_GROUP));
+        for (ExportPart.CapturedQueue queue : group.queues()) {
+            same.put(queue.id(), queue.id());
+            others.put(
+                    queue.id(),
+                    LocalQueueIds.isLocal(queue.id())
+                            ? LocalQueueIds.of(NEW_GROUP, queue.name())
+                            : NEW_GROUP + queue.id());
+        }
+        assertThat(aMinuteLater(group, image, others)).isEqualTo(aMinuteLater(group, image, same));
+    }
+
+    /** Figures and messages of the copy's queues, once redrives and wills have had their time. */
+    private static List<Object> aMinuteLater(ExportPart.CapturedGroup group, GroupImage image, Map<Long, Long> ids) {
+        long groupId = ids.get(group.id());
+        StateReader in = new StateReader(bytes(
+                DetachedGroup.localize(new ForeignImage(group.version(), bytes(image), groupId, ids, Long.MAX_VALUE))));
+        in.version(group.version());
+        ShardScope scope = new ShardScope(MachineLimits.DEFAULT);
+        scope.raise(group.version());
+        scope.enter(1, in.i64() + 60_000);
+        GroupMachine copy = GroupMachine.read(in, new Groups(scope).context(1, groupId));
+        copy.tick(new WorkBudget(Integer.MAX_VALUE));
+        List<Object> seen = new ArrayList<>(List.of(
+                copy.queues().outboxes().size(), copy.queues().deduplication().ids()));
+        for (ExportPart.CapturedQueue each : group.queues()) {
+            Queue queue = copy.queues().find(ids.get(each.id()));
+            if (queue != null || !LocalQueueIds.isLocal(each.id())) {
+                assertThat(queue.stats().unacked() + queue.stats().consumers()).isZero();
+                seen.add(List.of(
+                        queue.stats(),
+                        queue.peek(Peek.Part.READY, 0, 100),
+                        copy.queues().outboxes().waitingCount(ids.get(each.id()))));
+            }
+        }
+        return seen;
+    }
+}
