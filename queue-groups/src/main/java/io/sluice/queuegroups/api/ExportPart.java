@@ -1,6 +1,5 @@
 package io.sluice.queuegroups.api;
 
-import io.sluice.queuegroups.api.command.MessageRange;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -11,7 +10,7 @@ import java.util.List;
  * @param bytes messages, or a part of an image; empty after the last
  * @param waitMs until the next part may be asked for
  */
-public record ExportPart(List<CapturedGroup> groups, List<MessageRange> ranges, ByteBuffer bytes, long waitMs) {
+public record ExportPart(List<CapturedGroup> groups, List<LogSpan> ranges, ByteBuffer bytes, long waitMs) {
     public static ExportPart of(List<CapturedGroup> groups) {
         return new ExportPart(groups, List.of(), ByteBuffer.allocate(0), 0);
     }
@@ -21,4 +20,7 @@ public record ExportPart(List<CapturedGroup> groups, List<MessageRange> ranges, 
 
     /** A defined or a local queue. */
     public record CapturedQueue(long id, String name, long controlIndex) {}
+
+    /** Adjacent messages of a log entry. */
+    public record LogSpan(long index, int firstOrdinal, int count) {}
 }

@@ -4,12 +4,12 @@ import io.sluice.archive.ArchiveReader;
 import io.sluice.archive.Item;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.queuegroups.api.ForeignImage;
+import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.AdoptGroupCommand;
 import io.sluice.queuegroups.api.command.GroupState;
 import io.sluice.queuegroups.api.command.ImportMessagesCommand;
 import io.sluice.queuegroups.api.command.ImportStateCommand;
 import io.sluice.queuegroups.api.command.MessageRange;
-import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.tenantmanager.control.ControlResult;
 import io.sluice.tenantmanager.control.ControlResult.Refused;
 import io.sluice.tenantmanager.control.ControlState;
@@ -39,7 +39,7 @@ final class ArchivedGroups {
 
     /** Takes the commands in order. */
     interface Destination {
-        void send(GroupRecord group, Payload command) throws IOException;
+        void send(GroupRecord group, ShardCommand command) throws IOException;
     }
 
     /** @param latestMs see {@link ForeignImage} */
@@ -59,7 +59,10 @@ final class ArchivedGroups {
             Item item = archive.next();
             for (; item instanceof Item.Bodies bodies; item = archive.next()) {
                 List<MessageRange> ranges = checked(bodies);
-                destination.send(group, new ImportMessagesCommand(moveId, from, ranges, bodies.bytes()));
+                destination.send(
+                        group,
+                        new ImportMessagesCommand(moveId, from, ranges, bodies.bytes())
+                                .forGroup(copy.id(), group.id()));
                 MessageRange last = ranges.get(ranges.size() - 1);
                 from = last.place() + last.count();
             }
@@ -70,9 +73,10 @@ final class ArchivedGroups {
             GroupState state = new GroupState(content.format(), image.remaining(), (int) crc.getValue());
             for (int at = 0; at < image.limit(); at += STATE_PIECE_BYTES) {
                 ByteBuffer piece = image.slice(at, Math.min(STATE_PIECE_BYTES, image.limit() - at));
-                destination.send(group, new ImportStateCommand(moveId, state, at, piece));
+                destination.send(
+                        group, new ImportStateCommand(moveId, state, at, piece).forGroup(copy.id(), group.id()));
             }
-            destination.send(group, new AdoptGroupCommand(moveId, state));
+            destination.send(group, new AdoptGroupCommand(moveId, state).forGroup(copy.id(), group.id()));
         }
         if (archive.next() != null) {
             throw archive.damaged("it follows the last group");

@@ -122,8 +122,8 @@ final class TenantExport implements AutoCloseable {
                         .map(range -> new Item.Range(range.index(), range.firstOrdinal(), range.count()))
                         .toList();
                 archive.write(new Item.Bodies(ranges, part.bytes()));
-                MessageRange last = part.ranges().get(ranges.size() - 1);
-                part = read(group, Step.MESSAGES, last.place() + last.count());
+                Item.Range last = ranges.get(ranges.size() - 1);
+                part = read(group, Step.MESSAGES, MessageRange.place(last.index(), last.firstOrdinal()) + last.count());
             }
             long offset = 0;
             do {

@@ -73,7 +73,7 @@ final class TenantImport {
                 .filter(tenant -> ControlState.indexOf(tenant.id()) == index)
                 .findAny()
                 .orElseThrow(() -> TransferRefused.unavailable("a later import under the same name replaced this one"));
-        groups.read(manifest, copy, (group, command) -> send(group, command.forGroup(copy.id(), group.id())));
+        groups.read(manifest, copy, this::send);
         ControlResult.Done done = Waits.done(control.propose(finishing(copy.id()), by.who(), by.from()));
         if (!Waits.on("the shards", control.settled(done.tasks(), PATIENCE_MS).eventually(control::spread))) {
             notes.add("some queues are not ready yet: GET /v1/pending says what they wait for");

@@ -50,7 +50,10 @@ final class CapturedGroups {
             return ExportPart.of(List.of());
         }
         plannedFrom = piece.end();
-        return new ExportPart(List.of(), piece.ranges(), bodies.read(piece.ranges()), 0);
+        List<ExportPart.LogSpan> spans = piece.ranges().stream()
+                .map(range -> new ExportPart.LogSpan(range.index(), range.firstOrdinal(), range.count()))
+                .toList();
+        return new ExportPart(List.of(), spans, bodies.read(piece.ranges()), 0);
     }
 
     private Opened open(long groupId) {
