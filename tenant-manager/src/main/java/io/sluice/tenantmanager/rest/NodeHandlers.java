@@ -37,7 +37,7 @@ final class NodeHandlers {
 
     void remove(Request request) {
         String node = request.path("node");
-        String log = logWithoutMajority(state.cluster(), alive(), node);
+        String log = logWithoutMajority(state.cluster(), nodes(false), node);
         if (!log.isEmpty()) {
             request.refuse(conflict(
                     log + " would lose its majority: of its other replicas too few answer. Start those nodes first"));
@@ -60,7 +60,7 @@ final class NodeHandlers {
 
     /** Why the nodes cannot take one more shard now, or empty. */
     String obstacleToShard(ClusterMap map, List<String> holders) {
-        if (holders.stream().filter(alive()::contains).count() <= holders.size() / 2) {
+        if (holders.stream().filter(nodes(true)::contains).count() <= holders.size() / 2) {
             return "the shard would be held by " + holders + ", of which no majority answers: start those nodes first";
         }
         return holders.stream()
@@ -87,13 +87,13 @@ final class NodeHandlers {
      *
      * @return the name of such a log, or empty
      */
-    static String logWithoutMajority(ClusterMap map, Set<String> alive, String gone) {
+    static String logWithoutMajority(ClusterMap map, Set<String> silent, String gone) {
         if (!map.unsettled().isEmpty()) {
             return "";
         }
         Predicate<List<String>> loses = voters -> voters.contains(gone)
                 && voters.stream()
-                                .filter(voter -> !voter.equals(gone) && alive.contains(voter))
+                                .filter(voter -> !voter.equals(gone) && !silent.contains(voter))
                                 .count()
                         <= voters.size() / 2;
         if (loses.test(map.controlVoters())) {
@@ -106,9 +106,9 @@ final class NodeHandlers {
                 .orElse("");
     }
 
-    private Set<String> alive() {
+    private Set<String> nodes(boolean alive) {
         return cluster.nodes().stream()
-                .filter(ClusterView.Node::alive)
+                .filter(node -> node.alive() == alive)
                 .map(ClusterView.Node::id)
                 .collect(Collectors.toSet());
     }

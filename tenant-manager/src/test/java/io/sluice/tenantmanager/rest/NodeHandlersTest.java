@@ -14,13 +14,13 @@ class NodeHandlersTest {
 
     @Test
     void theOnlyDeadNodeMayGo() {
-        assertThat(logWithoutMajority(map, Set.of("n1", "n2", "n4"), "n3")).isEmpty();
+        assertThat(logWithoutMajority(map, Set.of("n3"), "n3")).isEmpty();
     }
 
     @Test
     void aNodeStaysWhileALogThatItVotesInHasAnotherDeadVoter() {
-        assertThat(logWithoutMajority(map, Set.of("n1", "n2", "n4"), "n1")).isEqualTo("control");
-        assertThat(logWithoutMajority(map, Set.of("n1", "n2", "n4"), "n4")).isEqualTo("shard-1");
-        assertThat(logWithoutMajority(map, Set.of("n1", "n2", "n3"), "n1")).isEmpty();
+        assertThat(logWithoutMajority(map, Set.of("n3"), "n1")).isEqualTo("control");
+        assertThat(logWithoutMajority(map, Set.of("n3"), "n4")).isEqualTo("shard-1");
+        assertThat(logWithoutMajority(map, Set.of("n4"), "n1")).isEmpty();
     }
 }
