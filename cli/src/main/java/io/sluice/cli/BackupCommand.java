@@ -61,11 +61,15 @@ final class BackupCommand implements Runnable {
             } else {
                 take(folder, admin.api());
             }
-        } catch (FileSystemException e) {
-            throw new CliException("a file cannot be used (" + e + "): check its permissions and the free disk space");
         } catch (IOException e) {
-            throw new CliException(String.valueOf(e.getMessage()));
+            throw new CliException(describe(e));
         }
+    }
+
+    private static String describe(IOException failure) {
+        return failure instanceof FileSystemException
+                ? "a file cannot be used (" + failure + "): check its permissions and the free disk space"
+                : String.valueOf(failure.getMessage());
     }
 
     private void take(BackupFolder folder, AdminApi api) throws IOException {
@@ -91,14 +95,22 @@ final class BackupCommand implements Runnable {
         // Refuses a folder without backups.
         folder.choose(null);
         ArrayNode rows = AdminApi.JSON.createArrayNode();
+        List<String> problems = new ArrayList<>();
         for (String id : folder.ids()) {
-            if (verify) {
-                folder.verify(id, bytes -> {});
-                admin.say("Backup " + id + " is sound.");
+            try {
+                if (verify) {
+                    folder.verify(id, bytes -> {});
+                    admin.say("Backup " + id + " is sound.");
+                }
+                rows.add(row(id, folder.manifest(id)));
+            } catch (IOException e) {
+                problems.add(describe(e));
             }
-            rows.add(row(id, folder.manifest(id)));
         }
         admin.printer().print(rows);
+        if (!problems.isEmpty()) {
+            throw new CliException(String.join("\n", problems));
+        }
     }
 
     private static ObjectNode row(String id, BackupManifest manifest) {

@@ -74,8 +74,8 @@ final class ClusterRebuild implements Closeable {
             throw new IOException("the control log is missing or empty, so no tenant is known: restore a backup");
         }
         if (!options.has("--new-secret") && !control.hasFormerSecret()) {
-            throw new IOException(
-                    "the secret lacks the key that the cluster used: name the cluster.secret of that time with --secret");
+            throw new IOException("the secret lacks the key that the cluster used:"
+                    + " name the cluster.secret of that time with --secret");
         }
         if (!control.canDecrypt()) {
             throw new IOException("messages are encrypted under a key that this secret lacks:"

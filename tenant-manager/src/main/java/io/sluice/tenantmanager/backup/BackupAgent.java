@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Performs the steps of a backup on the logs of this node.
  *
- * <p><em>Invariants:</em> a log serves one backup at a time, and its steps run in order. <em>Confined to:</em> the event
- * bus, and one worker for each log.
+ * <p><em>Invariants:</em> a log serves one backup at a time, and its steps run in order. <em>Confined to:</em> the
+ * event bus, and one worker for each log.
  */
 final class BackupAgent implements AutoCloseable {
     static final int PIECE_BYTES = 256 << 10;

@@ -17,7 +17,7 @@ record SealTrailer(byte[] salt, List<Span> spans) {
     static final int SPAN_BYTES = 16 + TAG_BYTES;
     static final int FIXED_BYTES = SALT_BYTES + 4;
 
-    /** Adjacent messages of one command, whose bodies are encrypted together. Positions count from the entry's start. */
+    /** Adjacent messages of one command, encrypted together. Positions count from the entry's start. */
     record Span(long tenantId, int start, int end, byte[] tag) {}
 
     void write(ByteBuffer out) {
