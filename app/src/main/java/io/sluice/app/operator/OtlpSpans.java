@@ -39,7 +39,7 @@ public final class OtlpSpans implements SpanSink, AutoCloseable {
     private static final int MOST_WAITING = 4_096;
     private static final Duration EVERY = Duration.ofMillis(500);
 
-    /** It would print a stack trace for each failed batch, outside the node's log format. Only a held logger stays off. */
+    /** It would print a stack trace for each failed batch. Only a held logger stays off. */
     private final java.util.logging.Logger libraryLog = java.util.logging.Logger.getLogger("io.opentelemetry");
 
     private final SdkTracerProvider provider;
@@ -111,7 +111,8 @@ public final class OtlpSpans implements SpanSink, AutoCloseable {
                     LOG.info("the collector at {} takes spans again", url);
                 } else if (!result.isSuccess() && !failing.getAndSet(true)) {
                     LOG.warn(
-                            "spans are dropped: the collector at {} {}. Check that it serves OTLP over HTTP there, and tracing.otlpAuthorization",
+                            "spans are dropped: the collector at {} {}."
+                                    + " Check that it serves OTLP over HTTP there, and tracing.otlpAuthorization",
                             url,
                             reason(result.getFailureThrowable()));
                 }

@@ -27,15 +27,23 @@ import org.jspecify.annotations.Nullable;
 public final class MessageTracer implements NodeTraces, DepartureListener {
     /** An event takes at most about 1 kB, so the history and the open steps each get 1/32 of the heap at worst. */
     private static final int HEAP_BYTES_PER_EVENT = 32 << 10;
+    /** So many tenants can use their whole budget of events at once. */
+    private static final int BUSY_TENANTS = 10;
+    /** What each tenant still gets beyond that. */
+    private static final int LEAST_EVENTS_PER_SECOND = 10;
+    /** Log entries, for all tenants together. */
+    private static final int READS_PER_SECOND = 100;
 
     final TracingSettings settings;
     final @Nullable SpanSink spans;
     final TraceHistory history;
     final TimeMeter time;
+    final SampleBudget reads;
 
     /** Room for publishes and deliveries that wait for their outcome. */
     final AtomicInteger freeCount;
 
+    private final SampleBudget events;
     private final LongFunction<@Nullable TenantView> directory;
     private final Map<Long, TenantTrace> tenants = new ConcurrentHashMap<>();
 
@@ -51,6 +59,8 @@ public final class MessageTracer implements NodeTraces, DepartureListener {
         this.spans = spans;
         this.directory = directory;
         this.time = time;
+        this.events = new SampleBudget(settings.eventsPerSecond() * BUSY_TENANTS, time);
+        this.reads = new SampleBudget(READS_PER_SECOND, time);
         this.history = new TraceHistory(settings.eventsPerTenant(), mostEvents);
         this.freeCount = new AtomicInteger(mostEvents);
     }
@@ -71,6 +81,13 @@ public final class MessageTracer implements NodeTraces, DepartureListener {
     private @Nullable TenantTrace tenant(long tenantId) {
         TenantView view = isOn() ? directory.apply(tenantId) : null;
         return view == null ? null : tenants.computeIfAbsent(tenantId, id -> new TenantTrace(this, id, view.name()));
+    }
+
+    /** Returns the tokens that a tenant pays for these events: more while the node's own budget is used up. */
+    int charge(int eventCount) {
+        return events.take(eventCount)
+                ? eventCount
+                : eventCount * Math.max(1, settings.eventsPerSecond() / LEAST_EVENTS_PER_SECOND);
     }
 
     /** The tenant was deleted. */

@@ -37,6 +37,10 @@ final class SampleBudget {
         return (hash * 0x9E3779B97F4A7C15L) >>> (Long.SIZE - RANK_BITS);
     }
 
+    boolean has(int tokens) {
+        return bucket.getAvailableTokens() >= tokens;
+    }
+
     boolean take(int tokens) {
         return bucket.tryConsume(tokens);
     }

@@ -58,7 +58,7 @@ final class TenantTrace {
             MessageMark mark = recorded || exported ? MessageMark.of(messages, at) : null;
             if (mark != null) {
                 eventsBelow = UNKNOWN;
-                recorded = recorded && noted(events.take(eventCount));
+                recorded = recorded && pay(eventCount);
                 exported = exported && mark.exported() && spans.take(spanCount);
                 if (recorded || exported) {
                     chosen.accept(mark.sampled(recorded, exported), index);
@@ -69,7 +69,12 @@ final class TenantTrace {
 
     /** For a step that a client can repeat, and that was therefore not paid in advance. */
     MessageMark payAgain(MessageMark mark) {
-        return mark.sampled(mark.recorded() && noted(events.take(1)), mark.exported() && spans.take(1));
+        return mark.sampled(mark.recorded() && pay(1), mark.exported() && spans.take(1));
+    }
+
+    private boolean pay(int eventCount) {
+        // A tenant without tokens must not use up those of the node.
+        return noted(events.has(eventCount) && events.take(node.charge(eventCount)));
     }
 
     private boolean noted(boolean admitted) {
@@ -80,7 +85,7 @@ final class TenantTrace {
     }
 
     boolean mayRead() {
-        return noted(reads.take(1));
+        return noted(reads.take(1) && node.reads.take(1));
     }
 
     /** Takes room for a step that waits for its outcome. A tenant may hold as much as is still free. */

@@ -113,6 +113,32 @@ class MessageTracerTest implements TimeMeter {
         assertThat(tracer.find(1, "shop", "", key).events()).isEmpty();
     }
 
+    @Test
+    void manyBusyTenantsShareTheNodesBudgetAndAQuietOneIsStillFollowed() {
+        MessageTracer node = new MessageTracer(
+                new TracingSettings("", "", 1, 300, 100),
+                null,
+                id -> new TenantView(id, "t" + id, "", false, 1, null, Map.of(), List.of()),
+                512 << 20,
+                this);
+
+        assertThat(IntStream.rangeClosed(1, 100)
+                        .map(id -> followed(node, id, 1_000))
+                        .sum())
+                .isBetween(30_000, 37_000);
+        assertThat(followed(node, 101, 40)).isEqualTo(40);
+        assertThat(IntStream.rangeClosed(1, 2_000).filter(node::mayRead).count())
+                .isEqualTo(1_000);
+    }
+
+    private static int followed(MessageTracer node, long tenantId, int count) {
+        ClientTrace client = node.client(new Principal(tenantId, "t", "app", null), "tcp");
+        var run = new ShardEvent.Delivered(1, 1, 0, 1, 1, 1, 2, 1, 0, null, MessageWriter.toBuffer(traced(1)));
+        return IntStream.range(0, count)
+                .map(i -> client.pulled(QUEUE, run).size())
+                .sum();
+    }
+
     private ClientTrace client(long tenantId) {
         return tracer.client(new Principal(tenantId, "t" + tenantId, "app", null), "tcp");
     }

@@ -11,6 +11,7 @@ import io.sluice.queuegroups.api.command.ForgetUsageCommand;
 import io.sluice.queuegroups.api.command.PurgeQueueCommand;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.machine.context.UsageBook;
+import io.sluice.queuegroups.machine.state.StateCapture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -88,6 +89,22 @@ class UsageBookTest {
         assertThat(rows(h, ALL)).extracting(row -> row.counts().published()).containsExactly(2L, 5L);
         h.apply(forgetFirstHour(h, 0));
         assertThat(rows(h, ALL)).extracting(row -> row.counts().published()).containsExactly(5L);
+    }
+
+    @Test
+    void aCaptureKeepsItsCountsWhileTheyGrowIntoTheNextHour() {
+        define(Map.of());
+        int epoch = h.openProducer(77);
+        h.applyUnverified(Harness.publish(77, epoch, 1, false, QUEUE, Harness.plain(1, 1)));
+        long before = h.machine.stateHash();
+        StateCapture capture = h.machine.beginHash();
+
+        h.applyUnverified(Harness.publish(77, epoch, 2, false, QUEUE, Harness.plain(2, 1)));
+        h.tick(UsagePage.HOUR_MS);
+        clients.send(QUEUE, Harness.plain(3, 5));
+
+        assertThat(capture.finish()).isEqualTo(before);
+        assertThat(rows(h, ALL)).extracting(row -> row.counts().published()).containsExactly(2L, 5L);
     }
 
     @Test

@@ -4,8 +4,8 @@ import io.sluice.queuegroups.api.UsagePage;
 import java.util.List;
 
 /**
- * A block of usage records of one hour. They stay in this entry, and {@link UsageIndex} refers to it. It leaves no audit
- * record.
+ * A block of usage records of one hour. They stay in this entry, and {@link UsageIndex} refers to it. It leaves no
+ * audit record.
  *
  * @param rows of the tenants with ids from {@code firstTenantId} to {@code lastTenantId}, in Base64
  * @param replaces log index of the block that this one is a copy of, or 0

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tells which entries of the control log hold the usage records of each hour, in 32 bytes for each entry.
  *
- * <p><i>Invariants:</i> an hour's array is never changed, and is sorted by log index. <i>Confined to:</i> written by the
- * apply thread alone; read by any thread.
+ * <p><i>Invariants:</i> an hour's array is never changed, and is sorted by log index. <i>Confined to:</i> written by
+ * the apply thread alone; read by any thread.
  */
 public final class UsageIndex {
     /** Whole calendar months that are kept before the current one. */

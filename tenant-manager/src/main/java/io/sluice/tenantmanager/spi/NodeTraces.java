@@ -16,6 +16,9 @@ public interface NodeTraces {
     /** @param complete false if this node has skipped or forgotten events of the tenant, or has more that match */
     record Found(List<Sighting> events, boolean complete) {}
 
-    /** @param fingerprint equal in all events of a message, on all nodes @param id empty if unknown; so are the next two */
+    /**
+     * @param fingerprint equal in all events of a message, on all nodes
+     * @param id empty if unknown; so are the next two
+     */
     record Sighting(long timeUs, int fingerprint, String id, String key, String traceId, TraceStep step) {}
 }

@@ -40,7 +40,7 @@ public final class UsageRecords implements AutoCloseable {
     private final ExecutorService forTenants = thread("sluice-usage-tenants");
     private volatile boolean resumed;
 
-    /** Before that, the time of the cluster may be unknown. */
+    /** Whether it collects. Before, the time of the cluster may be unknown. */
     private volatile boolean started;
 
     public UsageRecords(ControlService control, DataShards shards) {
@@ -73,6 +73,8 @@ public final class UsageRecords implements AutoCloseable {
                 collecting.submit(() -> attempt(collector::save)).get(SAVE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
                 LOG.info("the last samples of usage were not saved: a log has no leader");
+            } finally {
+                started = false;
             }
         };
     }
@@ -90,7 +92,10 @@ public final class UsageRecords implements AutoCloseable {
         } catch (UsageUnavailable e) {
             LOG.info("usage is recorded later: {}", e.getMessage());
         } catch (RuntimeException e) {
-            LOG.error("usage could not be recorded", e);
+            // A step may outlast the stop of the node.
+            if (started) {
+                LOG.error("usage could not be recorded", e);
+            }
         }
     }
 

@@ -147,7 +147,8 @@ class DailyWorkIT {
         browser.open(cluster.node(0).http() + "/console/#tenant/" + shop.name() + "/queues/orders/created");
         browser.type("wanted", "<o&1>");
         browser.enter();
-        browser.sees("nacked");
+        browser.sees("No.");
+        assertThat(browser.text()).containsPattern("(?s)No\\..*published.*delivered.*\\bnacked");
         assertThat(browser.barriers()).isEmpty();
     }
 }

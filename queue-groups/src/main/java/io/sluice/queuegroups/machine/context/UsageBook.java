@@ -7,6 +7,7 @@ import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.Run;
+import it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
@@ -24,6 +25,10 @@ public final class UsageBook {
 
     private final StateMap<HourCounts> hours = new StateMap<>();
     private LongFunction<String> groupNames = Long::toString;
+    /** Rows by id that were looked up since the last capture began, so every capture has its copy. Not state. */
+    private final Long2ObjectOpenHashMap<OpenRow> openRows = new Long2ObjectOpenHashMap<>();
+
+    private record OpenRow(HourCounts hour, long groupId, QueueCounts queue) {}
 
     private static final class HourCounts {
         final long hour;
@@ -120,12 +125,22 @@ public final class UsageBook {
             return null;
         }
         long now = context.nowMs() / UsagePage.HOUR_MS;
+        long id = idOf(context.groupId(), definition);
+        OpenRow row = openRows.get(id);
+        if (row == null || row.hour.hour != now || row.groupId != context.groupId()) {
+            row = lookUp(now, context, definition);
+            openRows.put(id, row);
+        }
+        row.hour.eventCount += eventCount;
+        return row.queue;
+    }
+
+    private OpenRow lookUp(long now, GroupContext context, QueueDefinition definition) {
         HourCounts hour = hours.find(now);
         if (hour == null) {
             hour = new HourCounts(now);
             hours.put(now, hour);
         }
-        hour.eventCount += eventCount;
         long groupId = context.groupId();
         GroupCounts group = hour.groups.find(groupId);
         if (group == null) {
@@ -138,7 +153,7 @@ public final class UsageBook {
             queue = new QueueCounts(queueId, nameOf(definition));
             group.queues.put(queueId, queue);
         }
-        return queue;
+        return new OpenRow(hour, groupId, queue);
     }
 
     /** Keeps an hour that is not over: its counts would begin again at 0. */
@@ -146,6 +161,7 @@ public final class UsageBook {
         HourCounts hour = hours.find(command.hour());
         if (hour != null && hour.eventCount == command.eventCount() && hour.hour < nowMs / UsagePage.HOUR_MS) {
             hours.remove(hour.hour);
+            openRows.clear();
         }
     }
 
@@ -174,6 +190,7 @@ public final class UsageBook {
     }
 
     public void write(StateWriter out) {
+        openRows.clear();
         if (out.version() >= UsagePage.SINCE) {
             hours.write(out, (hour, to) -> {
                 to.varint(hour.hour);

@@ -5,6 +5,7 @@ import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.TenantLookup;
 import io.sluice.queuegroups.machine.entry.EntryMessages;
 import io.sluice.queuegroups.shard.seal.LoggedMessages;
+import io.sluice.queuegroups.shard.seal.SealedBodyException;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -68,8 +69,8 @@ public final class DepartureReader {
         try {
             EntryMessages entry = log.read(runs.get(0).index());
             runs.forEach(run -> listener.departed(run, when, entry.slice(run.firstOrdinal(), run.count())));
-        } catch (IOException | IllegalArgumentException | IllegalStateException e) {
-            // Nothing keeps the entry of a dropped message in the log.
+        } catch (IOException | IllegalArgumentException | IllegalStateException | SealedBodyException e) {
+            // Nothing keeps the entry of a dropped message in the log, or the key of its tenant.
             LOG.debug("entry {} could not be read for tracing", runs.get(0).index(), e);
         } finally {
             waitingCount.addAndGet(-runs.size());
