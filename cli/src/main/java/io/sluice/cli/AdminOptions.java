@@ -74,6 +74,18 @@ final class AdminOptions {
         return key == null ? api() : api("Basic " + Base64.getEncoder().encodeToString(pair));
     }
 
+    /** With the operator's token where there is one, else with the tenant's key. */
+    AdminApi apiWithTokenOrKey(String tenant) {
+        try {
+            return api();
+        } catch (CliException noToken) {
+            if (data != null) {
+                throw noToken;
+            }
+            return apiFor(tenant);
+        }
+    }
+
     private AdminApi api(String authorization) {
         String trusted = context.find(Setting.TLS_TRUST, trust == null ? null : trust.toString());
         return new AdminApi(

@@ -21,6 +21,7 @@ final class LimitTables {
             TableColumn.of("LIMIT", "limit"),
             new TableColumn("ALLOWED", row -> allowed(row.path("value"))),
             new TableColumn("MODE", row -> row.path("observe").asBoolean() ? "observe" : "enforce"),
+            new TableColumn("BY", row -> row.path("byTenant").asBoolean() ? "tenant" : "operator"),
             new TableColumn("UNTIL", row -> row.path("until").asText("-")));
 
     private LimitTables() {}

@@ -234,7 +234,7 @@ paths:
       summary: Set or remove limits of groups, queues and keys, and observed or temporary limits
       description: >-
         Rules that are not named stay. A key needs `manage:` for each scope, and cannot exceed the tenant's limits. The
-        scope `tenant` is for operators.
+        scope `tenant` and rules without `byTenant` are for operators.
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/DryRun"
@@ -3006,6 +3006,9 @@ components:
           type: string
           maxLength: 40
           description: A time such as `2030-01-31T18:00:00Z`. Until then the rule takes the place of the lasting one.
+        byTenant:
+          type: boolean
+          description: The tenant may change the rule. Always true for a rule that the tenant sets.
     PlanPut:
       type: object
       additionalProperties: false

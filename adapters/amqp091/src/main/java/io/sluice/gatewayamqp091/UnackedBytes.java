@@ -3,8 +3,8 @@ package io.sluice.gatewayamqp091;
 import java.util.function.LongConsumer;
 
 /**
- * Keeps a consumer's prefetch in bytes above what its client holds. AMQP promises a prefetch by count, so the client may
- * wait for a whole batch before it acks.
+ * Keeps a consumer's prefetch in bytes above what its client holds. AMQP promises a prefetch by count, so the client
+ * may wait for a whole batch before it acks.
  */
 final class UnackedBytes {
     /** A shard charges a message the average of its run: at most this, or twice its size. */

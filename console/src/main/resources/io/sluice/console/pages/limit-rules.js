@@ -7,8 +7,8 @@ import { limit as shown } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
 
-/** @typedef {{scope: string, limit: string, value: unknown, observe?: boolean, until?: string}} Rule */
 /**
+ * @typedef {{scope: string, limit: string, value: unknown, observe?: boolean, until?: string, byTenant?: boolean}} Rule
  * @typedef {{tenant: string, limitRules?: Rule[], keys: {name: string}[],
  *   groups: {name: string, queues: {name: string}[]}[]}} Tenant
  */
@@ -35,7 +35,10 @@ export function limitRules(tenant, limits) {
       <div>${rule.limit}: ${shown(rule.limit, rule.value)}${rule.observe ? ", observed" : ""}</div>
       ${rule.until ? html`<div class="faint">until ${time(rule.until)}</div>` : nothing}
       ${exceeded(tenant.tenant, rule)}`],
-    ["Change", (rule) => (mayChange(rule.scope) ? removal(tenant.tenant, rule) : nothing)],
+    ["Change", (rule) => {
+      if (!rule.byTenant && !isOperator()) return "by the operator";
+      return mayChange(rule.scope) ? removal(tenant.tenant, rule) : nothing;
+    }],
   ];
   return html`<h2>Limit rules</h2>
     <p class="faint">A rule limits a group, queue or key. An observed rule only reports what it would have done.

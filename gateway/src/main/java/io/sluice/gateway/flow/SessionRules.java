@@ -11,6 +11,7 @@ import io.sluice.tenantmanager.api.RuleGates;
 import io.sluice.tenantmanager.api.Verdict;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,8 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the rates of groups, queues and keys to one session. Each has a {@link Pace} of its own, so that it holds back
- * nothing else of the tenant.
+ * Applies the rates of groups, queues and keys to one session. Each has a {@link Pace} of its own, so that it holds
+ * back nothing else of the tenant.
  *
  * <p><em>Confined to:</em> one event loop.
  */
@@ -31,6 +32,8 @@ public final class SessionRules implements PublishRules {
     private final Consumer<Throttled> client;
     /** The last episode of which the client knows. Paces end with each change of the tenant. */
     private final Map<Pace, Integer> told = new WeakHashMap<>(0);
+
+    private final Set<Runnable> waiters = Collections.newSetFromMap(new WeakHashMap<>(0));
 
     public SessionRules(TenantFlow flow, String key, Consumer<Throttled> client) {
         this.flow = flow;
@@ -62,6 +65,7 @@ public final class SessionRules implements PublishRules {
     public boolean holds(Collection<RuleGate> gates, Runnable retry) {
         Pace pace = pauseOf(gates);
         if (pace != null) {
+            waiters.add(retry);
             pace.await(retry);
         }
         return pace != null;
@@ -143,9 +147,14 @@ public final class SessionRules implements PublishRules {
                 .toList();
     }
 
-    /** The waiter has ended. */
+    /** A pause can last for days, and must not keep the publishes of an ended session in memory. */
+    public void end() {
+        List.copyOf(waiters).forEach(this::forget);
+    }
+
+    @Override
     public void forget(Runnable waiter) {
-        if (!told.isEmpty()) {
+        if (waiters.remove(waiter)) {
             told.keySet().forEach(pace -> pace.forget(waiter));
         }
     }

@@ -94,6 +94,13 @@ final class HeldPublisher {
         return rules == null || one.publish.reject() || !rules.holds(group, one.publish, pump);
     }
 
+    private void stopWaiting() {
+        PublishRules rules = connection.publishRules();
+        if (rules != null) {
+            rules.forget(pump);
+        }
+    }
+
     boolean isIdle() {
         return held.isEmpty() && unconfirmed.isEmpty();
     }
@@ -323,6 +330,7 @@ final class HeldPublisher {
         if (closing && open && held.isEmpty()) {
             closing = false;
             left = true;
+            stopWaiting();
             connection.accept(new CloseProducer(handle, forget));
             leaveWhenAnswered();
         }
@@ -351,6 +359,7 @@ final class HeldPublisher {
     /** The producer is gone. Messages without an outcome may be stored or not. */
     void closed(String message) {
         open = false;
+        stopWaiting();
         String unknown = message + "; whether the message was stored is not known";
         unconfirmed.values().forEach(one -> reject(one, ErrorCode.UNAVAILABLE, unknown, 0));
         unconfirmed.clear();

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * The publishes of one producer that wait for the rate of a group, queue or key. Credit cannot pace those, since it is
  * given before the queue is known. It bounds what waits here.
  *
- * <p><em>Invariants:</em> publishes leave in order, in pieces unless they are atomic. <em>Confined to:</em> one event loop.
+ * <p><em>Invariants:</em> publishes leave in order, in pieces unless they are atomic.
+ * <em>Confined to:</em> one event loop.
  */
 final class PacedPublishes {
     private static final int MOST_PIECE_COUNT = 1024;

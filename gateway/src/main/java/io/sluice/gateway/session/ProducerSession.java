@@ -187,9 +187,12 @@ final class ProducerSession implements RetransmissionTimer.Requester {
     }
 
     private boolean mayWait(Publish publish) {
+        // Each check of a receipt traces its ack.
+        Publish withoutReceipts =
+                new Publish(handle, publish.flags(), publish.firstSequence(), publish.sections(), publish.messages());
         return !rejectsOverRate(publish)
                 && log.takes(publish.firstSequence())
-                && target.check(publish).refusal() == null;
+                && target.check(withoutReceipts).refusal() == null;
     }
 
     private boolean rejectsOverRate(Publish publish) {

@@ -432,5 +432,6 @@ final class Session {
         presences.end();
         replies.end();
         routing.end();
+        scope.rules.end();
     }
 }

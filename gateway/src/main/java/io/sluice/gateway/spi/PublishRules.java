@@ -8,6 +8,9 @@ public interface PublishRules {
     /** Whether the publish must wait; then {@code retry} is called in its turn. */
     boolean holds(String group, HeldPublish publish, Runnable retry);
 
+    /** Drops a retry that is no longer needed. */
+    void forget(Runnable waiter);
+
     /** The size of a batch that begins with this publish. */
     ClientConnection.BatchRoom step(String group, HeldPublish first);
 }

@@ -3,6 +3,7 @@ package io.sluice.gateway.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.gateway.session.Harness.Client;
+import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.testkit.FakeLink;
 import io.sluice.gateway.testkit.FakeTenants;
 import io.sluice.gateway.testkit.TestClient;
@@ -20,6 +21,7 @@ import io.sluice.protocol.frame.Throttled;
 import io.sluice.tenantmanager.api.Limits;
 import io.sluice.tenantmanager.api.ScopedLimit;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -206,6 +208,22 @@ final class LimitRulesTest {
         held.publish("created", "301", batches);
         pass(1);
         assertThat(receive(0)).containsExactly(numbers(202));
+    }
+
+    @Test
+    void aPauseKeepsNothingOfAnEndedSession() {
+        limit(CREATED, PUBLISH, 1);
+        publish(client, "created", 1);
+        Client gone = harness.connected("acme");
+        HeldPublish one = new HeldPublish(
+                null, "created", 0, false, TestClient.publish(0, 1, "", "m").messages());
+        List<String> retried = new ArrayList<>();
+        assertThat(gone.connection.publishRules().holds("orders", one, () -> retried.add("gone")))
+                .isTrue();
+        client.connection.publishRules().holds("orders", one, () -> retried.add("open"));
+        gone.connection.closed();
+        pass(1_100);
+        assertThat(retried).containsExactly("open");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.control;
 
 import io.sluice.tenantmanager.api.LimitScopes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A limit of a group, queue or key; or a limit of the tenant that is observed or temporary.
@@ -8,8 +9,15 @@ import io.sluice.tenantmanager.api.LimitScopes;
  * @param scope see {@link io.sluice.tenantmanager.api.LimitScopes}
  * @param observe it only reports, beside the enforced limit
  * @param untilMs when it ends, or 0; until then it hides the lasting rule
+ * @param byTenant true if the tenant may change it; null for a rule of the operator
  */
-public record LimitRule(String scope, LimitName limit, Amount amount, boolean observe, long untilMs) {
+public record LimitRule(
+        String scope,
+        LimitName limit,
+        Amount amount,
+        boolean observe,
+        long untilMs,
+        @Nullable Boolean byTenant) {
     /** The format version that brought rules. */
     public static final int SINCE = 3;
 
@@ -19,8 +27,12 @@ public record LimitRule(String scope, LimitName limit, Amount amount, boolean ob
     }
 
     /** The same for a lasting rule and the temporary one that hides it. */
-    String slot() {
+    public String slot() {
         return scope + " " + limit.label() + (observe ? " (observed)" : "");
+    }
+
+    public boolean isOfOperator() {
+        return byTenant == null;
     }
 
     public boolean isTemporary() {

@@ -140,6 +140,8 @@ final class LimitRuleChanges {
     private static String text(@Nullable LimitRule rule) {
         return rule == null
                 ? "unset"
-                : rule.amount() + (rule.isTemporary() ? " until " + Instant.ofEpochMilli(rule.untilMs()) : "");
+                : rule.amount()
+                        + (rule.isTemporary() ? " until " + Instant.ofEpochMilli(rule.untilMs()) : "")
+                        + (rule.isOfOperator() ? "" : " by the tenant");
     }
 }

@@ -41,7 +41,7 @@ public record LimitSettings(
     /** The rules that admission applies beside {@link #toLimits}. */
     public List<ScopedLimit> toScopedLimits() {
         Map<String, LimitRule> shown = new TreeMap<>();
-        allRules().forEach(rule -> shown.put(rule.slot(), rule));
+        allRules().forEach(rule -> shown.merge(rule.slot(), rule, LimitSettings::inForce));
         return shown.values().stream()
                 .filter(rule -> !rule.overridesTenant() && !rule.amount().unlimited())
                 .map(rule -> new ScopedLimit(
@@ -51,6 +51,10 @@ public record LimitSettings(
                         rule.amount().burst(),
                         rule.observe()))
                 .toList();
+    }
+
+    private static LimitRule inForce(LimitRule lasting, LimitRule temporary) {
+        return lasting.isOfOperator() && !temporary.isOfOperator() ? lasting : temporary;
     }
 
     /** These settings with what {@code over} sets laid on top. */

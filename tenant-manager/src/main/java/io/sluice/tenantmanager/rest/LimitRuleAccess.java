@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A tenant's key limits only what it manages, and only within the tenant's own limits. */
+/** A tenant's key limits only what it manages, within the tenant's own limits, and beside the operator's rules. */
 final class LimitRuleAccess {
     private LimitRuleAccess() {}
 
@@ -29,7 +29,17 @@ final class LimitRuleAccess {
         return Stream.concat(scopes, patch.set().stream().map(rule -> checkAmount(rule, own)))
                 .filter(Objects::nonNull)
                 .findFirst()
+                .or(() -> tenant.limits().allRules().stream()
+                        .filter(rule -> rule.isOfOperator() && touches(patch, rule))
+                        .map(rule -> Problem.forbidden(
+                                "the operator has set " + rule.name() + ": ask the operator to change it"))
+                        .findFirst())
                 .orElse(null);
+    }
+
+    private static boolean touches(LimitCommand.PatchRules patch, LimitRule rule) {
+        return patch.set().stream().map(LimitRule::slot).anyMatch(rule.slot()::equals)
+                || patch.remove().stream().map(LimitRule::name).anyMatch(rule.name()::equals);
     }
 
     private static @Nullable Problem checkScope(Caller caller, Principal key, TenantRecord tenant, String scope) {

@@ -40,19 +40,22 @@ final class LimitRuleBodies {
         if (rule.observe()) {
             json.put("observe", true);
         }
+        if (!rule.isOfOperator()) {
+            json.put("byTenant", true);
+        }
         return rule.isTemporary() ? json.put("until", Views.time(rule.untilMs())) : json;
     }
 
     /** The rules of a tenant's PUT. Null if it changes none, so that the request works in older formats. */
     static @Nullable List<LimitRule> declared(JsonObject body, @Nullable TenantRecord before, boolean exact) {
-        List<LimitRule> rules = patch("", body).set();
+        List<LimitRule> rules = patch("", body, false).set();
         boolean removes = (exact || body.containsKey(FIELD))
                 && before != null
                 && before.limits().rules() != null;
         return rules.isEmpty() && !removes ? null : rules;
     }
 
-    static LimitCommand.PatchRules patch(String tenant, JsonObject body) {
+    static LimitCommand.PatchRules patch(String tenant, JsonObject body, boolean byTenant) {
         List<LimitRule> set = new ArrayList<>();
         List<LimitRule> remove = new ArrayList<>();
         Set<String> names = new HashSet<>();
@@ -60,14 +63,14 @@ final class LimitRuleBodies {
         for (int i = 0; i < array.size(); i++) {
             JsonObject json = array.getJsonObject(i);
             String field = FIELD + "[" + i + "]";
-            LimitRule rule = rule(json, field);
+            LimitRule rule = rule(json, field, byTenant || json.getBoolean("byTenant", false));
             RequestReader.unique(names, rule.name(), field);
             (json.getValue("value") == null ? remove : set).add(rule);
         }
         return new LimitCommand.PatchRules(tenant, set, remove);
     }
 
-    private static LimitRule rule(JsonObject json, String field) {
+    private static LimitRule rule(JsonObject json, String field, boolean byTenant) {
         LimitName limit = Objects.requireNonNull(LimitName.ofLabel(json.getString("limit")));
         Object value = json.getValue("value");
         Amount amount = value == null ? Amount.UNLIMITED : RequestReader.amount(limit, value);
@@ -83,7 +86,8 @@ final class LimitRuleBodies {
                 limit,
                 amount,
                 json.getBoolean("observe", false),
-                until == null ? 0 : timeMs(until, field + ".until"));
+                until == null ? 0 : timeMs(until, field + ".until"),
+                byTenant ? Boolean.TRUE : null);
     }
 
     private static long timeMs(String text, String field) {

@@ -130,7 +130,8 @@ final class TenantHandlers {
         if (tenant == null) {
             return;
         }
-        LimitCommand.PatchRules patch = LimitRuleBodies.patch(tenant.name(), request.body());
+        LimitCommand.PatchRules patch = LimitRuleBodies.patch(
+                tenant.name(), request.body(), request.caller().tenant() != null);
         Problem problem = LimitRuleAccess.check(request.caller(), tenant, state.effectiveLimits(tenant), patch);
         if (problem == null) {
             changes.run(request, patch, this::now);

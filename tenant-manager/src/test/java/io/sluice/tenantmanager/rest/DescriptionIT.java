@@ -34,7 +34,8 @@ class DescriptionIT {
             "PATCH /tenants/acme {'weight':2}",
             "GET /tenants",
             "GET /tenants/acme",
-            "PATCH /tenants/acme/limit-rules {'limitRules':[{'scope':'key:app','limit':'publish.bytesPerSecond','value':9}]}",
+            "PATCH /tenants/acme/limit-rules "
+                    + "{'limitRules':[{'scope':'key:app','limit':'publish.bytesPerSecond','value':9}]}",
             "POST /tenants/acme/suspend",
             "POST /tenants/acme/resume",
             "GET /tenants/acme/usage",

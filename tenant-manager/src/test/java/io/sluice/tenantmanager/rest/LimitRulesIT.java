@@ -90,6 +90,18 @@ class LimitRulesIT {
     }
 
     @Test
+    void aKeyNeitherChangesNorHidesARuleOfTheOperator() throws Exception {
+        assertThat(set(manager, QUEUE, PUBLISH, "90" + LATER).status()).isEqualTo(200);
+        set(ADMIN, QUEUE, PUBLISH, "10");
+        for (String value : List.of("20", "null", "20" + LATER, "20,'byTenant':true")) {
+            refused(set(manager, QUEUE, PUBLISH, value), 403, "the operator has set");
+        }
+        server.put(ACME + "?exact=true", server.get(ACME + "/definition").json().encode());
+        assertThat(acme().rules()).extracting(ScopedLimit::value).containsExactly(10L);
+        assertThat(set(manager, QUEUE, PUBLISH, "null" + LATER).status()).isEqualTo(200);
+    }
+
+    @Test
     void temporaryLimitsFallBack() throws Exception {
         set(ADMIN, QUEUE, PUBLISH, "10");
         set(ADMIN, QUEUE, PUBLISH, "'unlimited'" + LATER);

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * and what is checked out.
  */
 public final class RedeliveryQueue {
-    /** Positions that are examined for selectors with the first message of a key, so that the next ones can follow it. */
+    /** Positions examined for selectors with the first message of a key, so that the next ones can follow it. */
     private static final int FOLLOWING_POSITIONS = 256;
 
     private final TreeMap<Long, Waiting> all = new TreeMap<>();

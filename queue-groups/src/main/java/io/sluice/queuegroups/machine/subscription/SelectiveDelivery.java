@@ -144,7 +144,7 @@ final class SelectiveDelivery {
         stays.accept(rest);
     }
 
-    /** Returns how many of the run's first messages, which match, were dropped, given out, or left to wait for their key. */
+    /** Returns how many of the run's leading matches were dropped, given out, or left to wait for their key. */
     private int take(
             Selection selection, Sieve sieve, Run rest, int matchCount, Attempts attempts, Consumer<Run> stays) {
         stepsLeft--;
