@@ -47,9 +47,13 @@ final class DeletedTenantOptions {
     /** The outcome of a deletion or a purge, for people. */
     static String describe(JsonNode answer) {
         String name = answer.path("tenant").asText();
+        if (answer.has("warning")) {
+            return "deleted " + name + "; " + answer.path("warning").asText();
+        }
         if (answer.has("kept")) {
             return "deleted " + name + "; `sluice tenant undelete " + name + "` restores it until "
-                    + answer.at("/kept/keptUntil").asText();
+                    + answer.at("/kept/keptUntil").asText()
+                    + ", but it is purged earlier if disk space or memory runs short";
         }
         JsonNode receipt = answer.path("receipt");
         return receipt.isMissingNode()

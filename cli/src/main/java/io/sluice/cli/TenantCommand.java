@@ -112,7 +112,10 @@ final class TenantCommand extends CommandGroup {
     }
 
     @Command(
-            description = "Delete a tenant. Its name is free at once, and its data is kept for a grace period.",
+            description = {
+                "Delete a tenant. Its name is free at once, and its data is kept for a grace period.",
+                "If disk space or memory runs short, it is purged early: export what must stay."
+            },
             mixinStandardHelpOptions = true)
     void delete(
             @Mixin AdminOptions admin,

@@ -113,7 +113,9 @@ paths:
         - $ref: "#/components/parameters/Tenant"
         - name: keepMs
           in: query
-          description: The grace period, 7 days if not given.
+          description: >-
+            The grace period, 7 days if not given. It ends early if the nodes run short of disk space or memory.
+            If they lack the room already, a request with this parameter is refused with 409.
           schema:
             type: integer
             minimum: 1
@@ -3868,6 +3870,9 @@ components:
               $ref: "#/components/schemas/FormerTenant"
             receipt:
               $ref: "#/components/schemas/FormerTenant"
+            warning:
+              description: Names the deleted tenants that are purged now for lack of room, perhaps this one.
+              type: string
         - $ref: "#/components/schemas/Changes"
     Usage:
       type: object

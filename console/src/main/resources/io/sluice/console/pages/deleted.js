@@ -25,7 +25,7 @@ const COMMON = [
 ];
 
 /** @type {Column[]} */
-const KEPT = [...COMMON, ["Kept until", (row) => time(row.keptUntil)], ["", buttons]];
+const KEPT = [...COMMON, ["Kept at most until", (row) => time(row.keptUntil)], ["", buttons]];
 
 /** @type {Column[]} */
 const PURGED = [...COMMON, ["Purged", (row) => time(row.purged)], ["Reason", (row) => row.reason]];

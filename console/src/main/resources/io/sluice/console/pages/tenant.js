@@ -63,7 +63,8 @@ function actions({ tenant: name, suspended, protected: locked }) {
     const sure = await ui.confirm({
       title: `Delete ${name}?`, action: "Delete", typed: name,
       text: `This deletes its queues, its keys and ${count(row(name).waiting)} messages that wait.
-        From format version 3 on, the list of tenants can undo this for up to 7 days.`,
+        From format version 3 on, the list of tenants can undo this for up to 7 days.
+        If disk space or memory is short, the data is purged earlier, even at once: export what must stay.`,
     });
     if (!sure) return;
     await call("DELETE", `tenants/${name}`);

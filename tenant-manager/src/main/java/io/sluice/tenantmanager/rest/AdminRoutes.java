@@ -85,7 +85,7 @@ public final class AdminRoutes {
         addGroups(handlers, groups);
         new RoutingHandlers(control.state(), changes, shards).addTo(handlers);
         handlers.put("peek", new MessageHandlers(vertx, control.state(), admission, shards)::peek);
-        addShardState(handlers, control.state(), changes, shards);
+        addShardState(handlers, control, changes, shards);
         addRedrives(handlers, new RedriveHandlers(control.state(), new Redrives(requests, shards)));
 
         NodeHandlers nodes = new NodeHandlers(control.state(), changes, cluster);
@@ -321,14 +321,18 @@ public final class AdminRoutes {
 
     /** For what only the data shards know. */
     private static void addShardState(
-            Map<String, Consumer<Request>> handlers, ControlState state, ChangeResponder changes, DataShards shards) {
+            Map<String, Consumer<Request>> handlers,
+            ControlService control,
+            ChangeResponder changes,
+            DataShards shards) {
+        ControlState state = control.state();
         SubscriptionHandlers subscriptions = new SubscriptionHandlers(state, changes, shards);
         handlers.put("listSubscriptions", subscriptions::list);
         handlers.put("deleteSubscription", subscriptions::delete);
         handlers.put("patchSubscription", subscriptions::patch);
         handlers.put("purgeSubscription", subscriptions::purge);
         handlers.put("seekSubscription", subscriptions::seek);
-        new OffboardingHandlers(state, changes, shards).addTo(handlers);
+        new OffboardingHandlers(control, changes, shards).addTo(handlers);
         LocalsHandlers locals = new LocalsHandlers(state, changes, shards);
         handlers.put("listPresences", locals::listPresences);
         handlers.put("deletePresence", locals::deletePresence);

@@ -10,6 +10,7 @@ import io.sluice.tenantmanager.control.PurgeReceipt;
 import io.sluice.tenantmanager.control.TenantContents;
 import io.sluice.tenantmanager.control.TenantRecord;
 import io.sluice.tenantmanager.service.ContentCounter;
+import io.sluice.tenantmanager.service.ControlService;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -26,12 +27,14 @@ import org.jspecify.annotations.Nullable;
 final class OffboardingHandlers {
     private static final long DEFAULT_KEEP_MS = TimeUnit.DAYS.toMillis(7);
 
+    private final ControlService control;
     private final ControlState state;
     private final ChangeResponder changes;
     private final ContentCounter counter;
 
-    OffboardingHandlers(ControlState state, ChangeResponder changes, DataShards shards) {
-        this.state = state;
+    OffboardingHandlers(ControlService control, ChangeResponder changes, DataShards shards) {
+        this.control = control;
+        this.state = control.state();
         this.changes = changes;
         this.counter = new ContentCounter(shards);
     }
@@ -67,10 +70,26 @@ final class OffboardingHandlers {
         // The log decides whether it exists, since this replica may lag.
         Future<Optional<TenantContents>> counted =
                 known == null ? Future.succeededFuture(Optional.empty()) : counter.count(known);
-        counted.onSuccess(contents -> changes.run(
-                request,
-                new OffboardingCommand.RetireTenant(name, keepMs, contents.orElse(null)),
-                done -> deleted(name, known, done)));
+        counted.onSuccess(contents ->
+                retire(request, known, new OffboardingCommand.RetireTenant(name, keepMs, contents.orElse(null))));
+    }
+
+    /** Without keepMs, lack of room is no reason to refuse: released programs delete tenants to get room. */
+    private void retire(Request request, @Nullable TenantRecord known, OffboardingCommand.RetireTenant command) {
+        Future<String> purges = known == null || command.keepMs() == 0
+                ? Future.succeededFuture("")
+                : control.purgesIfDeleted(known, command.contents());
+        purges.onFailure(failure -> request.ctx().fail(failure)).onSuccess(names -> {
+            if (!names.isEmpty() && request.parameter("keepMs") != null) {
+                request.refuse(NodeHandlers.conflict("the nodes lack room to keep the data, and would purge " + names
+                        + " at once: make room first, or export the tenant and delete it with --purge"));
+                return;
+            }
+            changes.run(request, command, done -> {
+                JsonObject answer = deleted(command.tenant(), known, done);
+                return names.isEmpty() ? answer : answer.put("warning", "the nodes lack room, and now purge " + names);
+            });
+        });
     }
 
     private JsonObject deleted(String name, @Nullable TenantRecord tenant, Done done) {

@@ -15,6 +15,8 @@ import io.sluice.tenantmanager.control.ControlState;
 import io.sluice.tenantmanager.control.EntryCodec;
 import io.sluice.tenantmanager.control.QueueMemory;
 import io.sluice.tenantmanager.control.ShardTask;
+import io.sluice.tenantmanager.control.TenantContents;
+import io.sluice.tenantmanager.control.TenantRecord;
 import io.sluice.tenantmanager.directory.KeyRing;
 import io.sluice.tenantmanager.directory.SigningSecrets;
 import io.sluice.tenantmanager.directory.TenantDirectory;
@@ -156,6 +158,11 @@ public final class ControlService implements AutoCloseable {
 
     public TenantDirectory directory() {
         return directory;
+    }
+
+    /** Names the tenants that would be purged early if this one were deleted now, with reasons; empty if none. */
+    public Future<String> purgesIfDeleted(TenantRecord tenant, @Nullable TenantContents contents) {
+        return purger.purgesIfDeleted(tenant, contents);
     }
 
     public KeyRing storageKeys() {

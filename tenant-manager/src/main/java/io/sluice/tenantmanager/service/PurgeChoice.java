@@ -10,6 +10,8 @@ import java.util.function.ToLongFunction;
 
 /** The deleted tenant to purge next. Kept data gives way before it takes the room of living tenants. Pure. */
 record PurgeChoice(DeletedTenant tenant, String reason) {
+    private static final String DUE = "grace period ended";
+
     /** Less would give no segment back. */
     private static final long KEPT_ON_SHORT_DISK_BYTES = 16 << 20;
 
@@ -35,10 +37,14 @@ record PurgeChoice(DeletedTenant tenant, String reason) {
         return kept.stream()
                 .filter(each -> each.purgeMs() <= nowMs)
                 .findFirst()
-                .map(due -> new PurgeChoice(due, "grace period ended"))
+                .map(due -> new PurgeChoice(due, DUE))
                 .or(() -> over(kept, definitions, room.freeQueues() / 2, "memory needed for queues"))
                 .or(() -> over(kept, messages, mostMessages, "memory needed for messages"))
                 .or(() -> over(kept, bytes, mostBytes, "disk space needed"));
+    }
+
+    boolean isEarly() {
+        return !reason.equals(DUE);
     }
 
     private static TenantContents contents(DeletedTenant tenant) {

@@ -1,10 +1,12 @@
 package io.sluice.tenantmanager.service;
 
 import io.sluice.tenantmanager.control.AuditRecord;
+import io.sluice.tenantmanager.control.ClientTrust;
 import io.sluice.tenantmanager.control.ControlResult;
 import io.sluice.tenantmanager.control.DeletedTenant;
 import io.sluice.tenantmanager.control.OffboardingCommand;
 import io.sluice.tenantmanager.control.QueueMemory;
+import io.sluice.tenantmanager.control.TenantContents;
 import io.sluice.tenantmanager.control.TenantRecord;
 import io.sluice.tenantmanager.spi.ClusterView;
 import io.sluice.tenantmanager.spi.TenantManagerEnvironment;
@@ -13,8 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Purges deleted tenants by {@link PurgeChoice} while this node leads the control shard. Safe for any thread. */
 final class TenantPurger implements AutoCloseable {
@@ -41,12 +46,23 @@ final class TenantPurger implements AutoCloseable {
         leads = now;
     }
 
+    Future<String> purgesIfDeleted(TenantRecord tenant, @Nullable TenantContents contents) {
+        DeletedTenant deleted = new DeletedTenant(
+                tenant, control.nowMs(), "", Long.MAX_VALUE, contents, ClientTrust.NONE, null, -1, false);
+        return parts.vertx()
+                .executeBlocking(() -> choose(List.of(deleted), tenant.queueCount()), false)
+                .map(chosen -> chosen.stream()
+                        .filter(PurgeChoice::isEarly)
+                        .map(each -> each.tenant().record().name() + " (" + each.reason() + ")")
+                        .collect(Collectors.joining(", ")));
+    }
+
     private void look() {
         if (!leads || control.state().offboarding().kept().isEmpty() || !busy.compareAndSet(false, true)) {
             return;
         }
         parts.vertx()
-                .executeBlocking(this::choose, false)
+                .executeBlocking(() -> choose(List.of(), 0), false)
                 .compose(chosen ->
                         Future.join(chosen.stream().map(this::purge).toList()).map(chosen.size()))
                 .onComplete(count -> {
@@ -61,17 +77,18 @@ final class TenantPurger implements AutoCloseable {
                 });
     }
 
-    private List<PurgeChoice> choose() {
+    private List<PurgeChoice> choose(List<DeletedTenant> added, int freedQueues) {
         List<ClusterView.Node> nodes = parts.cluster().nodes().stream()
                 .filter(node -> node.alive() && node.freeDiskBytes() >= 0)
                 .toList();
         PurgeChoice.Room room = new PurgeChoice.Room(
-                memory.freeQueues(),
+                memory.freeQueues() + freedQueues,
                 Runtime.getRuntime().maxMemory(),
                 nodes.stream().mapToLong(ClusterView.Node::freeDiskBytes).reduce(UNKNOWN_DISK_BYTES, Math::min),
                 nodes.stream().anyMatch(ClusterView.Node::diskShort));
         List<DeletedTenant> left =
                 new ArrayList<>(control.state().offboarding().kept().values());
+        left.addAll(added);
         List<PurgeChoice> chosen = new ArrayList<>();
         while (chosen.size() < MOST_AT_ONCE) {
             Optional<PurgeChoice> next = PurgeChoice.next(left, control.nowMs(), room);
@@ -86,7 +103,8 @@ final class TenantPurger implements AutoCloseable {
 
     private Future<ControlResult> purge(PurgeChoice choice) {
         TenantRecord tenant = choice.tenant().record();
-        LOG.info("purging deleted tenant {} (account {}): {}", tenant.name(), tenant.account(), choice.reason());
+        LOG.atLevel(choice.isEarly() ? Level.WARN : Level.INFO)
+                .log("purging deleted tenant {} (account {}): {}", tenant.name(), tenant.account(), choice.reason());
         return new ContentCounter(parts.shards())
                 .count(tenant)
                 .map(contents -> new OffboardingCommand.PurgeTenant(

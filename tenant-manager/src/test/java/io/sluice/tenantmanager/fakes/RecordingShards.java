@@ -54,6 +54,8 @@ import java.util.stream.Collectors;
 public final class RecordingShards implements DataShards {
     private static final DeadLetter DEAD_LETTER = new DeadLetter("paid", "", DeadLetterReason.DISCARDED, 2, 1, 2_000);
 
+    public volatile long queueBytes = 400;
+
     /** One call. */
     public record Call(
             String what,
@@ -219,7 +221,7 @@ public final class RecordingShards implements DataShards {
             return Future.failedFuture("shard has no leader");
         }
         QueueDetails details = new QueueDetails(
-                new QueueStats(20, 14, 3, 1, 2, 1, 400, 50, 1, 6, new QueueCounters(5, 0, 0, 0, 0, 7, 0)),
+                new QueueStats(20, 14, 3, 1, 2, 1, queueBytes, 50, 1, 6, new QueueCounters(5, 0, 0, 0, 0, 7, 0)),
                 List.of(new QueueDetails.Lane(7, 50, 2, 1)),
                 new RedriveStatus("paid", 100, 1_000, 2, 5, redriveState));
         Report same = new Report(details, 1.5, 2.5, false);
