@@ -95,21 +95,30 @@ final class ApplyPlanner {
         String name = tenant.name();
         ObjectNode body = TenantPartsPlanner.without(tenant.body());
         List<JsonNode> signingKeys = takeNewSigningKeys(body, before);
+        boolean rulesWait = removeRulesOf(signingKeys, body);
         String path = AdminApi.path("tenants", name) + "?exact=true";
         JsonNode preview = preview(path, body, before);
         if (!preview.path("changes").isEmpty()) {
             String force = "&force=" + preview.path("needsForce").asBoolean();
             steps.add(new Step("tenant", name, preview, () -> api.put(path + force, body)));
         }
-        for (JsonNode key : signingKeys) {
-            ObjectNode unsigned = body.deepCopy();
-            unsigned.putArray("keys").add(key.<ObjectNode>deepCopy().<ObjectNode>without("signing"));
+        if (!signingKeys.isEmpty()) {
+            ObjectNode unsigned = TenantPartsPlanner.without(tenant.body());
+            takeNewSigningKeys(unsigned, before)
+                    .forEach(key -> unsigned.withArray("keys").add(((ObjectNode) key).<ObjectNode>without("signing")));
             preview(path, unsigned, before);
+        }
+        for (JsonNode key : signingKeys) {
             steps.add(new Step(
                     "tenant",
                     name,
                     change("create", "signing key " + key.path("name").asText()),
                     () -> api.post(AdminApi.path("tenants", name, "keys"), key)));
+        }
+        if (rulesWait) {
+            ObjectNode whole = TenantPartsPlanner.without(tenant.body());
+            steps.add(new Step(
+                    "tenant", name, change("create", "limit rules of signing keys"), () -> api.put(path, whole)));
         }
         if (prune) {
             pruneTenant(name, before, tenant.body());
@@ -160,6 +169,20 @@ final class ApplyPlanner {
             }
         }
         return taken;
+    }
+
+    /** A rule needs its key to exist. Returns whether the body had one. */
+    private static boolean removeRulesOf(List<JsonNode> keys, ObjectNode body) {
+        List<String> scopes =
+                keys.stream().map(key -> "key:" + key.path("name").asText()).toList();
+        boolean found = false;
+        for (Iterator<JsonNode> rules = body.path("limitRules").iterator(); rules.hasNext(); ) {
+            if (scopes.contains(rules.next().path("scope").asText())) {
+                rules.remove();
+                found = true;
+            }
+        }
+        return found;
     }
 
     private void pruneTenant(String tenant, JsonNode before, JsonNode wanted) {
