@@ -95,7 +95,7 @@ final class BackupCommand implements Runnable {
         // Refuses a folder without backups.
         folder.choose(null);
         ArrayNode rows = AdminApi.JSON.createArrayNode();
-        List<String> problems = new ArrayList<>();
+        int unusableCount = 0;
         for (String id : folder.ids()) {
             try {
                 if (verify) {
@@ -104,12 +104,13 @@ final class BackupCommand implements Runnable {
                 }
                 rows.add(row(id, folder.manifest(id)));
             } catch (IOException e) {
-                problems.add(describe(e));
+                spec.commandLine().getErr().println(describe(e));
+                unusableCount++;
             }
         }
         admin.printer().print(rows);
-        if (!problems.isEmpty()) {
-            throw new CliException(String.join("\n", problems));
+        if (unusableCount > 0) {
+            throw new CliException(unusableCount + " of the backups in " + dir + " cannot be used");
         }
     }
 
