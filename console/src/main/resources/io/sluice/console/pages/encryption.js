@@ -21,7 +21,7 @@ function view({ enabled, clusterKeys }) {
     ["Tenants", (key) => count(key.tenants), "number"],
   ];
   return html`<p>New message bodies are <strong>${enabled ? "encrypted" : "not encrypted"}</strong> on disk.
-      ${me?.operatorRole === "admin"
+      ${Object(me).operatorRole === "admin"
         ? html`<button ?disabled=${ui.busy("encryption")} @click=${change(!enabled)}>
             Switch ${enabled ? "off" : "on"}…</button>`
         : nothing}</p>
