@@ -93,8 +93,9 @@ public final class IsolationBench implements Callable<Integer> {
         if (!together) {
             chosen.forEach(attack -> rounds.add(List.of(attack)));
         }
-        if (together || chosen.size() > 1) {
-            rounds.add(chosen);
+        List<AttackKind> distinct = chosen.stream().distinct().toList();
+        if (together || distinct.size() > 1) {
+            rounds.add(distinct);
         }
         return rounds;
     }
