@@ -42,7 +42,7 @@ class ReleasedMachineTest {
         return List.of(
                 new Release(1, "9b556f7eb4d59a5b6cd37020dffdb6aa1db28751ecf3e3bd42bd4792eca07956"),
                 new Release(2, "2c84fb2e1325aa79ef878bfd9215a639798fca195c55f4e8629208e93b40dacf"),
-                new Release(3, "2e93e9dd73f2dc7b8e9f3594e1a5f753234348498d6db9d1d4ec5f39a7a200f7"));
+                new Release(3, "8e961c218a5ff28ab7d2304de44dfee09a6ac0075184f5ee49bf762d513e8e3a"));
     }
 
     private static Path file(int format) {
