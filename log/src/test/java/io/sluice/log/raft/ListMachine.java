@@ -80,7 +80,6 @@ final class ListMachine implements LogStateMachine {
     @Override
     public void restore(Path directory) throws IOException {
         applied.clear();
-        applied.addAll(Files.readAllLines(directory.resolve("applied")));
         pinned.clear();
         String pins = Files.readString(directory.resolve("pins"));
         for (String pin : pins.substring(1, pins.length() - 1).split(", ")) {
@@ -90,6 +89,8 @@ final class ListMachine implements LogStateMachine {
         }
         restored = true;
         restores.incrementAndGet();
+        // Last, since tests wait for this and then look at the rest.
+        applied.addAll(Files.readAllLines(directory.resolve("applied")));
     }
 
     @Override

@@ -231,7 +231,7 @@ final class ThreeNodesTest {
         for (int round = 0; round < 2; round++) {
             startMember(away);
             awaitEverywhere(expected);
-            await(() -> members.get(away).machine().restored);
+            assertThat(members.get(away).machine().restored).isTrue();
             assertReadsPinned(members.get(away), 9);
             append("pin after " + round, 0);
             expected.add("pin after " + round);
