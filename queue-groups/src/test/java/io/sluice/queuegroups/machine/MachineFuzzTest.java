@@ -32,7 +32,7 @@ class MachineFuzzTest {
                 }
             }
             machine.apply(index, ByteBuffer.wrap(bytes), Effects.DROP);
-            EntryMessages.of(ByteBuffer.wrap(bytes));
+            EntryMessages.of(ByteBuffer.wrap(bytes), (start, end) -> {});
         }
         machine.verify();
         assertThat(machine.malformedCount()).isPositive();
