@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
 class OtlpSpansTest {
-    /** A sender that waited for each batch would need 400 s. */
     /** Surefire breaks for good if its first output is of a thread without a class loader, as the exporter's are. */
     @BeforeAll
     static void logFirst() {
         LoggerFactory.getLogger(OtlpSpansTest.class).warn("warnings about a collector are expected here");
     }
 
+    /** A sender that waited for each batch would need 400 s. */
     @Test
     @Timeout(60)
     void takesSpansAndClosesWhileTheCollectorNeverAnswers() throws IOException {
