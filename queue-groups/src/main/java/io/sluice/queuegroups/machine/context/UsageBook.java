@@ -7,7 +7,7 @@ import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.Run;
-import it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap;
+import it.unimi.dsi.fastutil.longs.Long2ObjectLinkedOpenHashMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
@@ -26,7 +26,7 @@ public final class UsageBook {
     private final StateMap<HourCounts> hours = new StateMap<>();
     private LongFunction<String> groupNames = Long::toString;
     /** Rows by id that were looked up since the last capture began, so every capture has its copy. Not state. */
-    private final Long2ObjectOpenHashMap<OpenRow> openRows = new Long2ObjectOpenHashMap<>();
+    private final Long2ObjectLinkedOpenHashMap<OpenRow> openRows = new Long2ObjectLinkedOpenHashMap<>();
 
     private record OpenRow(HourCounts hour, long groupId, QueueCounts queue) {}
 
