@@ -18,6 +18,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -36,6 +37,7 @@ final class SeededScript {
     private final Random seeds;
     private final Random random = new Random(0);
     private final List<Object> seen = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean nacked = new AtomicBoolean();
     private Channel channel;
     private int stepCount;
 
@@ -52,6 +54,7 @@ final class SeededScript {
         if (channel == null || !channel.isOpen()) {
             channel = open();
             channel.confirmSelect();
+            channel.addConfirmListener((tag, multiple) -> {}, (tag, multiple) -> nacked.set(true));
         }
         seen.clear();
         random.setSeed(seeds.nextLong());
@@ -169,8 +172,14 @@ final class SeededScript {
                     .expiration(any(null, "600000"))
                     .build();
             channel.basicPublish(exchange, keys.get(), random.nextBoolean(), properties, body());
-            seen.add(channel.waitForConfirms(PATIENCE_MS));
+            noteConfirms();
         }
+    }
+
+    /** The result of {@code waitForConfirms} can tell of a nack one call late. A listener hears it in time. */
+    private void noteConfirms() throws Exception {
+        channel.waitForConfirms(PATIENCE_MS);
+        seen.add(!nacked.getAndSet(false));
     }
 
     private byte[] body() {
@@ -289,7 +298,7 @@ final class SeededScript {
             channel.basicReject(note(await(work)), false);
         }
         channel.basicAck(note(await(work)), false);
-        seen.add(channel.waitForConfirms(PATIENCE_MS));
+        noteConfirms();
     }
 
     private void overflow() throws Exception {
@@ -308,7 +317,7 @@ final class SeededScript {
                         dead));
         for (int i = 0; i < 3; i++) {
             channel.basicPublish("", full, null, body());
-            seen.add(channel.waitForConfirms(PATIENCE_MS));
+            noteConfirms();
         }
         if (policy.equals("drop-head")) {
             channel.basicAck(note(await(dead)), false);
@@ -334,7 +343,7 @@ final class SeededScript {
         for (int i = 0; i < 5; i++) {
             channel.basicPublish("", queue, null, body());
         }
-        seen.add(channel.waitForConfirms(PATIENCE_MS));
+        noteConfirms();
         int prefetch = noted(1 + random.nextInt(4));
         BlockingQueue<GetResponse> pushed = new LinkedBlockingQueue<>();
         channel.basicQos(prefetch);
