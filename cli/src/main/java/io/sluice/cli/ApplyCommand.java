@@ -78,6 +78,10 @@ final class ApplyCommand implements Runnable {
             if (answer.path("status").asText().equals("pending")) {
                 admin.say("the change of " + step.name() + " is stored, and not in force yet");
             }
+            if (answer.has("warning")) {
+                admin.say("warning for " + step.name() + ": "
+                        + Printer.plain(answer.path("warning").asText()));
+            }
             return answer;
         } catch (CliException e) {
             throw new CliException(step.kind() + " " + step.name() + ": " + e.getMessage()
@@ -94,6 +98,9 @@ final class ApplyCommand implements Runnable {
             if (key.has("key")) {
                 keys.add(key);
             }
+        }
+        if (answer.has("warning")) {
+            line.set("warning", answer.path("warning"));
         }
         if (admin.printsJson()) {
             admin.printer().print(line);

@@ -23,6 +23,9 @@ final class BackupDownload {
     private static final int ATTEMPTS = 20;
     private static final long SECOND_NS = 1_000_000_000;
 
+    /** A restore or a recovery advances the control log by about twice as many entries. */
+    private static final long RESTORED_ENTRY_COUNT = 1 << 23;
+
     private final AdminApi api;
     private final BackupFolder folder;
     private final long bytesPerSecond;
@@ -78,22 +81,49 @@ final class BackupDownload {
 
     /** Before the nodes keep files for this backup, since it may take long. */
     private @Nullable BackupManifest checkLast() throws IOException {
-        if (folder.ids().isEmpty()) {
-            return null;
+        List<String> ids = folder.ids();
+        BackupManifest last = null;
+        for (int i = ids.size() - 1; i >= 0 && last == null; i--) {
+            last = check(ids.get(i));
         }
+        return last;
+    }
+
+    /** Returns null if the manifest cannot be read. */
+    private @Nullable BackupManifest check(String lastId) {
+        BackupManifest last = null;
         try {
-            BackupManifest last = folder.manifest(folder.choose(null));
+            last = folder.manifest(lastId);
             for (Part part : last.parts()) {
                 progress.update(() -> "checked " + known.size() + " files of the last backup", true);
                 if (part.name().startsWith("segments/") && folder.has(part)) {
                     known.put(part.name(), part);
                 }
             }
-            return last;
         } catch (IOException e) {
-            progress.end("The last backup is of no use: " + e.getMessage());
-            return null;
+            progress.end("Backup " + lastId + " is of no use: " + e.getMessage());
         }
+        return last;
+    }
+
+    /** Whether the cluster can be the one of that backup, or restored from it. Clusters have no unique id. */
+    private boolean continues(BackupManifest last, JsonNode begun) {
+        long aheadCount = 0;
+        for (JsonNode log : begun.path("logs")) {
+            if (log.path("name").asText().equals("control")) {
+                aheadCount = log.path("lastIndex").asLong();
+            }
+        }
+        for (BackupManifest.Log log : last.logs()) {
+            if (log.name().equals("control")) {
+                aheadCount -= log.lastIndex();
+            }
+        }
+        // A backup does not hold its own record, and formats before 3 have none.
+        boolean mayLackRecord = aheadCount >= RESTORED_ENTRY_COUNT || last.format() < 3;
+        return aheadCount >= 0
+                && (mayLackRecord
+                        || patiently(() -> api.get(AdminApi.path("backups"))).has("last"));
     }
 
     private BackupManifest copyAll(JsonNode begun, @Nullable BackupManifest last) throws IOException {
@@ -101,6 +131,10 @@ final class BackupDownload {
         if (last != null && !last.cluster().equals(cluster)) {
             throw new IOException("%s holds backups of cluster '%s', not '%s': name another folder"
                     .formatted(folder.path(), last.cluster(), cluster));
+        }
+        if (last != null && !continues(last, begun)) {
+            throw new IOException(folder.path() + " holds backups that cluster '" + cluster
+                    + "' does not know, so it may have been set up anew: restore one, or name another folder");
         }
         totalBytes =
                 begun.findValues("bytes").stream().mapToLong(JsonNode::asLong).sum();

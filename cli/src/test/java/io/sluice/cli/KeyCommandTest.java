@@ -2,17 +2,10 @@ package io.sluice.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,14 +16,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 class KeyCommandTest {
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private volatile String answer = "{}";
-    private ServerSocket server;
+    private ScriptedAdminServer server;
 
     @BeforeEach
     void listen() throws IOException {
-        server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
-        Thread thread = new Thread(this::serve);
-        thread.setDaemon(true);
-        thread.start();
+        server = new ScriptedAdminServer(request -> {
+            requests.add(request);
+            return answer;
+        });
     }
 
     @AfterEach
@@ -38,41 +31,8 @@ class KeyCommandTest {
         server.close();
     }
 
-    private void serve() {
-        while (!server.isClosed()) {
-            try (Socket socket = server.accept()) {
-                answer(socket);
-            } catch (IOException e) {
-                // The test is over, or its request fails for want of an answer.
-                continue;
-            }
-        }
-    }
-
-    /** Keeps the request line and the body of one request. */
-    private void answer(Socket socket) throws IOException {
-        BufferedReader in =
-                new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
-        String request = in.readLine().replace(" HTTP/1.1", "");
-        int bodyChars = 0;
-        for (String line = in.readLine(); !line.isEmpty(); line = in.readLine()) {
-            if (line.toLowerCase(Locale.ROOT).startsWith("content-length:")) {
-                bodyChars = Integer.parseInt(line.substring(15).strip());
-            }
-        }
-        StringBuilder body = new StringBuilder();
-        while (body.length() < bodyChars) {
-            body.append((char) in.read());
-        }
-        requests.add((request + " " + body).strip());
-        socket.getOutputStream()
-                .write(("HTTP/1.1 200 OK\r\nContent-Length: " + answer.length() + "\r\nConnection: close\r\n\r\n"
-                                + answer)
-                        .getBytes(StandardCharsets.US_ASCII));
-    }
-
     private int run(String line) {
-        String url = "http://127.0.0.1:" + server.getLocalPort();
+        String url = server.url();
         return Main.execute((line + " --server " + url + " --admin-token t").split(" "));
     }
 
@@ -114,7 +74,7 @@ class KeyCommandTest {
     void showsTheLimitsOfThePlanAmongThoseInForce() {
         answer = "{\"limits\":{},\"effectiveLimits\":{\"queues\":5}}";
         StringWriter out = new StringWriter();
-        String url = "http://127.0.0.1:" + server.getLocalPort();
+        String url = server.url();
         int exitCode = Main.commandLine()
                 .setOut(new PrintWriter(out))
                 .execute("limits", "get", "acme", "--server", url, "--admin-token", "t");

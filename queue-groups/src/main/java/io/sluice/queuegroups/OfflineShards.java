@@ -2,13 +2,17 @@ package io.sluice.queuegroups;
 
 import io.sluice.log.api.LogClock;
 import io.sluice.log.api.LogStateMachine;
+import io.sluice.log.api.OfflineLog;
 import io.sluice.queuegroups.api.SurvivingGroup;
 import io.sluice.queuegroups.machine.ShardAlignment;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.machine.context.MachineLimits;
+import io.sluice.queuegroups.machine.entry.ShardEntry;
 import io.sluice.queuegroups.shard.replica.ShardStateMachine;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** The machines of all data shards while no node runs. <em>Confined to:</em> one thread. */
 public final class OfflineShards {
@@ -28,6 +32,19 @@ public final class OfflineShards {
     /** The time of a shard's last entry; 0 if it has none. */
     public long timeMs(int shard) {
         return machines.get(shard).read(ShardMachine::timeMs);
+    }
+
+    /** The group's queues whose newest message is encrypted, as {@code group/queue}. @param log of its shard */
+    public List<String> encryptedQueues(SurvivingGroup group, OfflineLog log) throws IOException {
+        Map<String, Long> newest =
+                machines.get(group.shard()).read(machine -> ShardAlignment.newestEntries(machine, group.groupId()));
+        List<String> encrypted = new ArrayList<>();
+        for (Map.Entry<String, Long> queue : newest.entrySet()) {
+            if (ShardEntry.isSealed(log.entry(queue.getValue()))) {
+                encrypted.add(queue.getKey());
+            }
+        }
+        return encrypted;
     }
 
     /** For logs that end at different moments: ends all moves, and returns the groups that are left. */

@@ -12,7 +12,9 @@ import io.sluice.tenantmanager.control.Refounding;
 import io.sluice.tenantmanager.directory.SigningSecrets;
 import io.sluice.tenantmanager.directory.TenantDirectory;
 import io.sluice.tenantmanager.service.ControlShard;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** The control machine while no node runs. <em>Confined to:</em> one thread. */
 public final class OfflineControl {
@@ -58,6 +60,17 @@ public final class OfflineControl {
     public boolean canDecrypt() {
         List<String> ids = keys.ids();
         return state.encryption().keys().values().stream().allMatch(key -> ids.contains(key.clusterKey()));
+    }
+
+    /** The names of living and of kept tenants that have no storage key, by id. */
+    public Map<Long, String> tenantsWithoutStorageKey() {
+        Map<Long, String> names = new HashMap<>();
+        state.tenants().values().forEach(tenant -> names.put(tenant.id(), tenant.name()));
+        state.offboarding()
+                .kept()
+                .forEach((id, kept) -> names.put(id, kept.record().name() + " (deleted)"));
+        state.encryption().keys().keySet().forEach(names::remove);
+        return names;
     }
 
     /** Spreads the shards over other nodes. @param origin for the audit log */

@@ -12,6 +12,7 @@ import io.sluice.log.api.LogMembers;
 import io.sluice.log.api.LogStateMachine;
 import io.sluice.log.api.OfflineLog;
 import io.sluice.queuegroups.OfflineShards;
+import io.sluice.queuegroups.api.SurvivingGroup;
 import io.sluice.tenantmanager.OfflineControl;
 import io.sluice.tenantmanager.api.ClusterKeys;
 import io.sluice.tenantmanager.api.ClusterMap;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Replays the logs of a former cluster, and writes data folders for new nodes. <em>Confined to:</em> one thread. */
@@ -100,7 +102,7 @@ final class ClusterRebuild implements Closeable {
     }
 
     /** For logs that end at different moments: makes them fit together, and returns what may be lost. */
-    List<String> align() {
+    List<String> align() throws IOException {
         List<String> losses = new ArrayList<>();
         losses.add("control: changes of tenants, keys and queues after " + Instant.ofEpochMilli(control.timeMs()));
         for (int shard = 0; shard < control.cluster().replicas().size(); shard++) {
@@ -110,7 +112,18 @@ final class ClusterRebuild implements Closeable {
                             ? ": everything, since no survivor has an entry of it"
                             : ": publishes and acks after " + Instant.ofEpochMilli(timeMs)));
         }
-        losses.addAll(control.align(shards.align()));
+        List<SurvivingGroup> groups = shards.align();
+        losses.addAll(control.align(groups));
+        Map<Long, String> keyless = control.tenantsWithoutStorageKey();
+        for (SurvivingGroup group : groups) {
+            String tenant = keyless.get(group.tenantId());
+            if (tenant != null) {
+                for (String queue : shards.encryptedQueues(group, logs.get(group.shard() + 1))) {
+                    losses.add("queue " + queue + " of tenant " + tenant + " has encrypted messages whose storage key"
+                            + " is in no surviving log: restore a backup instead, or purge the queue after the start");
+                }
+            }
+        }
         return losses;
     }
 

@@ -67,7 +67,8 @@ function actions({ tenant: name, suspended, protected: locked }) {
         If disk space or memory is short, the data is purged earlier, even at once: export what must stay.`,
     });
     if (!sure) return;
-    await call("DELETE", `tenants/${name}`);
+    const { warning } = await call("DELETE", `tenants/${name}`);
+    if (warning) await ui.confirm({ title: `Deleted ${name}`, text: `Warning: ${warning}.` });
     location.hash = "tenants";
   });
   const protect = ui.act("tenant", async () => {

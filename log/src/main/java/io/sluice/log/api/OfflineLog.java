@@ -2,6 +2,7 @@ package io.sluice.log.api;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -14,6 +15,9 @@ public interface OfflineLog extends Closeable {
 
     /** The term of the last entry. */
     long lastTerm();
+
+    /** One entry; empty if the log does not hold it. */
+    ByteBuffer entry(long index) throws IOException;
 
     /** Gives the machine the snapshot and all later entries. */
     void replay(LogStateMachine machine) throws IOException;

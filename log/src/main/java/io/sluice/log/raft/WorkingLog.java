@@ -18,6 +18,7 @@ import io.sluice.log.segment.SegmentStore;
 import io.sluice.log.segment.TrimmedSegments;
 import io.sluice.log.spi.FileLayer;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -121,6 +122,12 @@ public final class WorkingLog implements OfflineLog {
     @Override
     public long lastTerm() {
         return lastTerm;
+    }
+
+    @Override
+    public ByteBuffer entry(long index) throws IOException {
+        LogRecord record = store.read(index);
+        return record == null ? ByteBuffer.allocate(0) : record.body().slice();
     }
 
     @Override

@@ -35,6 +35,19 @@ public final class ShardAlignment {
         return alignment.copies.values().stream().map(ShardAlignment::describe).toList();
     }
 
+    /** The log index of the newest message in each queue of a group, by {@code group/queue}. Omits empty queues. */
+    public static Map<String, Long> newestEntries(ShardMachine shard, long groupId) {
+        Map<String, Long> indexes = new TreeMap<>();
+        GroupMachine group = Objects.requireNonNull(shard.groups().find(groupId));
+        // Without the tenant, which may have another name by now.
+        String name = group.name().substring(group.name().indexOf('/') + 1);
+        for (Queue queue : group.queues().all()) {
+            String address = name + "/" + queue.definition().name();
+            queue.forEachRun(chunk -> true, run -> indexes.merge(address, run.index(), Math::max));
+        }
+        return indexes;
+    }
+
     /** The copy that has seen the later move counts. */
     private void chooseCopies(int shard) {
         ShardMachine machine = shards.get(shard);
