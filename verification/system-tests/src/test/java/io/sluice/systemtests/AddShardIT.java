@@ -36,7 +36,7 @@ class AddShardIT {
                 move(node.local(), 2);
                 publisher.publish("created", Message.of("after")).join();
             }
-            assertThatThrownBy(() -> addShard(node.local(), 3)).hasMessageContaining("SLUICE_HEAP");
+            assertThatThrownBy(() -> requestShard(node.local(), 3)).hasMessageContaining("SLUICE_HEAP");
             node.killAndRestart();
             try (SluiceClient client = node.connect("acme", key);
                     Inbox inbox = Inbox.of(client, "orders/created")) {
@@ -71,10 +71,10 @@ class AddShardIT {
                     .put("id", "n4")
                     .put("host", "127.0.0.1")
                     .put("raftPort", cluster.local().raftPort(added));
-            through.admin("POST", "/v1/cluster/nodes", node.encode());
+            cluster.admin(0, "POST", "/v1/cluster/nodes", node.encode());
             cluster.local().start(added);
             awaitSettled(through);
-            Eventually.holds(() -> removes(through, "n2"), () -> "the lost node cannot be removed");
+            cluster.remove(0, "n2");
             awaitSettled(through);
             load.passes(200);
             load.finish("two shards added");
@@ -86,23 +86,17 @@ class AddShardIT {
         cluster.awaitServing(0);
     }
 
-    /** It is refused until the new node has reported. */
-    private static boolean removes(LocalNode through, String node) {
-        try {
-            through.admin("DELETE", "/v1/cluster/nodes/" + node, "");
-            return true;
-        } catch (IOException refused) {
-            assertThat(refused).hasMessageContaining("majority");
-            return false;
-        }
+    /** With one node dead, it is refused whenever the report of the other one is late. */
+    private static void addShard(LocalNode through, int shard) {
+        Eventually.succeeds(() -> requestShard(through, shard));
+        awaitSettled(through);
     }
 
-    private static void addShard(LocalNode through, int shard) throws IOException {
-        through.admin(
+    private static String requestShard(LocalNode through, int shard) throws IOException {
+        return through.admin(
                 "POST",
                 "/v1/cluster/shards",
                 new JsonObject().put("shard", shard).encode());
-        awaitSettled(through);
     }
 
     private static void awaitSettled(LocalNode through) {

@@ -42,6 +42,7 @@ record Billing(String tenant, String key) {
                     path("groups/" + group + "/move"),
                     new JsonObject().put("shard", shard).encode());
             Eventually.holds(() -> shardOf(node, group) == shard, () -> group + " does not get to shard " + shard);
+            TestNode.awaitInForce(node, tenant);
         }
     }
 

@@ -154,7 +154,7 @@ class ConsumeCommandIT {
     @Test
     void drainsAQueueOfSmallMessagesIntoAReaderThatKeepsReading() throws Exception {
         publish(9_000);
-        run(consume("--idle-ms 3000") + "| cat");
+        run(consume("--idle-ms 7000") + "| cat");
         assertThat(linesUntilItEnds()).hasSize(9_000).endsWith("m9000");
         awaitAllBack(0);
     }

@@ -47,6 +47,13 @@ final class Eventually {
         }
     }
 
+    /** Repeats a request while the node answers 503, and returns its result. Any other refusal fails the test. */
+    static <T> T answered(Callable<T> request) {
+        List<T> result = new ArrayList<>();
+        holds(() -> result.add(request.call()), () -> "the node refuses the request, or stays unavailable");
+        return result.get(0);
+    }
+
     /** Repeats the attempt while it throws, and returns its result. */
     static <T> T succeeds(Callable<T> attempt) {
         List<T> result = new ArrayList<>();

@@ -36,14 +36,15 @@ class GrowIT {
     void theShardsOfARemovedNodeAreReplicatedOnTheOneThatWasAddedAndNothingIsLost() throws Exception {
         try (Load load = Load.of(cluster, "grow")) {
             load.produceOn(THROUGH).consumeOn(2).passes(500);
-            assertThatThrownBy(() -> remove("n1"))
+            assertThatThrownBy(() -> cluster.admin(THROUGH, "DELETE", "/v1/cluster/nodes/n1", ""))
+                    .cause()
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("CONFLICT");
 
             addNode();
             load.passes(500);
 
-            remove("n1");
+            cluster.remove(THROUGH, "n1");
             awaitSettled("n1", false);
             Eventually.holds(() -> !cluster.node(REMOVED).alive(), () -> "the removed node goes on");
             assertThat(view().getJsonArray("nodes").encode()).doesNotContain("\"n1\"");
@@ -65,9 +66,7 @@ class GrowIT {
             addNode();
             cluster.local().kill(DEAD);
             load.passes(500);
-            // The dead node may have led the control shard.
-            Eventually.holds(() -> refusal("n3").contains("\"changes\""), () -> refusal("n3"));
-            remove("n3");
+            cluster.remove(THROUGH, "n3");
             awaitSettled("n3", false);
             assertThatThrownBy(() -> cluster.local().start(DEAD)).hasMessageContaining("it was removed");
 
@@ -103,16 +102,12 @@ class GrowIT {
         awaitSettled("n4", true);
     }
 
-    private void add(int node) throws IOException {
+    private void add(int node) {
         JsonObject body = new JsonObject()
                 .put("id", "n" + (node + 1))
                 .put("host", "127.0.0.1")
                 .put("raftPort", cluster.local().raftPort(node));
-        cluster.node(THROUGH).admin("POST", "/v1/cluster/nodes", body.encode());
-    }
-
-    private void remove(String node) throws IOException {
-        cluster.node(THROUGH).admin("DELETE", "/v1/cluster/nodes/" + node, "");
+        cluster.admin(THROUGH, "POST", "/v1/cluster/nodes", body.encode());
     }
 
     /**

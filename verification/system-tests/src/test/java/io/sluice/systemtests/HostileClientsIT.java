@@ -295,8 +295,8 @@ class HostileClientsIT {
             for (int request = 1; request <= 12; request++) {
                 sleeper.send(new Subscribe(request, 10_000, 0, QUEUE));
             }
-            Eventually.holds(
-                    () -> node.queue("sleeper", QUEUE).getLong("unacked") > 50, () -> "nothing is checked out");
+            // They stay unacked for about a second only, which a poll can miss.
+            Eventually.holds(() -> deliveredCount("sleeper") > 50, () -> "nothing is checked out");
             Eventually.holds(
                     () -> {
                         trySend(sleeper);
@@ -309,6 +309,13 @@ class HostileClientsIT {
             client.consumer(QUEUE, ConsumerOptions.DEFAULT.withAutoAck(true), delivery -> {});
             node.awaitEmpty("sleeper", QUEUE);
         }
+    }
+
+    private static long deliveredCount(String tenant) throws IOException {
+        return new JsonObject(node.local().admin("GET", "/v1/usage-records?from=2020-01&tenant=" + tenant, ""))
+                .getJsonArray("records")
+                .getJsonObject(0)
+                .getLong("delivered");
     }
 
     /** Sends heartbeats although it reads nothing; the node may have closed the connection by now. */

@@ -179,7 +179,7 @@ class MigrateIT {
         seen.put("/v1/audit?before=" + (newest + 1), audit);
         for (String path : seen.fieldNames()) {
             if (path.startsWith("/v1/")) {
-                assertHolds(path, new JsonObject(node.admin("GET", path, "")), seen.getValue(path));
+                assertHolds(path, get(node, path), seen.getValue(path));
             }
         }
         assertThat(node.admin("GET", "/v1/plans", "")).doesNotContain("operations");
@@ -188,7 +188,7 @@ class MigrateIT {
                 .tenant("acme")
                 .key(seen.getString("key"))
                 .build();
-        try (SluiceClient client = SluiceClient.connect(options);
+        try (SluiceClient client = Eventually.succeeds(() -> SluiceClient.connect(options));
                 Publisher billing = client.publisher("orders", PublisherOptions.DEFAULT.withProducerName("billing"))) {
             assertThat(billing.publish("new", Message.of("today"))
                             .get(60, TimeUnit.SECONDS)
@@ -198,9 +198,13 @@ class MigrateIT {
             compareOthers(client, largeCount);
         }
         for (String queue : List.of("orders/new", "orders/later")) {
-            JsonObject figures = new JsonObject(node.admin("GET", TestNode.path("acme", queue), ""));
+            JsonObject figures = get(node, TestNode.path("acme", queue));
             assertThat(figures.getLong("delayed")).as(queue).isEqualTo(1);
         }
+    }
+
+    private static JsonObject get(LocalNode node, String path) {
+        return new JsonObject(Eventually.answered(() -> node.admin("GET", path, "")));
     }
 
     /** Today's answer may have more fields. */

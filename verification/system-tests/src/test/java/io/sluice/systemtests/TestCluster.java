@@ -77,11 +77,44 @@ final class TestCluster implements AutoCloseable {
 
     /** Returns the key when all running nodes know it. */
     String onboard(int through, String tenant, String... queues) throws IOException {
-        String key = TestNode.onboard(node(through), tenant, new JsonObject(), queues);
-        IntStream.range(0, local().size())
-                .filter(node -> node(node).alive())
-                .forEach(node -> awaitAnswer(node, "/v1/tenants/" + tenant + "/keys"));
+        String keys = "/v1/tenants/" + tenant + "/keys";
+        String key = Eventually.answered(() -> TestNode.onboard(node(through), tenant, new JsonObject(), queues));
+        if (key == null) {
+            // An attempt that got 503 made the key, and a secret is shown only once.
+            key = admin(
+                            through,
+                            "POST",
+                            keys + "/app/rotate",
+                            JsonObject.of("oldValidMs", 0).encode())
+                    .getString("key");
+        }
+        IntStream.range(0, local().size()).filter(node -> node(node).alive()).forEach(node -> {
+            awaitAnswer(node, keys);
+            TestNode.awaitInForce(node(node), tenant);
+        });
         return key;
+    }
+
+    /** Outlasts an election. Only for requests that may be sent twice. */
+    JsonObject admin(int through, String method, String path, String body) {
+        return new JsonObject(Eventually.answered(() -> node(through).admin(method, path, body)));
+    }
+
+    /** The removal is refused while a node that it needs has not reported for some seconds. */
+    void remove(int through, String id) {
+        Eventually.holds(
+                () -> {
+                    try {
+                        node(through).admin("DELETE", "/v1/cluster/nodes/" + id, "");
+                        return true;
+                    } catch (IOException refused) {
+                        if (String.valueOf(refused.getMessage()).contains("would lose its majority")) {
+                            return false;
+                        }
+                        throw refused;
+                    }
+                },
+                () -> "node " + id + " cannot be removed");
     }
 
     /** A client that knows only the given node at first. */
@@ -129,7 +162,8 @@ final class TestCluster implements AutoCloseable {
     }
 
     void define(int through, String tenant, String queue, JsonObject options) throws IOException {
-        node(through).admin("PUT", TestNode.path(tenant, queue), options.encode());
+        admin(through, "PUT", TestNode.path(tenant, queue), options.encode());
+        TestNode.awaitInForce(node(through), tenant);
     }
 
     /** The node that leads the shard of a group. */

@@ -90,7 +90,17 @@ final class TestNode implements AutoCloseable {
                 .put("groups", definitions)
                 .put("keys", new JsonArray().add(key("app")));
         JsonObject answer = new JsonObject(node.admin("PUT", "/v1/tenants/" + tenant, body.encode()));
+        if ("pending".equals(answer.getString("status"))) {
+            awaitInForce(node, tenant);
+        }
         return answer.getJsonArray("keys").getJsonObject(0).getString("key");
+    }
+
+    /** Waits until no change of the tenant is pending. A node answers 202 to a change that takes some seconds. */
+    static void awaitInForce(LocalNode node, String tenant) {
+        Eventually.holds(
+                () -> new JsonObject(node.admin("GET", "/v1/pending?tenant=" + tenant, "")).getInteger("count") == 0,
+                () -> "a change of " + tenant + " stays pending");
     }
 
     private static JsonObject key(String name) {
