@@ -81,7 +81,9 @@ public final class TokenCheck {
                 return key;
             }
         }
-        if (known == null || candidates.isEmpty() && issuers.asksAgain(issuer)) {
+        // A fetch may have ended since the keys were read.
+        if (known == null
+                || candidates.isEmpty() && (issuers.asksAgain(issuer) || !known.equals(issuers.keys(issuer)))) {
             throw new LoginRefused(
                     ErrorCode.UNAVAILABLE, "this node has not fetched the token's key from its issuer yet: try again");
         }
