@@ -30,7 +30,15 @@ public final class Account implements AutoCloseable {
         this.name = name;
         restore();
         eventually(() -> admin("PUT", "", "{\"plan\":\"unlimited\"}"));
-        this.key = newKey("test", "publish:*/*", "consume:*/*", "manage:*/*");
+        this.key = eventually(this::firstKey);
+    }
+
+    /** An election may have lost the answer to an earlier attempt, and with it the secret. */
+    private String firstKey() throws IOException {
+        if (admin("GET", "/keys", "").encode().contains("\"test\"")) {
+            admin("DELETE", "/keys/test", "");
+        }
+        return newKey("test", "publish:*/*", "consume:*/*", "manage:*/*");
     }
 
     public String name() {
@@ -96,6 +104,7 @@ public final class Account implements AutoCloseable {
                 .seeds(cluster.tcp().toArray(String[]::new))
                 .tenant(name)
                 .key(key)
+                .connectTimeoutMs(TimeUnit.NANOSECONDS.toMillis(PATIENCE_NS))
                 .build());
         clients.add(client);
         return client;

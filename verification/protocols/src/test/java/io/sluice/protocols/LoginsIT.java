@@ -16,7 +16,6 @@ import io.netty.pkitesting.X509Bundle;
 import io.sluice.local.LocalNode;
 import io.vertx.core.json.JsonObject;
 import jakarta.jms.JMSContext;
-import java.io.IOException;
 import java.math.BigInteger;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -149,9 +148,13 @@ final class LoginsIT {
             byToken.createProducer().send(byToken.createQueue("jobs/mail"), "hello");
             var consumer = byCertificate.createConsumer(byCertificate.createQueue("jobs/mail"));
             assertThat(consumer.receiveBody(String.class, 60_000)).isEqualTo("hello");
+            CompletableFuture<Exception> ended = new CompletableFuture<>();
+            byCertificate.setExceptionListener(ended::complete);
 
             revoke(account, "cn=app-2");
 
+            // A close fails if the client learns of the end only then.
+            assertThat(ended.get(60, TimeUnit.SECONDS)).hasMessageContaining("revoked");
             Account.eventually(
                     () -> !account.admin("GET", "/connections", "").encode().contains("app-2"));
         }
@@ -162,16 +165,29 @@ final class LoginsIT {
     void loginsAndOperatorsHoldOnEveryNode(Account account) throws Exception {
         String token = TenantAuthority.of(account).token("app", 3_600);
         String wanted = JsonObject.of("name", account.name(), "role", "metrics").encode();
-        String scraper = new JsonObject(account.node().admin("POST", "/v1/operators", wanted)).getString("token");
+        String scraper = Account.eventually(() -> {
+            // An election may have lost the answer to an earlier attempt.
+            deleteOperator(account);
+            return new JsonObject(account.node().admin("POST", "/v1/operators", wanted)).getString("token");
+        });
         Connection connection =
                 Account.eventually(() -> rabbit(account, token, 2).newConnection());
         Account.eventually(() -> scrape(account.cluster().node(1), scraper) == 200);
 
         revoke(account, "sub=app");
-        account.node().admin("DELETE", "/v1/operators/" + account.name(), "");
+        deleteOperator(account);
 
         assertThat(endOf(connection)).contains("revoked");
         Account.eventually(() -> scrape(account.cluster().node(1), scraper) == 401);
+    }
+
+    private static void deleteOperator(Account account) {
+        Account.eventually(() -> {
+            if (account.node().admin("GET", "/v1/operators", "").contains('"' + account.name() + '"')) {
+                account.node().admin("DELETE", "/v1/operators/" + account.name(), "");
+            }
+            return true;
+        });
     }
 
     private static int scrape(LocalNode node, String token) throws Exception {
@@ -183,8 +199,9 @@ final class LoginsIT {
                 .statusCode();
     }
 
-    private static void revoke(Account account, String claim) throws IOException {
-        account.admin("POST", "/logins/revoke", JsonObject.of("claim", claim).encode());
+    private static void revoke(Account account, String claim) {
+        Account.eventually(() -> account.admin(
+                "POST", "/logins/revoke", JsonObject.of("claim", claim).encode()));
     }
 
     private static ConnectionFactory rabbit(Account account, String password, int node) {

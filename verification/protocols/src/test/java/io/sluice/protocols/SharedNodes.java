@@ -17,7 +17,8 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 public final class SharedNodes implements ParameterResolver {
     public static final SpanCollector SPANS = new SpanCollector();
 
-    private static final List<String> PLAIN = List.of("--amqp-port=0", "--mqtt-port=0", "--log-shards=2");
+    private static final List<String> PLAIN =
+            List.of("--amqp-port=0", "--mqtt-port=0", "--log-shards=2", "--gateway-connect-timeout-ms=60s");
     private static final SluiceExtension NODE = SluiceExtension.nodes(
             1,
             spec -> spec.withFlags(PLAIN)

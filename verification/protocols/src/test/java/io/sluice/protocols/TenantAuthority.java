@@ -35,7 +35,7 @@ final class TenantAuthority {
     /** One that the account's tenant trusts. */
     static TenantAuthority of(Account account) throws Exception {
         TenantAuthority authority = new TenantAuthority(account.name());
-        account.admin("PUT", "/logins", authority.logins());
+        Account.eventually(() -> account.admin("PUT", "/logins", authority.logins()));
         return authority;
     }
 

@@ -18,7 +18,6 @@ import io.sluice.protocols.Account;
 import io.sluice.protocols.ClientScript;
 import io.sluice.protocols.InCluster;
 import io.sluice.protocols.SharedNodes;
-import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -44,11 +43,11 @@ final class MqttLibrariesIT {
                 .applySimpleAuth();
     }
 
-    private static void limit(Account account, String limits) throws IOException {
-        account.admin("PUT", "", "{\"plan\":\"unlimited\",\"limits\":" + limits + "}");
+    private static void limit(Account account, String limits) {
+        Account.eventually(() -> account.admin("PUT", "", "{\"plan\":\"unlimited\",\"limits\":" + limits + "}"));
     }
 
-    private static void limitRate(Account account, int perSecond) throws IOException {
+    private static void limitRate(Account account, int perSecond) {
         limit(account, "{\"publish.messagesPerSecond\":{\"rate\":" + perSecond + ",\"burst\":10}}");
     }
 
@@ -180,10 +179,10 @@ final class MqttLibrariesIT {
     @Test
     @InCluster
     void allClientsGetEachMessageOnceWhenTheirNodeIsKilled(Account account) throws Exception {
-        account.admin(
+        Account.eventually(() -> account.admin(
                 "PUT",
                 "/groups/mqtt",
-                "{\"form\":\"topic\",\"queues\":[{\"name\":\"topics\",\"keySyntax\":\"mqtt\"}]}");
+                "{\"form\":\"topic\",\"queues\":[{\"name\":\"topics\",\"keySyntax\":\"mqtt\"}]}"));
         // The publishes take ten seconds then, so the kill finds them at every step.
         limitRate(account, 40);
         int doomed = account.leaderOf("mqtt");
