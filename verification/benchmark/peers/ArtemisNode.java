@@ -3,7 +3,9 @@ import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.config.impl.ConfigurationImpl;
 import org.apache.activemq.artemis.core.server.embedded.EmbeddedActiveMQ;
 
-/** Runs Artemis on loopback until its input ends. Arguments: its data folder, its port, and its journal's timeout in ns. */
+/**
+ * Runs Artemis on loopback until its input ends. Arguments: its data folder, its port, and its journal's timeout in ns.
+ */
 final class ArtemisNode {
     private ArtemisNode() {}
 

@@ -85,7 +85,8 @@ public sealed interface Item {
             implements Item {}
 
     /**
-     * Begins the export of a running tenant. For each group that it lists, {@link Bodies} and {@link ImagePart}s follow.
+     * Begins the export of a running tenant. For each group that it lists, {@link Bodies} and {@link ImagePart}s
+     * follow.
      *
      * @param format the {@link io.sluice.protocol.FormatVersion} that a reader must know
      * @param json the tenant's definitions, as the control shard stores them

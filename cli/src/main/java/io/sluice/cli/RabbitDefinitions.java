@@ -48,8 +48,8 @@ final class RabbitDefinitions {
     RabbitDefinitions(JsonNode export, Map<String, String> chosen) {
         this.chosen = chosen;
         if (Stream.of("vhosts", "queues", "exchanges", "bindings").noneMatch(export::has)) {
-            throw new CliException(
-                    "it has no vhosts, queues, exchanges or bindings: `rabbitmqctl export_definitions` writes such a file");
+            throw new CliException("it has no vhosts, queues, exchanges or bindings:"
+                    + " `rabbitmqctl export_definitions` writes such a file");
         }
         each(export, "vhosts", this::addVhost);
         each(export, "queues", this::queue);

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <p>One client at a time holds the current value as an unacked message. Each transaction acks that message and
  * publishes the next value. So the server refuses the transactions of a former holder.
  *
- * <p>Methods block for up to a minute, and throw {@link SluiceException}. After a failure, close the checkpoint and open
- * it again: its value tells whether the last transaction was stored. <em>Confined to:</em> one thread at a time.
+ * <p>Methods block for up to a minute, and throw {@link SluiceException}. After a failure, close the checkpoint and
+ * open it again: its value tells whether the last transaction was stored. <em>Confined to:</em> one thread at a time.
  */
 public final class Checkpoint implements AutoCloseable {
     /** Most messages beside the value in one transaction. */

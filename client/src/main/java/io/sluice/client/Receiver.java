@@ -37,7 +37,9 @@ public final class Receiver {
         return new Receiver(channel, queue, subscription, value);
     }
 
-    /** The same for a durable subscription. It must exist, unless a filter or an option below is set: then it is made. */
+    /**
+     * The same for a durable subscription. It must exist, unless a filter or an option below is set: then it is made.
+     */
     public Receiver withSubscription(String name) {
         String problem = new SubscriptionSpec(name, "", true).problem();
         if (problem != null) {

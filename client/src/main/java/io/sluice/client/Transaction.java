@@ -64,7 +64,8 @@ public final class Transaction {
     }
 
     /**
-     * @param publishers finds the publisher that commits, by the address of the first queue that is acked or published to
+     * @param publishers finds the publisher that commits, by the address of the first queue that is acked or published
+     *     to
      * @param ofPublisher whether that is always the same one, so that a queue's name is enough
      */
     Transaction(
@@ -93,7 +94,8 @@ public final class Transaction {
     }
 
     /**
-     * Acks a message of a {@link Consumer} with this transaction. Do not settle it yourself until the commit has failed.
+     * Acks a message of a {@link Consumer} with this transaction. Do not settle it yourself until the commit has
+     * failed.
      *
      * @throws IllegalArgumentException if the consumer has {@code autoAck}, or belongs to another client
      * @throws IllegalStateException when there are 1,024 deliveries or batches already

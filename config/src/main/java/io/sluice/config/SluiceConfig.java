@@ -377,8 +377,8 @@ public record SluiceConfig(
                     value = "12",
                     min = "1",
                     max = "25",
-                    doc =
-                            "share of the heap for queue groups in memory, divided among the shards; taken only when used")
+                    doc = "share of the heap for queue groups in memory, divided among the shards;"
+                            + " taken only when used")
             int memoryPercent,
 
             @Setting(

@@ -117,13 +117,17 @@ public final class QueueOption<T> {
     public static final QueueOption<String> ALIAS =
             new QueueOption<>(V3, 27, "alias", String.class, "", Function.identity());
 
-    /** Which time to live holds for a message that has its own: {@code own}, or {@code least} of that and the queue's. */
+    /**
+     * Which time to live holds for a message that has its own: {@code own}, or {@code least} of that and the queue's.
+     */
     public static final QueueOption<String> TTL_RULE = choice(30, "ttlRule", "own", "least");
 
     /** Which messages count towards the bounds of a work queue: {@code all}, or {@code ready} ones only. */
     public static final QueueOption<String> BOUNDS = choice(31, "bounds", "all", "ready");
 
-    /** The exchange that gets the failed, discarded, expired and pushed-out messages of a work queue; empty for none. */
+    /**
+     * The exchange that gets the failed, discarded, expired and pushed-out messages of a work queue; empty for none.
+     */
     public static final QueueOption<String> DEAD_LETTER_EXCHANGE =
             new QueueOption<>(V3, 32, "deadLetterExchange", String.class, "", Function.identity());
 

@@ -26,8 +26,8 @@ final class SelectorParser {
         List<SelectorTerm> conjuncts = new ArrayList<>();
         flatten(condition(root), conjuncts);
         if (conjuncts.stream().filter(term -> term.op() == Op.XPATH).count() != paths.size()) {
-            throw new IllegalArgumentException(
-                    "selector: only a top-level AND may join an XPATH to the rest; use \"or\" and not() inside the path");
+            throw new IllegalArgumentException("selector: only a top-level AND may join an XPATH to the rest;"
+                    + " use \"or\" and not() inside the path");
         }
         return conjuncts;
     }

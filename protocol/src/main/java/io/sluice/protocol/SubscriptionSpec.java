@@ -53,8 +53,8 @@ public record SubscriptionSpec(
     }
 
     /**
-     * If SUBSCRIBE makes this durable subscription of a defined queue, it ends with the presence that the connection has
-     * in the group. Without a presence the request is refused. A presence owns at most 1,024 subscriptions.
+     * If SUBSCRIBE makes this durable subscription of a defined queue, it ends with the presence that the connection
+     * has in the group. Without a presence the request is refused. A presence owns at most 1,024 subscriptions.
      */
     public SubscriptionSpec owned() {
         return withPresence(1);

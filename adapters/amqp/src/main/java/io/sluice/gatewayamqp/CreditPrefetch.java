@@ -9,9 +9,10 @@ import io.sluice.protocol.frame.SetPrefetch;
 /**
  * Lets a consumer's prefetch follow the credit of its link, with one change under way at a time.
  *
- * <p>Credit counts messages that are yet to come, while prefetch counts unsettled ones. Each change is a log entry, so the
- * prefetch only rises, in large steps. It is <em>withdrawn</em> when messages wait for credit: set to 0, after which they
- * are released. A drain is complete when an unchanged prefetch has passed the log and no message came meanwhile.
+ * <p>Credit counts messages that are yet to come, while prefetch counts unsettled ones. Each change is a log entry, so
+ * the prefetch only rises, in large steps. It is <em>withdrawn</em> when messages wait for credit: set to 0, after
+ * which they are released. A drain is complete when an unchanged prefetch has passed the log and no message came
+ * meanwhile.
  */
 final class CreditPrefetch {
     private static final int HOLD_MS = 200;

@@ -75,7 +75,9 @@ final class Destinations {
                 : Future.succeededFuture();
     }
 
-    /** Completes with the address and the form of its queue, which is made if it is missing and the key may manage it. */
+    /**
+     * Completes with the address and the form of its queue, which is made if it is missing and the key may manage it.
+     */
     Future<AmqpAddress> find(AmqpAddress address, boolean toPublish) {
         QueueAddress queue = address.queue();
         Permissions may = caller.key().permissions();

@@ -24,7 +24,9 @@ record SessionContext(MqttLink link, PacketWriter writer, ConnectRequest request
         link.connection.accept(frame);
     }
 
-    /** Sets entries of the state, in the order of the calls; an empty value removes one. A failure ends the connection. */
+    /**
+     * Sets entries of the state, in the order of the calls; an empty value removes one. A failure ends the connection.
+     */
     void save(Map<String, String> entries, Runnable then) {
         if (!isKept() || entries.isEmpty()) {
             then.run();

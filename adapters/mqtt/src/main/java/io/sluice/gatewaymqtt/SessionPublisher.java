@@ -15,8 +15,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes for one client. A group has room for fewer producers than a node has for clients. So the many clients of one
- * key share theirs, and any other client has its own only while it publishes.
+ * Publishes for one client. A group has room for fewer producers than a node has for clients. So the many clients of
+ * one key share theirs, and any other client has its own only while it publishes.
  */
 final class SessionPublisher implements HeldPublishers.Answers {
     private static final int IDLE_MS = 5_000;
@@ -55,7 +55,9 @@ final class SessionPublisher implements HeldPublishers.Answers {
         sender.publish(group, publish);
     }
 
-    /** A transaction concerns this connection. Other publishes keep their sender, and so their order, until it is idle. */
+    /**
+     * A transaction concerns this connection. Other publishes keep their sender, and so their order, until it is idle.
+     */
     private BatchSender sender(String group, boolean transaction) {
         MqttLink link = context.link();
         Credential.Key key = context.request().credential();

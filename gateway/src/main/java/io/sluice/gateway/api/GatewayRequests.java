@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the requests of one connection into futures. AMQP and MQTT have no answer "try again", so requests that are throttled or
- * meet an election are repeated for a while.
+ * Turns the requests of one connection into futures. AMQP and MQTT have no answer "try again", so requests that are
+ * throttled or meet an election are repeated for a while.
  */
 public final class GatewayRequests {
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(20);

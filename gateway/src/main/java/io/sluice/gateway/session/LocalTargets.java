@@ -34,7 +34,11 @@ final class LocalTargets {
         return (Features.inVersion(directory.version()) & Features.PRESENCES) != 0;
     }
 
-    /** A receipt does not name its local queue, but only a consumer of it can have got one. @param queue empty if local */
+    /**
+     * A receipt does not name its local queue, but only a consumer of it can have got one.
+     *
+     * @param queue empty if local
+     */
     static boolean maySettle(Permissions permissions, String group, String queue) {
         return queue.isEmpty() ? permissions.mayConsumeIn(group) : permissions.mayConsume(group, queue);
     }

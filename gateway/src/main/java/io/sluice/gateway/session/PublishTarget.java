@@ -100,10 +100,10 @@ final class PublishTarget {
         for (Publish.Section section : publish.sections()) {
             Routing routing = section.routing();
             if (routing == null || publish.mandatory() || publish.atomic() != publish.isTransaction()) {
-                return Checked.not(
-                        Refusal.of(
-                                ErrorCode.BAD_FRAME,
-                                "a PUBLISH to exchanges names no queue, is mandatory by its sections, and atomic only as a transaction"));
+                return Checked.not(Refusal.of(
+                        ErrorCode.BAD_FRAME,
+                        "a PUBLISH to exchanges names no queue, is mandatory by its sections,"
+                                + " and atomic only as a transaction"));
             }
             MessageValidator.Checked checked =
                     validator.check(publish.messages(), position, section.bytes(), section.count());

@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes and reads the addresses of one tenant's replies: {@code reply:TOKEN} or {@code reply:TOKEN.NUMBER}. The token is
- * sealed, so a client can neither guess one nor use that of another tenant. <em>Confined to:</em> one event loop.
+ * Makes and reads the addresses of one tenant's replies: {@code reply:TOKEN} or {@code reply:TOKEN.NUMBER}. The token
+ * is sealed, so a client can neither guess one nor use that of another tenant. <em>Confined to:</em> one event loop.
  */
 final class ReplyAddresses {
     private static final String PURPOSE = "reply";

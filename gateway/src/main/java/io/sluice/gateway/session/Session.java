@@ -213,7 +213,9 @@ final class Session {
         }
     }
 
-    /** The queue, if it may be there and this client may consume it; else the request is refused and the answer null. */
+    /**
+     * The queue, if it may be there and this client may consume it; else the request is refused and the answer null.
+     */
     private @Nullable QueueRef consumable(int requestId, String address) {
         QueueAddress parsed = QueueAddress.parse(address);
         if (parsed == null) {

@@ -59,8 +59,8 @@ public final class ProducerLog {
     private @Nullable PendingSkip skip;
 
     /**
-     * Most messages of a command since selectors made the shard take only a part of one; else 0. Commands then go one at
-     * a time, since the shard would log and refuse all that follow a part.
+     * Most messages of a command since selectors made the shard take only a part of one; else 0. Commands then go one
+     * at a time, since the shard would log and refuse all that follow a part.
      */
     private long pieceCount;
 

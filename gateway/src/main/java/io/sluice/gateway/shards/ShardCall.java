@@ -29,7 +29,11 @@ public final class ShardCall implements RetransmissionTimer.Requester {
     private int repeatsLeft;
     private boolean ended;
 
-    /** Sends the command. @param answer told once; of a {@code Failed} with {@code UNAVAILABLE} after the last repeat */
+    /**
+     * Sends the command.
+     *
+     * @param answer told once; of a {@code Failed} with {@code UNAVAILABLE} after the last repeat
+     */
     public static ShardCall start(
             ShardLink shards, Route route, Payload payload, int mostRepeats, Consumer<ShardEvent> answer) {
         ShardCall call = new ShardCall(shards, route, payload, mostRepeats, answer);

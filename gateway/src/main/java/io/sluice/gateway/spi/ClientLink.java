@@ -24,8 +24,8 @@ public interface ClientLink {
     }
 
     /**
-     * Whether the protocol checks each MQTT topic against the key's {@link io.sluice.tenantmanager.api.TopicRules}. The core
-     * then lets it use the whole topic queue. In any other protocol, those rules permit nothing.
+     * Whether the protocol checks each MQTT topic against the key's {@link io.sluice.tenantmanager.api.TopicRules}. The
+     * core then lets it use the whole topic queue. In any other protocol, those rules permit nothing.
      */
     default boolean checksTopics() {
         return false;

@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts the bytes of a peer into frames, and copies each once. Length and cluster are checked before a byte more is kept:
- * who doesn't know the cluster costs no memory. <em>Confined to:</em> the socket's event loop.
+ * Cuts the bytes of a peer into frames, and copies each once. Length and cluster are checked before a byte more is
+ * kept: who doesn't know the cluster costs no memory. <em>Confined to:</em> the socket's event loop.
  */
 final class RpcFrameReader {
     private final long clusterId;

@@ -21,7 +21,8 @@ public record Received(int requestId, List<Item> items) implements Frame {
      * @param firstDeliveredMs when it was first delivered to any client
      * @param deadLetter where it comes from, in a dead-letter queue; else null
      * @param offset in its stream; 0 in other forms. On the wire the offsets follow the list, unless all are 0
-     * @param failureCount earlier deliveries that failed. Unless all are 0, they follow the offsets, which are then sent
+     * @param failureCount earlier deliveries that failed. Unless all are 0, they follow the offsets, which are then
+     *     sent
      * @param message its encoding, as in {@link Deliver}; must not be moved: duplicate it
      */
     public record Item(

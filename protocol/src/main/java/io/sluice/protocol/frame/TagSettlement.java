@@ -27,8 +27,9 @@ public record TagSettlement(int handle, Nack.@Nullable Outcome outcome, long del
     public static final int PRESENCE = Integer.MAX_VALUE;
 
     /**
-     * Sets the entry {@link io.sluice.protocol.PresenceState#markName} in the state of the connection's presence in the producer's group, with the rest of the
-     * transaction. It is a {@code CONFLICT} without that presence. {@link ChangePresence} removes the entry.
+     * Sets the entry {@link io.sluice.protocol.PresenceState#markName} in the state of the connection's presence in the
+     * producer's group, with the rest of the transaction. It is a {@code CONFLICT} without that presence.
+     * {@link ChangePresence} removes the entry.
      */
     public static TagSettlement mark(long number) {
         return ack(PRESENCE, number, number);

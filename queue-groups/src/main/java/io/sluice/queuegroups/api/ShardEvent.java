@@ -216,7 +216,8 @@ public sealed interface ShardEvent extends Effect {
     record Returned(long sender, long sequence, int firstIndex, int count) implements ShardEvent {}
 
     /**
-     * The connection has a presence. {@link Settled} answers a change of it, and {@link ConsumerClosed} tells of its loss.
+     * The connection has a presence. {@link Settled} answers a change of it, and {@link ConsumerClosed} tells of its
+     * loss.
      */
     record Claimed(long sender, long presenceId, boolean resumed, Map<String, String> state) implements ShardEvent {}
 

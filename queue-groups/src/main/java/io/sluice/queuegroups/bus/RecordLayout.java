@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The bytes of a record between nodes, derived from its components. Immutable.
  *
- * <p>Numbers are big-endian. A boolean or the ordinal of an enum is a {@code u8}. Text, bytes and lists begin with their
- * length as a {@code u32}. A record within a record is written in place.
+ * <p>Numbers are big-endian. A boolean or the ordinal of an enum is a {@code u8}. Text, bytes and lists begin with
+ * their length as a {@code u32}. A record within a record is written in place.
  *
  * <p>So a new component changes the bytes, which nodes of an earlier release must still read; {@code WireTest} pins
  * them. This class uses reflection, and is not for commands and events.

@@ -142,7 +142,9 @@ final class ShardRequests {
         }
     }
 
-    /** A key of a state queue takes far more heap than its message does in an outbox. Other queues take about as much. */
+    /**
+     * A key of a state queue takes far more heap than its message does in an outbox. Other queues take about as much.
+     */
     private Future<Long> logWithinMemory(ShardCommand command) {
         if (command.type() == CommandType.CHANGE_ROUTING || forwardsDeadLetters(command)) {
             boolean over = node.figures().memory().isExceededBy(command.tenantId())

@@ -91,7 +91,9 @@ final class TwinHost {
         }
     }
 
-    /** Runs the task if the twin runs. A new leader starts it here if it has groups, so that their clients hear of it. */
+    /**
+     * Runs the task if the twin runs. A new leader starts it here if it has groups, so that their clients hear of it.
+     */
     void ifRunning(Consumer<Twin> task) {
         long term = home.machine().term();
         boolean needed = term != 0

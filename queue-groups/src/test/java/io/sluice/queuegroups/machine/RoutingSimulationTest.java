@@ -28,7 +28,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Compares routing and dead letters with a model, while bindings change, and through restarts, relocation and moves. */
+/**
+ * Compares routing and dead letters with a model, while bindings change, and through restarts, relocation and moves.
+ */
 class RoutingSimulationTest {
     private static final int BOUND = 4;
     private static final int TTL_MS = 100;

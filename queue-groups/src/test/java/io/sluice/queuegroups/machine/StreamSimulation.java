@@ -25,8 +25,9 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 
 /**
- * Publishes, settles, seeks, purges, relocates and changes the form of one queue at random, and compares it with a model
- * of offsets. The number in a message is its offset. A second machine restarts now and then, and must stay the same.
+ * Publishes, settles, seeks, purges, relocates and changes the form of one queue at random, and compares it with a
+ * model of offsets. The number in a message is its offset. A second machine restarts now and then, and must stay the
+ * same.
  */
 final class StreamSimulation {
     private static final long QUEUE = 10;

@@ -46,7 +46,9 @@ final class TransactionSimulation {
         RELEASED_TOO_EARLY
     }
 
-    /** The queue of the inputs, in group 1, and its consumer. Groups 1 to 3 have a queue and a consumer of their number. */
+    /**
+     * The queue of the inputs, in group 1, and its consumer. Groups 1 to 3 have a queue and a consumer of their number.
+     */
     private static final long INPUT = 10;
 
     private static final long PRODUCER = 20;

@@ -54,7 +54,9 @@ public interface Admission {
          */
         Verdict takePublish(int messages, long bytes, boolean reject);
 
-        /** Whether half a second of a publish rate is owed. At a whole second, even publishes with credit are refused. */
+        /**
+         * Whether half a second of a publish rate is owed. At a whole second, even publishes with credit are refused.
+         */
         default boolean nearsPublishRefusal() {
             return false;
         }

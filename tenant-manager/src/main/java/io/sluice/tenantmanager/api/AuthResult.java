@@ -29,7 +29,9 @@ public sealed interface AuthResult {
 
     record Refused(ErrorCode code, String message) implements AuthResult {}
 
-    /** A login by JWT or certificate. No {@link TenantChange} tells of its end. <em>Confined to:</em> its connection. */
+    /**
+     * A login by JWT or certificate. No {@link TenantChange} tells of its end. <em>Confined to:</em> its connection.
+     */
     interface External {
         /** As its rule writes them. */
         List<String> permissions();

@@ -59,6 +59,8 @@ public sealed interface Credential {
      */
     record Certificate(String tenant, List<X509Certificate> chain) implements Credential {}
 
-    /** For a connection that the gateway opens itself, on behalf of clients that are logged in. No client can send it. */
+    /**
+     * For a connection that the gateway opens itself, on behalf of clients that are logged in. No client can send it.
+     */
     record Vouched(long tenantId, String tenant, String keyName, List<String> permissions) implements Credential {}
 }

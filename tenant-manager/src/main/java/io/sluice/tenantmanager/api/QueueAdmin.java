@@ -37,8 +37,8 @@ public interface QueueAdmin {
     Future<Verdict> create(Caller caller, QueueAddress queue, Settings settings);
 
     /**
-     * Makes a group on disk, for a key that may manage it. A group that exists stays as it is, and is admitted for every
-     * key at no charge.
+     * Makes a group on disk, for a key that may manage it. A group that exists stays as it is, and is admitted for
+     * every key at no charge.
      */
     default Future<Verdict> createGroup(Caller caller, String group, GroupForm form) {
         return Future.succeededFuture(

@@ -27,7 +27,11 @@ public final class ExactDefinitions {
         return named;
     }
 
-    /** A request that makes the group equal to its declaration, but deletes no queue. @param before null if it is new */
+    /**
+     * A request that makes the group equal to its declaration, but deletes no queue.
+     *
+     * @param before null if it is new
+     */
     public static GroupSpec complete(@Nullable GroupRecord before, GroupSpec declared) {
         if (before == null) {
             return declared;

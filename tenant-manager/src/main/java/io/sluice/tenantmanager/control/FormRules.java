@@ -84,7 +84,8 @@ final class FormRules {
             return Refused.conflict(
                     field + "form",
                     has
-                            + ", which cannot change: delete the queue and make it anew, or first raise the format version to 3");
+                            + ", which cannot change: delete the queue and make it anew,"
+                            + " or first raise the format version to 3");
         }
         for (QueueRecord other : group.queues().values()) {
             if (queue.form() != GroupForm.WORK && other.deadLetterQueue().equals(queue.name())) {
@@ -99,7 +100,8 @@ final class FormRules {
                 ? Refused.invalid(
                         field + "defaultSubscription",
                         has
-                                + ", and a work queue has one subscription only: set defaultSubscription to the one that stays")
+                                + ", and a work queue has one subscription only:"
+                                + " set defaultSubscription to the one that stays")
                 : null;
     }
 

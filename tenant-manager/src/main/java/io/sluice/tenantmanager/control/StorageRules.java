@@ -64,7 +64,8 @@ final class StorageRules {
                 return Refused.invalid(
                         field + "storage",
                         "stream " + group.name() + "/" + queue.name()
-                                + " cannot be in memory, since a restart would repeat its offsets: use a group on disk");
+                                + " cannot be in memory, since a restart would repeat its offsets:"
+                                + " use a group on disk");
             }
         }
         return null;

@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The keys of all issuers, fetched ahead so that no login waits for a provider.
  *
- * <p><em>Invariants:</em> keys stay while their provider fails, and go when its origin is no longer listed. Safe for any
- * thread; never blocks.
+ * <p><em>Invariants:</em> keys stay while their provider fails, and go when its origin is no longer listed. Safe for
+ * any thread; never blocks.
  */
 public final class IssuerCache {
     private static final Logger LOG = LoggerFactory.getLogger(IssuerCache.class);

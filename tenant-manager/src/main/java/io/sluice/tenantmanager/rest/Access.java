@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets requests pass that show the token of an operator or a person ({@code Bearer}), or a tenant's name and key ({@code Basic}).
- * Comparing takes as long for a wrong secret as for the right one.
+ * Lets requests pass that show the token of an operator or a person ({@code Bearer}), or a tenant's name and key
+ * ({@code Basic}). Comparing takes as long for a wrong secret as for the right one.
  */
 public final class Access implements Handler<RoutingContext> {
     private static final String BEARER = "bearer ";

@@ -70,7 +70,8 @@ final class GroupHandlers {
         }
         return Problem.unavailable(
                 "the group keeps storage '" + GroupStorage.of(group.shard()).label()
-                        + "': its messages do not fit, or a leader changed (the audit log says which); consume messages and retry");
+                        + "': its messages do not fit, or a leader changed (the audit log says which);"
+                        + " consume messages and retry");
     }
 
     void delete(Request request) {

@@ -6,11 +6,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** One Artemis on loopback, whose NIO journal is forced before each confirm. It ends with this process at the latest. */
+/**
+ * One Artemis on loopback, whose NIO journal is forced before each confirm. It ends with this process at the latest.
+ */
 final class ArtemisBroker implements AutoCloseable {
     private static final Path JARS = Path.of("target/artemis");
 
-    /** Its installer sets this to the time of one write on the disk. The default, 3.3 ms, would slow each synchronous send. */
+    /**
+     * Its installer sets this to the time of one write on the disk. The default, 3.3 ms, would slow each synchronous
+     * send.
+     */
     static final int JOURNAL_TIMEOUT_NS = 100_000;
 
     private final Path folder;

@@ -5,7 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Panels of horizontal bars as SVG, two in a row. Each has a scale of its own from zero, and its first bar stands out. */
+/**
+ * Panels of horizontal bars as SVG, two in a row. Each has a scale of its own from zero, and its first bar stands out.
+ */
 final class BarChart {
     private static final int PANEL_WIDTH = 420;
     private static final int NAME_WIDTH = 80;

@@ -90,7 +90,8 @@ final class MqttBench implements Callable<Integer> {
         }
         Report.print(
                 medians,
-                "Each message came once and in order. Mosquitto: the better of max_inflight_messages 20 and the window.");
+                "Each message came once and in order. Mosquitto:"
+                        + " the better of max_inflight_messages 20 and the window.");
     }
 
     private double peerRate(int count, int each, int inFlight) throws IOException {

@@ -9,8 +9,8 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of the work that all contenders get. It fails unless each message is confirmed, and arrives once and in order.
- * <em>Confined to:</em> one thread that sends and one that receives; any thread may confirm.
+ * One run of the work that all contenders get. It fails unless each message is confirmed, and arrives once and in
+ * order. <em>Confined to:</em> one thread that sends and one that receives; any thread may confirm.
  */
 final class PeerLoad {
     static final int LEAST_BYTES = 2 * Long.BYTES;

@@ -20,7 +20,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Messages go round between two queue groups: a transaction acks each delivery, and publishes it to the other group. */
+/**
+ * Messages go round between two queue groups: a transaction acks each delivery, and publishes it to the other group.
+ */
 @Command(
         name = "transactions",
         description = "Transactions a second that ack a pushed delivery and publish to another queue group.",

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * A running client outside the JVM, mostly a script in {@code src/test/clients}. Its test is skipped where the client is
- * not installed.
+ * A running client outside the JVM, mostly a script in {@code src/test/clients}. Its test is skipped where the client
+ * is not installed.
  *
  * <p>Its environment has TENANT, KEY, AMQP_URL and MQTT_URL (with both in them), AMQP_NODES and MQTT_NODES
  * ({@code host:port} of all nodes, with commas), WS_URL and CA_FILE; on the one node also AMQPS_URL and MQTTS_URL.

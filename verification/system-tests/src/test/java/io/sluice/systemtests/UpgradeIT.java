@@ -151,7 +151,9 @@ class UpgradeIT {
                 () -> "one of the nodes " + nodes + " does not catch up");
     }
 
-    /** A log is cut at the snapshot before the newest. After two snapshots, the entries that the node lacks are gone. */
+    /**
+     * A log is cut at the snapshot before the newest. After two snapshots, the entries that the node lacks are gone.
+     */
     private void restartFromASnapshotOfTheOthers(int node) throws IOException {
         assertThat(cluster.local().stop(node)).isZero();
         fillUntilItRisesTwice(

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts between messages of MQTT and stored messages. The topic is the key, and the payload is the body.
  *
- * <p>The origin section has {@code u8 flags} (retain and QoS, as in a PUBLISH) and {@code u64 session} of the sender. If
- * the message has properties, an empty PUBLISH of version 5 with them follows. <em>Confined to:</em> one event loop.
+ * <p>The origin section has {@code u8 flags} (retain and QoS, as in a PUBLISH) and {@code u64 session} of the sender.
+ * If the message has properties, an empty PUBLISH of version 5 with them follows. <em>Confined to:</em> one event loop.
  */
 public final class MqttMessages {
     /** What a stored message without properties has beyond its topic and payload. */

@@ -8,7 +8,9 @@ import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import org.jspecify.annotations.Nullable;
 
-/** Packs messages into transactions, each with the checkpoint behind it. <em>Confined to:</em> the connector's thread. */
+/**
+ * Packs messages into transactions, each with the checkpoint behind it. <em>Confined to:</em> the connector's thread.
+ */
 final class ChangeBatcher {
     private final Tenure tenure;
     private final ConnectorSpec spec;

@@ -114,7 +114,9 @@ final class SinkFeed {
         return batch;
     }
 
-    /** All changes that were returned are committed. Acks whole runs, since single acks would split later deliveries. */
+    /**
+     * All changes that were returned are committed. Acks whole runs, since single acks would split later deliveries.
+     */
     void ack() {
         while (takenCount > 0 && unacked.element().count() <= takenCount) {
             DeliveryBatch done = unacked.remove();

@@ -6,7 +6,8 @@ import io.sluice.queuegroups.api.CommandType;
 /**
  * Changes the exchanges or bindings of a group. The answer is {@code RoutingApplied} or {@code Failed}.
  *
- * <p>Layout 3: {@code u16 length, change}. With {@link io.sluice.queuegroups.api.ShardCommand#OVER_LIMIT}, it makes nothing new.
+ * <p>Layout 3: {@code u16 length, change}. With {@link io.sluice.queuegroups.api.ShardCommand#OVER_LIMIT}, it makes
+ * nothing new.
  */
 public record ChangeRoutingCommand(RoutingChange change) implements Payload {
     @Override

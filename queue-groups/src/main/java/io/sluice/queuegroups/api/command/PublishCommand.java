@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * {@code u64 queueId, u32 count, u32 bytes, u16 flags}; with flag 2 {@code u16 count}, then for each ack {@code u64
  * groupId, u64 queueId, u64 subscriptionId, u64 tag, u64 position}; then the messages of all sections, in order.
  *
- * <p>Layout 3 has flag 4: {@link TransactionParts} stand before the messages, and there may be no section. With its flag 8,
- * each section ends with {@code u16 length, routing}.
+ * <p>Layout 3 has flag 4: {@link TransactionParts} stand before the messages, and there may be no section. With its
+ * flag 8, each section ends with {@code u16 length, routing}.
  *
  * @param atomic flag 1: all messages or none; otherwise those that fit are taken and the rest is rejected
  * @param acks without any, flag 2 is not set; with some, flag 1 is set too

@@ -204,7 +204,9 @@ final class PublishCommands {
         return parts;
     }
 
-    /** Evaluates selectors, and removes the messages at the end that the budget does not reach. Returns their number. */
+    /**
+     * Evaluates selectors, and removes the messages at the end that the budget does not reach. Returns their number.
+     */
     private int select(List<Part> parts, ByteBuffer entry, RoutingBudget budget) {
         int removed = 0;
         for (int i = 0; i < parts.size() && removed == 0; i++) {

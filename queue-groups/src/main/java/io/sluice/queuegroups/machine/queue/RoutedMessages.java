@@ -50,7 +50,11 @@ public final class RoutedMessages {
     /** Messages that did not fit together, and are now tried one by one. */
     private int singlesLeft;
 
-    /** The outcome of the next messages. @param refusal null if they are stored; {@code NO_ROUTE} if no queue wants them */
+    /**
+     * The outcome of the next messages.
+     *
+     * @param refusal null if they are stored; {@code NO_ROUTE} if no queue wants them
+     */
     public record Stretch(int count, @Nullable RoutingRefusal refusal) {
         public boolean isUnrouted() {
             return refusal != null && refusal.code() == ErrorCode.NO_ROUTE;

@@ -149,8 +149,8 @@ public final class SharedRuns implements Storage {
     }
 
     /**
-     * As {@link #place}, but divides the run only where its messages are no neighbours in the log. Where shares end is not
-     * part of a snapshot, so it must leave no trace in the state.
+     * As {@link #place}, but divides the run only where its messages are no neighbours in the log. Where shares end is
+     * not part of a snapshot, so it must leave no trace in the state.
      */
     public void placeWhole(Run run, Consumer<Run> replacement) {
         List<Run> parts = new ArrayList<>(2);

@@ -126,7 +126,9 @@ public final class Dispatcher {
                 || awaitsSettlement();
     }
 
-    /** A message whose key is unknown may share it with any other: none is out beside it, and no ready one passes it. */
+    /**
+     * A message whose key is unknown may share it with any other: none is out beside it, and no ready one passes it.
+     */
     private boolean oneAtATime() {
         return !redeliveries.isFree(Run.UNKNOWN_KEY)
                 && context.shard().version() >= 3
@@ -215,8 +217,8 @@ public final class Dispatcher {
     }
 
     /**
-     * Gives out only what waits for redelivery, and stays pending while a consumer has credit left. If none of that can go
-     * and the caller will add no more, ready messages go too.
+     * Gives out only what waits for redelivery, and stays pending while a consumer has credit left. If none of that can
+     * go and the caller will add no more, ready messages go too.
      */
     public int dispatchWaiting(int most, boolean moreWillCome) {
         holdsSource = moreWillCome || redeliveries.offers().first() != null;

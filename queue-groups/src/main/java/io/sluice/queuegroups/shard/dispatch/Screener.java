@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads messages ahead of subscriptions whose selectors the machine cannot evaluate, and logs the matches as SCREEN.
  *
- * <p>The tenant pays twice: the work is done in its turns of the {@link BodyReaders}, and the command waits in its lane.
+ * <p>The tenant pays twice: the work is done in its turns of the {@link BodyReaders}, and the command waits in its
+ * lane.
  *
  * <p><em>Invariants:</em> a tenant has one batch under way at most. <em>Confined to:</em> the shard's context.
  */

@@ -37,7 +37,9 @@ public final class TwinLog implements ReplicatedLog, LogReader {
 
     private static final int ENTRY_OVERHEAD_BYTES = 96;
 
-    /** Deliveries that wait may still name a dead block. It stays for so many calls of {@link #age}, room permitting. */
+    /**
+     * Deliveries that wait may still name a dead block. It stays for so many calls of {@link #age}, room permitting.
+     */
     private static final int GRACE_AGES = 3;
 
     private final String name;
