@@ -16,9 +16,8 @@ import java.util.Set;
 import java.util.logging.Level;
 import java.util.stream.StreamSupport;
 import org.openqa.selenium.By;
-import org.openqa.selenium.ElementClickInterceptedException;
 import org.openqa.selenium.Keys;
-import org.openqa.selenium.StaleElementReferenceException;
+import org.openqa.selenium.WebDriverException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.WindowType;
 import org.openqa.selenium.chrome.ChromeDriver;
@@ -114,9 +113,7 @@ final class Browser implements AutoCloseable {
 
     /** Waits until the page shows the text. */
     void sees(String text) {
-        waiting("the page shows \"" + text + "\"")
-                .ignoring(StaleElementReferenceException.class)
-                .until(any -> text().contains(text));
+        waiting("the page shows \"" + text + "\"").until(any -> text().contains(text));
     }
 
     String text() {
@@ -128,18 +125,30 @@ final class Browser implements AutoCloseable {
         By path =
                 By.xpath("//*[self::button or self::a or self::summary or self::label][starts-with(normalize-space(), '"
                         + text + "')]");
-        waiting("\"" + text + "\" can be clicked")
-                .ignoring(StaleElementReferenceException.class, ElementClickInterceptedException.class)
-                .until(any -> {
-                    List<WebElement> found = driver.findElements(path);
-                    if (found.isEmpty()
-                            || !found.get(0).isDisplayed()
-                            || !found.get(0).isEnabled()) {
-                        return false;
-                    }
-                    found.get(0).click();
-                    return true;
-                });
+        waiting("\"" + text + "\" can be clicked").until(any -> {
+            WebElement found = driver.findElement(path);
+            return found.isDisplayed() && found.isEnabled() && hits(found);
+        });
+    }
+
+    /** The driver clicks a point, and data that loads may move the element away. Such a click is suppressed. */
+    private boolean hits(WebElement element) {
+        driver.executeScript("""
+                const wanted = arguments[0];
+                window.missed = false;
+                removeEventListener("click", window.aim, true);
+                window.aim = (event) => {
+                  window.missed = !wanted.contains(event.target);
+                  if (!window.missed) return;
+                  event.preventDefault();
+                  event.stopPropagation();
+                };
+                addEventListener("click", window.aim, { capture: true, once: true });
+                """, element);
+        element.click();
+        return waiting("the page answers")
+                .until(any -> driver.executeScript("return window.missed ? 'miss' : 'hit'"))
+                .equals("hit");
     }
 
     /** Clicks the button that saves this file, and returns the file's text. */
@@ -161,9 +170,10 @@ final class Browser implements AutoCloseable {
     /** Types into the field of that name, in place of what it holds. */
     void type(String field, String text) {
         By name = By.cssSelector("main [name='" + field + "']");
-        waiting("there is a field " + field)
-                .until(any -> !driver.findElements(name).isEmpty());
-        driver.findElement(name).sendKeys(Keys.chord(Keys.CONTROL, "a"), text);
+        waiting("there is a field " + field).until(any -> {
+            driver.findElement(name).sendKeys(Keys.chord(Keys.CONTROL, "a"), text);
+            return true;
+        });
     }
 
     void enter() {
@@ -171,7 +181,7 @@ final class Browser implements AutoCloseable {
     }
 
     WebElement first(String selector) {
-        return driver.findElement(By.cssSelector(selector));
+        return waiting("there is " + selector).until(any -> driver.findElement(By.cssSelector(selector)));
     }
 
     /** As somebody sees it whose system is set to dark colours, or to light ones. */
@@ -218,6 +228,8 @@ final class Browser implements AutoCloseable {
 
     private WebDriverWait waiting(String forWhat) {
         WebDriverWait wait = new WebDriverWait(driver, PATIENCE);
+        // While a page is replaced, the driver reports stale elements also as unknown errors.
+        wait.ignoring(WebDriverException.class);
         wait.withMessage(() -> forWhat + "; it shows:\n" + text());
         return wait;
     }

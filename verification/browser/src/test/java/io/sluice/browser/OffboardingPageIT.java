@@ -33,6 +33,9 @@ class OffboardingPageIT {
         browser.sees("Allow deletion");
         browser.click("Allow deletion");
         browser.sees("Protect");
+        // The tenant's page asks for figures each second, and the browser would log a 404.
+        browser.go("history");
+        browser.sees("What people changed");
         node.admin("DELETE", "/v1/tenants/" + shop.name() + "-b", "");
         browser.go("tenants?find=" + shop.name());
         browser.click("Purge…");

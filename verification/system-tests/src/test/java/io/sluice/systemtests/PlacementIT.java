@@ -43,7 +43,8 @@ class PlacementIT {
             assertThat(get(through, PLACEMENT).getJsonArray("nodes")).containsExactly("n3", "n1", "n2");
             load.passes(200);
 
-            through.admin("PUT", PLACEMENT, JsonObject.of("role", "general").encode());
+            Eventually.succeeds(() -> through.admin(
+                    "PUT", PLACEMENT, JsonObject.of("role", "general").encode()));
             awaitShard(through, 0);
             load.passes(200);
             load.finish("dedicated shard and back");

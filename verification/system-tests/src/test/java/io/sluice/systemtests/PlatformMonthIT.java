@@ -26,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -276,13 +275,6 @@ class PlatformMonthIT {
 
     /** Repeats a command that only reads, since leaders of a young cluster change. */
     private String read(String words) {
-        AtomicReference<Cli.Ended> last = new AtomicReference<>();
-        Eventually.holds(
-                () -> {
-                    last.set(attempt(words));
-                    return last.get().exitCode() == 0;
-                },
-                () -> words + ": " + last.get());
-        return last.get().out();
+        return Eventually.succeeds(() -> run(words));
     }
 }

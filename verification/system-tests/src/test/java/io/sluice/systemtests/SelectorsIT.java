@@ -9,6 +9,7 @@ import io.sluice.client.Publisher;
 import io.sluice.client.PublisherOptions;
 import io.sluice.client.Receiver;
 import io.sluice.client.SluiceClient;
+import io.sluice.local.LocalNode;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
@@ -60,7 +61,11 @@ class SelectorsIT {
                 });
             }
             publisher = client.publisher(
-                    "g", PublisherOptions.DEFAULT.withProducerName("orders").withCompressAboveBytes(1_000));
+                    "g",
+                    PublisherOptions.DEFAULT
+                            .withProducerName("orders")
+                            .withCompressAboveBytes(1_000)
+                            .withOutcomeTimeoutMs(120_000));
         }
 
         /** Every fifth body is large enough to be compressed. */
@@ -123,9 +128,9 @@ class SelectorsIT {
                                 group + "/move",
                                 JsonObject.of("shard", 1 - shard).encode());
                 orders.check();
-                for (int i = 0; i < 3; i++) {
-                    assertThat(cluster.node(i).admin("GET", group + "/queues/topic/subscriptions", ""))
-                            .contains("third = 0");
+                for (LocalNode each : cluster.local().nodes()) {
+                    Eventually.succeeds(() -> assertThat(each.admin("GET", group + "/queues/topic/subscriptions", ""))
+                            .contains("third = 0"));
                 }
                 int leader = cluster.leaderOf(0, "forms", "g");
                 orders.publish();

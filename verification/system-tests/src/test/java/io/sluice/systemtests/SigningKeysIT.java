@@ -50,13 +50,19 @@ class SigningKeysIT {
         cluster.onboard(0, "signs", "orders/created");
         SigningKey key = key("signs");
         for (int node = 0; node < TestCluster.SIZE; node++) {
-            assertThat(call(node, key, "ListQueues", new JsonObject()).body())
-                    .contains("/" + key.account() + "/created");
+            awaitListed(node, key, "created");
         }
         cluster.local().kill(2);
         cluster.local().start(2);
 
-        assertThat(call(2, key, "ListQueues", new JsonObject()).body()).contains("/" + key.account() + "/created");
+        awaitListed(2, key, "created");
+    }
+
+    /** A change waits only a second for the other nodes. */
+    private void awaitListed(int node, SigningKey key, String queue) {
+        Eventually.succeeds(
+                () -> assertThat(call(node, key, "ListQueues", new JsonObject()).body())
+                        .contains("/" + key.account() + "/" + queue));
     }
 
     @Test
@@ -77,6 +83,7 @@ class SigningKeysIT {
         cluster.onboard(0, "hostile", "orders/own");
         SigningKey victim = key("victim");
         SigningKey hostile = key("hostile");
+        awaitListed(1, hostile, "own");
 
         assertThat(call(1, hostile, "ListQueues", new JsonObject()).body())
                 .contains("/own")

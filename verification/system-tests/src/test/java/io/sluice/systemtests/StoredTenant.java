@@ -243,8 +243,13 @@ record StoredTenant(JsonObject notes) {
         node.admin("PUT", TestNode.path(name(), "orders/" + queue), options.encode());
     }
 
-    private JsonObject queue(LocalNode node, String queue) throws IOException {
-        return get(node, TestNode.path(name(), queue));
+    /** The figures are missing while the shard changes its leader. */
+    private JsonObject queue(LocalNode node, String queue) {
+        return Eventually.succeeds(() -> {
+            JsonObject found = get(node, TestNode.path(name(), queue));
+            assertThat(found.fieldNames()).as(queue).contains("depth");
+            return found;
+        });
     }
 
     private static JsonObject get(LocalNode node, String path) throws IOException {
@@ -293,6 +298,6 @@ record StoredTenant(JsonObject notes) {
 
     private static void takeAll(Receiver receiver, String... bodies) {
         List.of(bodies).forEach(body -> take(receiver, body));
-        assertThat(receiver.receive(1, 0)).isEmpty();
+        assertThat(Eventually.succeeds(() -> receiver.receive(1, 0))).isEmpty();
     }
 }

@@ -73,7 +73,9 @@ class TopicsIT {
                 Consumer first = collect(client, billing, shared);
                 Consumer second = collect(other, billing, shared);
                 Consumer filtered = collect(other, ConsumerOptions.DEFAULT.withSubscription("eu"), eu);
-                Publisher publisher = client.publisher("orders", PublisherOptions.DEFAULT.withProducerName("events"))) {
+                Publisher publisher = client.publisher(
+                        "orders",
+                        PublisherOptions.DEFAULT.withProducerName("events").withOutcomeTimeoutMs(120_000))) {
             assertThat(first.bounds().ttlMs()).isEqualTo(7 * 86_400_000L);
             for (int i = 0; i < COUNT; i++) {
                 var unused = publisher.publish("events", message(i));

@@ -89,7 +89,8 @@ class TransactionIT {
         Receiver orders = client.receiver(ORDERS).withLeaseMs(300);
         try (Publisher bills = client.publisher("bills")) {
             for (int turn = 0; TestNode.held(node.queue(tenant, ORDERS)) > 0; turn++) {
-                for (ReceivedMessage order : orders.receive(20, 100)) {
+                // Fails while the client has not reconnected, or if the answer comes after the lease.
+                for (ReceivedMessage order : Eventually.succeeds(() -> orders.receive(20, 100))) {
                     var unused = bills.transaction()
                             .ack(order.receipt())
                             .publish("open", Message.of("bill " + text(order)))

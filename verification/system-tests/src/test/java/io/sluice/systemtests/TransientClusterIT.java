@@ -34,7 +34,8 @@ class TransientClusterIT {
         String key = cluster.onboard(0, "acme", "kept/q");
         cluster.node(0).admin("PUT", GROUPS + "live", "{\"form\":\"transient\",\"queues\":[{\"name\":\"ping\"}]}");
         cluster.node(0).admin("PUT", GROUPS + "jobs", "{\"storage\":\"memory\",\"queues\":[{\"name\":\"q\"}]}");
-        int leader = cluster.leaderOf(0, "acme", "live");
+        // A transfer of the leadership would empty the groups in memory.
+        int leader = cluster.lastingLeaderOf(0, "acme", "live");
         int second = TestCluster.after(leader, 1);
         int third = TestCluster.after(leader, 2);
         for (int node : List.of(second, third)) {
@@ -70,7 +71,7 @@ class TransientClusterIT {
             assertThat(TestNode.held(cluster.queue(second, "acme", "jobs/q")))
                     .as("all or nothing")
                     .isIn(0L, 40L);
-            toDisk(second);
+            Eventually.succeeds(() -> toDisk(second));
             Eventually.holds(() -> asking.durability("jobs") == Durability.MAJORITY, () -> "the repeated change fails");
             fill(asking.publisher("jobs"), 1);
         }

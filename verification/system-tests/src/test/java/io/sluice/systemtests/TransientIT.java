@@ -228,6 +228,8 @@ class TransientIT {
             Receipt stale = client.receiver("live/q").receive(1, WAIT_MS).get(0).receipt();
             var unanswered = publisher.request("q", Message.of("lost too"), WAIT_MS);
             node.awaitHeld("crash", "live/q", 2);
+            // Confirms come in order. Without its confirm, the request could be stored anew.
+            publisher.publish("q", Message.of("lost last")).join();
 
             node.killAndRestart();
 
