@@ -35,13 +35,18 @@ final class RetriedCommand implements RetransmissionTimer.Requester {
 
     /** The shard refused the command for now. */
     void retryAfterPause() {
-        backoff.retry(shards.timers(), this::send);
+        backoff.retryOnce(shards.timers(), () -> {
+            backoff.resent();
+            send();
+        });
     }
 
     /** Stops the repeats, and releases the command's sender. */
     void end() {
-        ended = true;
-        shards.senders().remove(command.sender());
+        if (!ended) {
+            ended = true;
+            shards.senders().remove(command.sender());
+        }
     }
 
     private void send() {

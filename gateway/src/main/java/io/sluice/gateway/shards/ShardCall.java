@@ -12,22 +12,16 @@ import java.util.function.Consumer;
  *
  * <p><em>Confined to:</em> one event loop.
  */
-public final class ShardCall implements RetransmissionTimer.Requester {
+public final class ShardCall {
     /** Repeats that take half a minute. */
     public static final int FOR_A_WHILE = 5;
 
     public static final int UNTIL_ANSWERED = Integer.MAX_VALUE;
 
-    private static final int OVERDUE_SWEEPS = 4;
-
-    private final ShardLink shards;
-    private final Route route;
     private final ShardCommand command;
+    private final RetriedCommand request;
     private final Consumer<ShardEvent> answer;
-    private final Backoff backoff = new Backoff();
     private String whyUnavailable = "the shard of the queue group does not answer";
-    private int repeatsLeft;
-    private boolean ended;
 
     /**
      * Sends the command.
@@ -37,21 +31,18 @@ public final class ShardCall implements RetransmissionTimer.Requester {
     public static ShardCall start(
             ShardLink shards, Route route, Payload payload, int mostRepeats, Consumer<ShardEvent> answer) {
         ShardCall call = new ShardCall(shards, route, payload, mostRepeats, answer);
-        new RetransmissionTimer(shards.retransmissions(), call, OVERDUE_SWEEPS).requested();
-        call.send();
+        call.request.start();
         return call;
     }
 
     private ShardCall(ShardLink shards, Route route, Payload payload, int mostRepeats, Consumer<ShardEvent> answer) {
-        this.shards = shards;
-        this.route = route;
         this.answer = answer;
-        this.repeatsLeft = mostRepeats;
         this.command = payload.from(
                 route.tenantId,
                 route.groupId,
                 shards.origin().pack(),
                 shards.senders().add(this::on));
+        this.request = new RetriedCommand(shards, route, command, mostRepeats, this::giveUp);
     }
 
     long sender() {
@@ -60,54 +51,21 @@ public final class ShardCall implements RetransmissionTimer.Requester {
 
     /** Stops the repeats. The command may be applied nevertheless. */
     public void cancel() {
-        if (!ended) {
-            ended = true;
-            shards.senders().remove(command.sender());
-        }
+        request.end();
     }
 
     private void on(ShardEvent event) {
         if (event instanceof ShardEvent.Failed failed && failed.code() == ErrorCode.UNAVAILABLE) {
             whyUnavailable = failed.message();
-            backoff.retryOnce(shards.timers(), () -> {
-                backoff.resent();
-                send();
-            });
+            request.retryAfterPause();
         } else {
-            cancel();
+            request.end();
             answer.accept(event);
         }
     }
 
-    private void send() {
-        if (!ended) {
-            shards.send(route.shard(), command);
-        }
-    }
-
-    @Override
-    public Route route() {
-        return route;
-    }
-
-    @Override
-    public boolean awaitsAnswer() {
-        return !ended;
-    }
-
-    @Override
-    public void retransmit() {
-        if (repeatsLeft-- > 0) {
-            send();
-        } else {
-            cancel();
-            answer.accept(
-                    new ShardEvent.Failed(command.sender(), command.type(), ErrorCode.UNAVAILABLE, whyUnavailable));
-        }
-    }
-
-    @Override
-    public void leaderChanged() {
-        send();
+    private void giveUp() {
+        request.end();
+        answer.accept(new ShardEvent.Failed(command.sender(), command.type(), ErrorCode.UNAVAILABLE, whyUnavailable));
     }
 }
