@@ -272,6 +272,9 @@ class QpidJmsIT {
         MessageConsumer consumer = reader.createConsumer(ranked);
         assertThat(expect(consumer, "high", "low").getJMSPriority()).isEqualTo(1);
         assertThat(consumer.receiveNoWait()).isNull();
+        producer.setDeliveryDelay(200);
+        producer.send(session.createTextMessage("soon"));
+        expect(consumer, "soon");
         Queue grouped = define("grouped", "{\"orderByKey\":true}");
         Message member = session.createTextMessage("member");
         member.setStringProperty("JMSXGroupID", "g");
