@@ -56,6 +56,7 @@ import it.unimi.dsi.fastutil.longs.Long2IntMap;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongPredicate;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -410,6 +411,13 @@ public final class ShardMachine {
         return group != null
                 && isStateQueue(groupId, queueId)
                 && !group.queues().outboxes().has(queueId);
+    }
+
+    /** Whether the queue is exclusive to a connection of such an origin. */
+    public boolean isLockedBy(long groupId, String queueName, LongPredicate origins) {
+        GroupMachine group = groups.find(groupId);
+        var owner = group == null ? null : group.presences().ownerOf(queueName);
+        return owner != null && origins.test(owner.origin());
     }
 
     /** The outboxes that the leader must forward. */

@@ -176,6 +176,14 @@ public final class Presences {
                 : "queue " + queue.definition().name() + " is exclusive to another connection";
     }
 
+    /** The connection to which the queue is exclusive, or null. */
+    public @Nullable ClientKey ownerOf(String queueName) {
+        Queue queue = queues.named(queueName);
+        Presence owner =
+                queue == null ? null : find(locals.ownerOf(queue.definition().queueId()));
+        return owner == null ? null : owner.client;
+    }
+
     /** As {@link Queue#join}, for a connection of that origin, which may have a presence. */
     @Nullable
     Subscription join(Queue queue, long origin, SubscribeCommand subscribe, BiConsumer<ErrorCode, String> refuse) {

@@ -20,10 +20,12 @@ final class GatewayWatch {
     private final long graceMs;
     private final Int2ObjectLinkedOpenHashMap<Gateway> byNode = new Int2ObjectLinkedOpenHashMap<>();
     private long lookedMs;
+    private long leadsSinceMs;
 
     private static final class Gateway {
         private int boot;
         private long heardMs;
+        private boolean spoke;
         private boolean lost;
     }
 
@@ -44,6 +46,7 @@ final class GatewayWatch {
     void reset(long nowMs) {
         byNode.clear();
         lookedMs = nowMs;
+        leadsSinceMs = nowMs;
     }
 
     /** The state holds something of this origin: its silence counts from now, unless it was heard before. */
@@ -68,11 +71,12 @@ final class GatewayWatch {
     Lost heard(Origin origin, long nowMs) {
         Gateway known = byNode.get(origin.node());
         if (known == null || known.boot < origin.boot()) {
-            add(origin, nowMs);
+            add(origin, nowMs).spoke = true;
             return new Lost(origin.node(), origin.boot() - 1, known == null ? graceMs : graceLeftMs(known, nowMs));
         }
         if (known.boot == origin.boot()) {
             known.heardMs = nowMs;
+            known.spoke = true;
             known.lost = false;
         }
         return null;
@@ -87,6 +91,23 @@ final class GatewayWatch {
     boolean isOutdated(Origin origin) {
         Gateway known = byNode.get(origin.node());
         return known != null && known.boot > origin.boot();
+    }
+
+    /** Whether it may be gone: this leader has never heard it, or has missed two of its keep-alives. */
+    boolean misses(Origin origin, long nowMs) {
+        Gateway known = byNode.get(origin.node());
+        return known == null || known.boot != origin.boot() || misses(known, nowMs);
+    }
+
+    private boolean misses(Gateway gateway, long nowMs) {
+        return !gateway.spoke || nowMs - gateway.heardMs > lostAfterMs / 4;
+    }
+
+    /** Whether the state may still hold something of a gateway that it {@link #misses}. */
+    boolean missesAny(long nowMs) {
+        return nowMs - leadsSinceMs < lostAfterMs
+                || byNode.values().stream()
+                        .anyMatch(each -> misses(each, nowMs) && nowMs - each.heardMs < 2 * lostAfterMs);
     }
 
     /** Those that have been silent for too long now; each is named once. */
@@ -115,10 +136,11 @@ final class GatewayWatch {
         }
     }
 
-    private void add(Origin origin, long nowMs) {
+    private Gateway add(Origin origin, long nowMs) {
         Gateway gateway = new Gateway();
         gateway.boot = origin.boot();
         gateway.heardMs = nowMs;
         byNode.put(origin.node(), gateway);
+        return gateway;
     }
 }

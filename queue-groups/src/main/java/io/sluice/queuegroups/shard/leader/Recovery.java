@@ -1,9 +1,12 @@
 package io.sluice.queuegroups.shard.leader;
 
+import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.NodeIdentity;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.command.DeclareCommand;
 import io.sluice.queuegroups.api.command.GatewayLostCommand;
+import io.sluice.queuegroups.api.command.PayloadReader;
 import io.sluice.queuegroups.bus.LoopReport;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.shard.append.Pending;
@@ -184,6 +187,18 @@ public final class Recovery {
             give(outdated, failure -> {});
         }
         return true;
+    }
+
+    /** Whether it is a DECLARE of an exclusive queue whose owner may be gone. Clients take a lock as final. */
+    boolean meetsDoubtfulLock(ShardCommand command) {
+        long nowMs = nowMs();
+        if (command.type() != CommandType.DECLARE || !watch.missesAny(nowMs)) {
+            return false;
+        }
+        String queue = DeclareCommand.read(new PayloadReader(command)).name();
+        return reads.machine()
+                .read(now ->
+                        now.isLockedBy(command.groupId(), queue, owner -> watch.misses(Origin.unpack(owner), nowMs)));
     }
 
     /** A gateway loop is alive, and may have questions. */

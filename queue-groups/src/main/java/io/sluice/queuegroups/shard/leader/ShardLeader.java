@@ -123,11 +123,14 @@ public final class ShardLeader implements Proposer.Listener, Recovery.Leader {
 
     private void take(ShardCommand command) {
         int version = machine.machineVersion();
-        String problem = command.isKnownIn(version) ? ShardRefusals.malformed(command) : null;
-        if (problem == null) {
-            intake.take(command, version, this::fail);
-        } else {
+        boolean known = command.isKnownIn(version);
+        String problem = known ? ShardRefusals.malformed(command) : null;
+        if (problem != null) {
             fail(command, ErrorCode.INTERNAL, problem);
+        } else if (known && recovery.meetsDoubtfulLock(command)) {
+            fail(command, ErrorCode.UNAVAILABLE, "the queue is exclusive to a connection of a silent node; retry");
+        } else {
+            intake.take(command, version, this::fail);
         }
     }
 

@@ -33,11 +33,10 @@ import org.springframework.amqp.rabbit.core.RabbitAdmin;
 import org.springframework.amqp.rabbit.core.RabbitTemplate;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
-/** An application of Spring AMQP with its default settings, but for one in a cluster. */
+/** An application of Spring AMQP with its default settings. */
 @ExtendWith(SharedNodes.class)
 final class SpringRabbitIT {
     private final Listeners listeners = new Listeners();
-    private final SimpleRabbitListenerContainerFactory containers = new SimpleRabbitListenerContainerFactory();
     private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
 
     /** What the application does with messages. */
@@ -80,6 +79,7 @@ final class SpringRabbitIT {
         connections.setAddressShuffleMode(AddressShuffleMode.NONE);
         connections.setUsername(account.name());
         connections.setPassword(account.key());
+        SimpleRabbitListenerContainerFactory containers = new SimpleRabbitListenerContainerFactory();
         containers.setConnectionFactory(connections);
         context.registerBean(CachingConnectionFactory.class, () -> connections);
         context.registerBean(
@@ -130,8 +130,6 @@ final class SpringRabbitIT {
     @Test
     @InCluster
     void clientsContinueAndLoseNothingWhenTheLeaderIsKilled(Account account) throws Exception {
-        // As RABBITMQ.md advises: after a second election, the exclusive queue is locked longer than Spring retries.
-        containers.setMissingQueuesFatal(false);
         try (JavaRabbit rabbit = new JavaRabbit(account)) {
             Account.eventually(() -> rabbit.channel().queueDeclare("q", true, false, false, null));
             rabbit.close();
