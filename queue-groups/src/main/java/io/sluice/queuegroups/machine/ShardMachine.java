@@ -413,11 +413,10 @@ public final class ShardMachine {
                 && !group.queues().outboxes().has(queueId);
     }
 
-    /** Whether the queue is exclusive to a connection of such an origin. */
-    public boolean isLockedBy(long groupId, String queueName, LongPredicate origins) {
+    /** Whether the queue is exclusive to a connection that is gone, or whose origin is silent. */
+    public boolean mayUnlockSoon(long groupId, String queueName, LongPredicate silent) {
         GroupMachine group = groups.find(groupId);
-        var owner = group == null ? null : group.presences().ownerOf(queueName);
-        return owner != null && origins.test(owner.origin());
+        return group != null && group.presences().mayUnlockSoon(queueName, silent);
     }
 
     /** The outboxes that the leader must forward. */

@@ -31,6 +31,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -176,12 +177,12 @@ public final class Presences {
                 : "queue " + queue.definition().name() + " is exclusive to another connection";
     }
 
-    /** The connection to which the queue is exclusive, or null. */
-    public @Nullable ClientKey ownerOf(String queueName) {
+    /** Whether the queue is exclusive to a connection of a silent origin, or to one that the next tick ends. */
+    public boolean mayUnlockSoon(String queueName, LongPredicate silent) {
         Queue queue = queues.named(queueName);
         Presence owner =
                 queue == null ? null : find(locals.ownerOf(queue.definition().queueId()));
-        return owner == null ? null : owner.client;
+        return owner != null && (owner.client == null ? owner.expiryMs == 0 : silent.test(owner.client.origin()));
     }
 
     /** As {@link Queue#join}, for a connection of that origin, which may have a presence. */

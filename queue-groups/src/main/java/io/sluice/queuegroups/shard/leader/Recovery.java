@@ -197,8 +197,8 @@ public final class Recovery {
         }
         String queue = DeclareCommand.read(new PayloadReader(command)).name();
         return reads.machine()
-                .read(now ->
-                        now.isLockedBy(command.groupId(), queue, owner -> watch.misses(Origin.unpack(owner), nowMs)));
+                .read(now -> now.mayUnlockSoon(
+                        command.groupId(), queue, owner -> watch.misses(Origin.unpack(owner), nowMs)));
     }
 
     /** A gateway loop is alive, and may have questions. */

@@ -21,9 +21,11 @@ import java.nio.ByteBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** A client declares a queue that is exclusive to a connection of another node. */
 @VertxTest
+@Timeout(60)
 class DoubtfulLockTest {
     private static final Origin OWNER = new Origin(2, 1, 0);
     private static final long PRESENCE = 2;
@@ -65,8 +67,10 @@ class DoubtfulLockTest {
         assertThat(shard.next(ShardEvent.Declared.class).created()).isTrue();
 
         shard.pass(8_000);
-        shard.awaitIdle();
-        declare(ORIGIN, "locked");
+        while (shard.effects.isEmpty()) {
+            declare(ORIGIN, "locked");
+            shard.awaitIdle();
+        }
 
         assertThat(shard.next(ShardEvent.Declared.class).created()).isTrue();
     }
