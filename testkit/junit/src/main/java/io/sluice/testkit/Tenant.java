@@ -117,10 +117,12 @@ public final class Tenant implements ExtensionContext.Store.CloseableResource, A
 
     /** Nodes, tenant and key, for a client with further options. */
     public ClientOptions.Builder options() {
-        return ClientOptions.builder()
+        ClientOptions.Builder options = ClientOptions.builder()
                 .seeds(nodes().toArray(String[]::new))
                 .tenant(name)
                 .key(key);
+        // Build machines stall, and there is no other node to try.
+        return nodes().size() == 1 ? options.connectTimeoutMs(30_000) : options;
     }
 
     /** Closes the clients; JUnit calls it. */

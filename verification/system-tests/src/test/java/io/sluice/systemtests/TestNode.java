@@ -150,6 +150,7 @@ final class TestNode implements AutoCloseable {
                 .tenant(tenant)
                 .key(key)
                 .listener(listener)
+                .connectTimeoutMs(30_000)
                 .build());
     }
 
