@@ -80,8 +80,12 @@ public final class FillOldNodes {
         for (String path : List.of("plans", "tenants/acme", "tenants/idle", "tenants/acme/keys", "audit")) {
             seen.put("/v1/" + path, new JsonObject(node.admin("GET", "/v1/" + path, "")));
         }
-        SluiceClient client = SluiceClient.connect(
-                ClientOptions.builder().seeds(node.tcp()).tenant("acme").key(key).build());
+        SluiceClient client = SluiceClient.connect(ClientOptions.builder()
+                .seeds(node.tcp())
+                .tenant("acme")
+                .key(key)
+                .connectTimeoutMs(30_000)
+                .build());
         Publisher orders = client.publisher(
                 "orders", PublisherOptions.DEFAULT.withProducerName("billing").withCompressAboveBytes(100));
         for (int i = 0; i < 10; i++) {

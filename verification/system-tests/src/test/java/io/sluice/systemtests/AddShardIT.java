@@ -19,8 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Timeout(300)
 class AddShardIT {
-    private static final String GROUP = "/v1/tenants/acme/groups/orders";
-
     @TempDir
     Path dir;
 
@@ -33,7 +31,7 @@ class AddShardIT {
             try (SluiceClient client = node.connect("acme", key);
                     Publisher publisher = client.publisher("orders")) {
                 publisher.publish("created", Message.of("before")).join();
-                move(node.local(), 2);
+                TestNode.move(node.local(), "acme", "orders", 2);
                 publisher.publish("created", Message.of("after")).join();
             }
             assertThatThrownBy(() -> requestShard(node.local(), 3)).hasMessageContaining("SLUICE_HEAP");
@@ -54,7 +52,7 @@ class AddShardIT {
             cluster.local().kill(2);
             awaitLeaders(cluster, 2);
             addShard(through, 1);
-            move(through, 1);
+            TestNode.move(through, "acme", "orders", 1);
             load.passes(200);
 
             // The node that was away needs no --replace, and its vote makes the majority from here on.
@@ -64,7 +62,7 @@ class AddShardIT {
             load.passes(200);
             awaitLeaders(cluster, 1);
             addShard(through, 2);
-            move(through, 2);
+            TestNode.move(through, "acme", "orders", 2);
 
             int added = cluster.local().add();
             JsonObject node = new JsonObject()
@@ -102,15 +100,6 @@ class AddShardIT {
     private static void awaitSettled(LocalNode through) {
         Eventually.holds(
                 () -> get(through, "/v1/cluster").getJsonArray("changing").isEmpty(), () -> "does not settle");
-    }
-
-    private static void move(LocalNode through, int shard) throws IOException {
-        through.admin(
-                "POST", GROUP + "/move", new JsonObject().put("shard", shard).encode());
-        Eventually.holds(
-                () -> get(through, GROUP).getInteger("shard") == shard
-                        && get(through, "/v1/pending").getInteger("count") == 0,
-                () -> "the group does not get to shard " + shard);
     }
 
     private static JsonObject get(LocalNode through, String path) throws IOException {

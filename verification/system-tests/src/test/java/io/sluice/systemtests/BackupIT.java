@@ -48,6 +48,7 @@ class BackupIT {
                 .seeds(node.tcp())
                 .tenant(billing.tenant())
                 .key(billing.key())
+                .connectTimeoutMs(TestCluster.CONNECT_TIMEOUT_MS)
                 .build()));
     }
 

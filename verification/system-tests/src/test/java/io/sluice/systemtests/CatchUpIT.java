@@ -84,6 +84,10 @@ class CatchUpIT {
         Path data = cluster.node(leader).data();
         Path log = data.resolve(shardOf(leader, tenant));
         byte[] term = Files.readAllBytes(log.resolve("vote"));
+        // Another node's view may be older than this term.
+        if (cluster.leaderOf(leader, tenant, "orders") != leader) {
+            return false;
+        }
         publish(leader, tenant, key, 0, 1_500);
         String text = body(tenant, 70);
         Path segment = segmentWith(log, text);
@@ -97,7 +101,7 @@ class CatchUpIT {
         drain(TestCluster.after(leader, 1), tenant, key, 1_500);
         if (!Arrays.equals(term, Files.readAllBytes(log.resolve("vote")))) {
             String flipped = text.substring(0, middle) + (char) (text.charAt(middle) ^ 1) + text.substring(middle + 1);
-            if (Files.exists(segment) && offsetOf(segment, flipped) >= 0) {
+            if (offsetOf(segment, flipped) >= 0) {
                 flip(segment, offsetOf(segment, flipped) + middle);
             }
             return false;
@@ -157,6 +161,7 @@ class CatchUpIT {
                         .getJsonArray("shards").stream()
                                 .map(JsonObject.class::cast)
                                 .filter(each -> each.getString("name").equals(shard))
+                                .filter(each -> !each.getString("leader").isEmpty())
                                 .flatMap(each -> each.getJsonArray("replicas").stream())
                                 .map(JsonObject.class::cast)
                                 .anyMatch(replica ->
@@ -201,7 +206,11 @@ class CatchUpIT {
     }
 
     private static int offsetOf(Path file, String text) throws IOException {
-        return Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(text);
+        try {
+            return Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(text);
+        } catch (NoSuchFileException recycledMeanwhile) {
+            return -1;
+        }
     }
 
     private static void flip(Path file, int offset) throws IOException {

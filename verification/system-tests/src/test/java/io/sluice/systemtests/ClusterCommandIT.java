@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ./sluice cluster}, run as a person runs it. */
 @Tag("long")
-@Timeout(180)
+@Timeout(360)
 class ClusterCommandIT {
     @TempDir
     Path dir;

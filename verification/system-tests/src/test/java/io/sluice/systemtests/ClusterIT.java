@@ -93,7 +93,8 @@ class ClusterIT {
         cluster.local().kill(leader);
         int other = TestCluster.after(leader, 1);
         try (SluiceClient client = cluster.connect(other, "pull", key)) {
-            assertThat(client.receiver("orders/created").receive(1, 0)).isEmpty();
+            Receiver receiver = client.receiver("orders/created");
+            assertThat(Eventually.answered(() -> receiver.receive(1, 0))).isEmpty();
             assertThat(client.receipt(receipt).ack().get(60, TimeUnit.SECONDS)).isTrue();
         }
         cluster.awaitEmpty(other, "pull", "orders/created");

@@ -1,10 +1,13 @@
 package io.sluice.systemtests;
 
+import io.sluice.client.SluiceException;
+import io.sluice.protocol.ErrorCode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Waits for what must come to hold, however slow the machine is. */
@@ -31,7 +34,7 @@ final class Eventually {
             Thread.currentThread().interrupt();
             throw new AssertionError("interrupted: " + otherwise.get(), e);
         } catch (Exception e) {
-            throw new AssertionError(otherwise.get(), e);
+            throw new AssertionError(otherwise.get() + ": " + e, e);
         }
     }
 
@@ -40,34 +43,46 @@ final class Eventually {
         try {
             return condition.call();
         } catch (IOException refused) {
-            if (String.valueOf(refused.getMessage()).contains(": 503 ")) {
+            if (isUnavailable(refused)) {
                 return false;
             }
             throw refused;
         }
     }
 
-    /** Repeats a request while the node answers 503, and returns its result. Any other refusal fails the test. */
-    static <T> T answered(Callable<T> request) {
-        List<T> result = new ArrayList<>();
-        holds(() -> result.add(request.call()), () -> "the node refuses the request, or stays unavailable");
-        return result.get(0);
+    private static boolean isUnavailable(Throwable failure) {
+        return failure instanceof SluiceException refused
+                ? refused.code() == ErrorCode.UNAVAILABLE
+                : failure instanceof IOException
+                        && String.valueOf(failure.getMessage()).contains(": 503 ");
     }
 
-    /** Repeats the attempt while it throws, and returns its result. */
+    /** Repeats a request while the answer is 503 or UNAVAILABLE. Any other refusal fails the test. */
+    static <T> T answered(Callable<T> request) {
+        return repeat(request, Eventually::isUnavailable);
+    }
+
+    /** Repeats the attempt after any refusal or failed assertion. */
     static <T> T succeeds(Callable<T> attempt) {
+        return repeat(attempt, failure -> true);
+    }
+
+    private static <T> T repeat(Callable<T> attempt, Predicate<Throwable> isTemporary) {
         List<T> result = new ArrayList<>();
-        AtomicReference<Throwable> last = new AtomicReference<>();
+        AtomicReference<String> last = new AtomicReference<>("the first attempt failed");
         holds(
                 () -> {
                     try {
                         return result.add(attempt.call());
                     } catch (IOException | RuntimeException | AssertionError e) {
-                        last.set(e);
+                        if (!isTemporary.test(e)) {
+                            throw e;
+                        }
+                        last.set(e.toString());
                         return false;
                     }
                 },
-                () -> String.valueOf(last.get()));
+                last::get);
         return result.get(0);
     }
 }

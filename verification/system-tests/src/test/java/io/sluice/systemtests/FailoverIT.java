@@ -6,10 +6,13 @@ import io.sluice.client.Delivery;
 import io.sluice.client.Publisher;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.frame.Deliver;
+import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.Subscribe;
+import io.sluice.protocol.frame.Subscribed;
 import io.sluice.testkit.SluiceExtension;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -103,20 +106,20 @@ class FailoverIT {
      */
     @Test
     void messagesOfAConsumerReturnWhenItsNodeIsKilledAndItsClientStaysAway() throws Exception {
-        try (Load load = Load.of(cluster, "away");
-                RawClient leaving = new RawClient(cluster.node(killed()).tcp())) {
-            int killed = killed();
-            int leader = TestCluster.after(killed, 2);
-            leaving.send(RawClient.connect("away", load.key()), new Subscribe(1, KEPT, 0, "orders/kept"));
-            publish(load, leader);
-            int got = 0;
-            while (got < KEPT) {
-                for (Frame frame : leaving.read()) {
-                    got += frame instanceof Deliver deliver ? deliver.count() : 0;
+        try (Load load = Load.of(cluster, "away")) {
+            int leader = cluster.lastingLeaderOf(0, "away", "orders");
+            int killed = TestCluster.after(leader, 1);
+            try (RawClient leaving = Eventually.succeeds(() -> subscribe(killed, "away", load.key()))) {
+                publish(load, leader);
+                int got = 0;
+                while (got < KEPT) {
+                    for (Frame frame : read(leaving)) {
+                        got += frame instanceof Deliver deliver ? deliver.count() : 0;
+                    }
                 }
+                cluster.local().kill(killed);
             }
 
-            cluster.local().kill(killed);
             Inbox next = Inbox.of(load.connect(leader), "orders/kept");
             for (int n = 0; n < KEPT; n++) {
                 Delivery again = next.next();
@@ -129,8 +132,26 @@ class FailoverIT {
         }
     }
 
-    private static int killed() throws Exception {
-        return TestCluster.after(cluster.lastingLeaderOf(0, "away", "orders"), 1);
+    /** Fails while the node knows no leader. */
+    private static RawClient subscribe(int node, String tenant, String key) throws IOException {
+        RawClient client = new RawClient(cluster.node(node).tcp());
+        try {
+            client.send(RawClient.connect(tenant, key), new Subscribe(1, KEPT, 0, "orders/kept"));
+            boolean subscribed = false;
+            while (!subscribed) {
+                subscribed = read(client).stream().anyMatch(Subscribed.class::isInstance);
+            }
+            return client;
+        } catch (IOException | AssertionError refused) {
+            client.close();
+            throw refused;
+        }
+    }
+
+    private static List<Frame> read(RawClient client) throws IOException {
+        List<Frame> frames = client.read();
+        assertThat(frames).as("frames from the node").isNotEmpty().noneMatch(Failure.class::isInstance);
+        return frames;
     }
 
     private static void publish(Load load, int through) throws Exception {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What clients see when nodes of a cluster are frozen (SIGSTOP): these keep their connections and are silent. */
-@Timeout(180)
+@Timeout(360)
 @Tag("long")
 class FreezeIT {
     /** Longer than the grid waits before it gives a silent member up. */

@@ -187,6 +187,7 @@ class MigrateIT {
                 .seeds(node.tcp())
                 .tenant("acme")
                 .key(seen.getString("key"))
+                .connectTimeoutMs(TestCluster.CONNECT_TIMEOUT_MS)
                 .build();
         try (SluiceClient client = Eventually.succeeds(() -> SluiceClient.connect(options));
                 Publisher billing = client.publisher("orders", PublisherOptions.DEFAULT.withProducerName("billing"))) {
@@ -204,7 +205,7 @@ class MigrateIT {
     }
 
     private static JsonObject get(LocalNode node, String path) {
-        return new JsonObject(Eventually.answered(() -> node.admin("GET", path, "")));
+        return TestNode.admin(node, "GET", path, "");
     }
 
     /** Today's answer may have more fields. */

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,12 +44,7 @@ class MoveIT {
     /** Has the group go to the other shard and waits until it is there and nothing of it is left in the old one. */
     private static void move(int through, String tenant) throws IOException {
         int to = (shard(through, tenant) + 1) % SHARDS;
-        cluster.node(through)
-                .admin(
-                        "POST",
-                        path(tenant) + "/move",
-                        new JsonObject().put("shard", to).encode());
-        awaitMoved(through, tenant, to);
+        TestNode.move(cluster.node(through), tenant, "orders", to);
     }
 
     private static void awaitMoved(int through, String tenant, int to) {
@@ -166,14 +162,16 @@ class MoveIT {
         }
     }
 
-    /** Returns as soon as the move is under way. */
+    /** Returns as soon as the move is under way. It is requested again only until then. */
     private static Thread order(int through, int to) {
+        AtomicBoolean begun = new AtomicBoolean();
         Thread ordering = new Thread(
                 () -> {
                     try {
                         String body = new JsonObject().put("shard", to).encode();
-                        cluster.node(through).admin("POST", path("killed") + "/move", body);
-                    } catch (IOException e) {
+                        Eventually.answered(() ->
+                                begun.get() ? "" : cluster.node(through).admin("POST", path("killed") + "/move", body));
+                    } catch (AssertionError e) {
                         Load.tell("ordered: " + e.getMessage());
                     }
                 },
@@ -183,6 +181,7 @@ class MoveIT {
                 () -> shard(through, "killed") == to
                         || !pending(through, "killed").equals("0"),
                 () -> "the move does not begin");
+        begun.set(true);
         return ordering;
     }
 }

@@ -3,11 +3,9 @@ package io.sluice.systemtests;
 import io.sluice.client.ClientListener;
 import io.sluice.client.ClientOptions;
 import io.sluice.client.SluiceClient;
-import io.sluice.client.SluiceException;
 import io.sluice.local.JvmOptions;
 import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
-import io.sluice.protocol.ErrorCode;
 import io.sluice.testkit.SluiceExtension;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -24,6 +22,9 @@ import java.util.stream.IntStream;
 /** Three nodes in JVMs of their own, and what tests ask of them. Nodes are counted from 0. */
 final class TestCluster implements AutoCloseable {
     static final int SIZE = 3;
+    /** Opening a publisher or consumer outlasts an election and a stall. A dial to a frozen node takes as long. */
+    static final long CONNECT_TIMEOUT_MS = 15_000;
+
     private static final Duration READY = Duration.ofSeconds(120);
 
     private final Supplier<LocalCluster> nodes;
@@ -78,16 +79,7 @@ final class TestCluster implements AutoCloseable {
     /** Returns the key when all running nodes know it. */
     String onboard(int through, String tenant, String... queues) throws IOException {
         String keys = "/v1/tenants/" + tenant + "/keys";
-        String key = Eventually.answered(() -> TestNode.onboard(node(through), tenant, new JsonObject(), queues));
-        if (key == null) {
-            // An attempt that got 503 made the key, and a secret is shown only once.
-            key = admin(
-                            through,
-                            "POST",
-                            keys + "/app/rotate",
-                            JsonObject.of("oldValidMs", 0).encode())
-                    .getString("key");
-        }
+        String key = TestNode.onboard(node(through), tenant, new JsonObject(), queues);
         IntStream.range(0, local().size()).filter(node -> node(node).alive()).forEach(node -> {
             awaitAnswer(node, keys);
             TestNode.awaitInForce(node(node), tenant);
@@ -97,7 +89,7 @@ final class TestCluster implements AutoCloseable {
 
     /** Outlasts an election. Only for requests that may be sent twice. */
     JsonObject admin(int through, String method, String path, String body) {
-        return new JsonObject(Eventually.answered(() -> node(through).admin(method, path, body)));
+        return TestNode.admin(node(through), method, path, body);
     }
 
     /** The removal is refused while a node that it needs has not reported for some seconds. */
@@ -124,20 +116,7 @@ final class TestCluster implements AutoCloseable {
 
     /** Waits while the node knows no leader, and so takes no clients. */
     SluiceClient connect(int node, String tenant, String key, ClientListener listener) {
-        SluiceClient[] client = {null};
-        Eventually.holds(
-                () -> {
-                    try {
-                        client[0] = connectOnce(node, tenant, key, listener);
-                    } catch (SluiceException refused) {
-                        if (refused.code() != ErrorCode.UNAVAILABLE) {
-                            throw refused;
-                        }
-                    }
-                    return client[0] != null;
-                },
-                () -> "node " + node + " does not take the client");
-        return client[0];
+        return Eventually.answered(() -> connectOnce(node, tenant, key, listener));
     }
 
     SluiceClient connectOnce(int node, String tenant, String key, ClientListener listener) {
@@ -146,6 +125,7 @@ final class TestCluster implements AutoCloseable {
                 .tenant(tenant)
                 .key(key)
                 .listener(listener)
+                .connectTimeoutMs(CONNECT_TIMEOUT_MS)
                 .build());
     }
 

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /** A node in a JVM of its own, and what tests ask of it. */
@@ -89,11 +90,63 @@ final class TestNode implements AutoCloseable {
                 .put("limits", limits)
                 .put("groups", definitions)
                 .put("keys", new JsonArray().add(key("app")));
-        JsonObject answer = new JsonObject(node.admin("PUT", "/v1/tenants/" + tenant, body.encode()));
-        if ("pending".equals(answer.getString("status"))) {
+        return putTenant(node, tenant, body);
+    }
+
+    private static String putTenant(LocalNode node, String tenant, JsonObject body) {
+        String path = "/v1/tenants/" + tenant;
+        AtomicInteger attemptCount = new AtomicInteger();
+        JsonObject answer = new JsonObject(Eventually.answered(() -> {
+            attemptCount.incrementAndGet();
+            return node.admin("PUT", path, body.encode());
+        }));
+        boolean repeated = attemptCount.get() > 1;
+        if (repeated || isPending(answer)) {
             awaitInForce(node, tenant);
         }
-        return answer.getJsonArray("keys").getJsonObject(0).getString("key");
+        String key = answer.getJsonArray("keys").getJsonObject(0).getString("key");
+        // An attempt that got 503 may have made the key, and a secret is shown only once.
+        return key == null && repeated
+                ? admin(node, "POST", path + "/keys/app/rotate", "{\"oldValidMs\":0}")
+                        .getString("key")
+                : key;
+    }
+
+    private static boolean isPending(JsonObject answer) {
+        return "pending".equals(answer.getString("status"));
+    }
+
+    /** Outlasts an election. Only for requests that may be sent twice. */
+    static JsonObject admin(LocalNode node, String method, String path, String body) {
+        return new JsonObject(Eventually.answered(() -> node.admin(method, path, body)));
+    }
+
+    /** Returns when the group is in the shard and nothing of it is left in another. Outlasts an election. */
+    static void move(LocalNode node, String tenant, String group, int shard) {
+        String path = "/v1/tenants/" + tenant + "/groups/" + group;
+        awaitInForce(node, tenant);
+        Eventually.answered(() -> requestMove(node, path, shard));
+        Eventually.holds(
+                () -> admin(node, "GET", path, "").getInteger("shard") == shard,
+                () -> path + " does not get to shard " + shard);
+        awaitInForce(node, tenant);
+    }
+
+    private static String requestMove(LocalNode node, String groupPath, int shard) throws IOException {
+        try {
+            return node.admin(
+                    "POST", groupPath + "/move", JsonObject.of("shard", shard).encode());
+        } catch (IOException refused) {
+            String why = String.valueOf(refused.getMessage());
+            // An attempt that got 503 may have begun the move.
+            if (why.contains("is being moved") || why.contains("is in shard " + shard + " already")) {
+                return why;
+            }
+            if (why.contains("the move was called off")) {
+                throw new AssertionError(why, refused);
+            }
+            throw refused;
+        }
     }
 
     /** Waits until no change of the tenant is pending. A node answers 202 to a change that takes some seconds. */
@@ -111,12 +164,14 @@ final class TestNode implements AutoCloseable {
 
     /** Makes a queue or changes its options. */
     void define(String tenant, String queue, JsonObject options) throws IOException {
-        local().admin("PUT", path(tenant, queue), options.encode());
+        if (isPending(admin(local(), "PUT", path(tenant, queue), options.encode()))) {
+            awaitInForce(local(), tenant);
+        }
     }
 
     /** Definition and figures of a queue. */
     JsonObject queue(String tenant, String queue) throws IOException {
-        return new JsonObject(local().admin("GET", path(tenant, queue), ""));
+        return admin(local(), "GET", path(tenant, queue), "");
     }
 
     static String path(String tenant, String queue) {
