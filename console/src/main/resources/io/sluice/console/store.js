@@ -21,7 +21,7 @@ export function use(path, everyMs = 0, load = () => get(path)) {
   usedNow.add(path);
   let entry = entries.get(path);
   if (!entry) {
-    entry = { data: undefined, problem: undefined, timer: undefined };
+    entry = { data: undefined, problem: undefined, timer: undefined, asked: 0, shown: 0 };
     entries.set(path, entry);
     fetchInto(path, entry, everyMs, load);
   }
@@ -31,13 +31,16 @@ export function use(path, everyMs = 0, load = () => get(path)) {
 async function fetchInto(path, entry, everyMs, load) {
   clearTimeout(entry.timer);
   entry.again = () => fetchInto(path, entry, everyMs, load);
+  const number = ++entry.asked;
+  let answer;
   try {
-    const data = document.hidden && entry.data ? entry.data : await load();
-    entry.data = data;
-    entry.problem = undefined;
+    answer = { data: document.hidden && entry.data ? entry.data : await load(), problem: undefined };
   } catch (problem) {
-    entry.problem = problem;
+    answer = { problem };
   }
+  // The answer to a later request came first.
+  if (number < entry.shown) return;
+  Object.assign(entry, answer, { shown: number });
   if (entries.get(path) !== entry) return;
   clearTimeout(entry.timer);
   if (everyMs > 0) entry.timer = setTimeout(entry.again, everyMs);
