@@ -29,6 +29,7 @@ import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.sqs.SqsClient;
 import software.amazon.awssdk.services.sqs.model.Message;
+import software.amazon.awssdk.services.sqs.model.QueueDoesNotExistException;
 import software.amazon.awssdk.services.sqs.model.SqsException;
 
 /** Producers and consumers of the SDK on each node of a cluster, while the leader is killed and the group moves. */
@@ -40,6 +41,7 @@ final class FailoverIT {
 
     private static final String GROUP = "/v1/tenants/shop/groups/jobs";
     private static final int STEP_MESSAGES = 100;
+    private static final long PAUSE_MS = 100;
 
     private final List<SqsClient> clients = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -64,14 +66,14 @@ final class FailoverIT {
         SqsAccess access = SqsAccess.make(cluster, "shop");
         cluster.nodes().forEach(node -> clients.add(access.client(URI.create(node.http()), Region.EU_WEST_1)));
         String held = fillFifoQueue();
-        startLoad(
-                clients.get(0).createQueue(request -> request.queueName("load")).queueUrl());
+        startLoad(createQueue("load", Map.of()));
         awaitProgress();
         int shard = shard(cluster);
         int leader = leader(cluster, shard);
-        List<Message> taken = clients.get(leader)
-                .receiveMessage(
-                        request -> request.queueUrl(held).maxNumberOfMessages(3).visibilityTimeout(600))
+        List<Message> taken = insist(
+                        leader,
+                        sqs -> sqs.receiveMessage(request ->
+                                request.queueUrl(held).maxNumberOfMessages(3).visibilityTimeout(600)))
                 .messages();
         assertThat(taken).hasSize(3);
 
@@ -83,34 +85,99 @@ final class FailoverIT {
         awaitProgress();
         delete(leader, held, taken.get(1));
 
-        cluster.node(0)
-                .admin(
-                        "POST",
-                        GROUP + "/move",
-                        JsonObject.of("shard", 1 - shard).encode());
+        await(() -> beginsMove(cluster, 1 - shard));
         await(() -> shard(cluster) != shard);
         awaitProgress();
         delete((leader + 2) % 3, held, taken.get(2));
 
         sending = false;
         await(() -> producers.stream().allMatch(Future::isDone) && received.containsAll(confirmed));
+        rethrow(producers);
     }
 
-    /** Only a FIFO queue refuses a receipt that it does not know any more. */
-    private String fillFifoQueue() {
-        SqsClient sqs = clients.get(0);
-        String url = sqs.createQueue(
-                        request -> request.queueName("held.fifo").attributesWithStrings(Map.of("FifoQueue", "true")))
+    /** An election may lose the answer to a request that took effect. */
+    private static boolean beginsMove(LocalCluster cluster, int shard) throws IOException {
+        try {
+            cluster.node(0)
+                    .admin(
+                            "POST",
+                            GROUP + "/move",
+                            JsonObject.of("shard", shard).encode());
+        } catch (IOException e) {
+            String answer = String.valueOf(e.getMessage());
+            if (answer.contains(": 503 ")) {
+                return false;
+            } else if (!answer.contains("is being moved") && !answer.contains("is in shard " + shard + " already")) {
+                throw e;
+            }
+        }
+        return true;
+    }
+
+    /** Returns its URL when all nodes know it. The creation waits only a second for a slow node. */
+    private String createQueue(String name, Map<String, String> attributes) throws InterruptedException {
+        String url = insist(
+                        0,
+                        sqs -> sqs.createQueue(
+                                request -> request.queueName(name).attributesWithStrings(attributes)))
                 .queueUrl();
-        for (String id : List.of("a", "b", "c")) {
-            sqs.sendMessage(request ->
-                    request.queueUrl(url).messageBody(id).messageGroupId(id).messageDeduplicationId(id));
+        for (int node = 0; node < clients.size(); node++) {
+            while (!knows(node, name)) {
+                Thread.sleep(PAUSE_MS);
+            }
         }
         return url;
     }
 
-    private void delete(int node, String url, Message message) {
-        clients.get(node).deleteMessage(request -> request.queueUrl(url).receiptHandle(message.receiptHandle()));
+    private boolean knows(int node, String queue) throws InterruptedException {
+        try {
+            insist(node, sqs -> sqs.getQueueUrl(request -> request.queueName(queue)));
+            return true;
+        } catch (SqsException e) {
+            if (e instanceof QueueDoesNotExistException
+                    || "InvalidClientTokenId".equals(e.awsErrorDetails().errorCode())) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /** Only a FIFO queue refuses a receipt that it does not know any more. */
+    private String fillFifoQueue() throws InterruptedException {
+        String url = createQueue("held.fifo", Map.of("FifoQueue", "true"));
+        for (String id : List.of("a", "b", "c")) {
+            insist(
+                    0,
+                    sqs -> sqs.sendMessage(request -> request.queueUrl(url)
+                            .messageBody(id)
+                            .messageGroupId(id)
+                            .messageDeduplicationId(id)));
+        }
+        return url;
+    }
+
+    private void delete(int node, String url, Message message) throws InterruptedException {
+        insist(node, sqs -> sqs.deleteMessage(request -> request.queueUrl(url).receiptHandle(message.receiptHandle())));
+    }
+
+    /** Asks one node until it serves. The SDK's own retries end before an election does. */
+    private <T> T insist(int node, Function<SqsClient, T> request) throws InterruptedException {
+        while (true) {
+            try {
+                return request.apply(clients.get(node));
+            } catch (SdkClientException | SqsException e) {
+                if (isFinal(e)) {
+                    throw e;
+                }
+                Thread.sleep(PAUSE_MS);
+            }
+        }
+    }
+
+    private static boolean isFinal(RuntimeException failure) {
+        return failure instanceof SqsException refused
+                && refused.statusCode() != 503
+                && !refused.isThrottlingException();
     }
 
     private void startLoad(String url) {
@@ -160,10 +227,7 @@ final class FailoverIT {
             try {
                 return request.apply(clients.get(node % clients.size()));
             } catch (SdkClientException | SqsException e) {
-                if (threads.isShutdown()
-                        || e instanceof SqsException refused
-                                && refused.statusCode() != 503
-                                && !refused.isThrottlingException()) {
+                if (threads.isShutdown() || isFinal(e)) {
                     throw e;
                 }
             } finally {

@@ -98,7 +98,8 @@ final class MoveTaskIT {
     @Test
     void slowTaskCanBeCancelled() {
         String letters = create("slow-letters", Map.of());
-        fail(source("slow-work", letters), 5);
+        // At one message a second, the task must outlast a stall.
+        fail(source("slow-work", letters), 20);
         String other = create("other", Map.of());
         String arn = arn(letters);
         String handle = sqs.startMessageMoveTask(request ->
@@ -111,7 +112,7 @@ final class MoveTaskIT {
                 .hasMessageContaining("There is already a task running.");
         assertThat(sqs.cancelMessageMoveTask(request -> request.taskHandle(handle))
                         .approximateNumberOfMessagesMoved())
-                .isBetween(1L, 4L);
+                .isBetween(1L, 19L);
         assertThat(task(arn).status()).isEqualTo("CANCELLED");
     }
 

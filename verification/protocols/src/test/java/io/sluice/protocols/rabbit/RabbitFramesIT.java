@@ -173,7 +173,8 @@ final class RabbitFramesIT {
 
     @Test
     void aClientThatFallsSilentInAFrameGetsHeartbeatsAndThenAReason(Account account) throws IOException {
-        try (Raw raw = new Raw(account, 1)) {
+        // A stall within the handshake is a silence too, and ends the connection.
+        try (Raw raw = Account.eventually(() -> new Raw(account, 1))) {
             raw.hex("01 0001 00000100 0032");
             assertThat(raw.in.readLong()).isEqualTo(0x0800_0000_0000_00CEL);
             assertThat(raw.await(AMQP.Connection.Close.class).getReplyText()).contains("heartbeats");

@@ -14,6 +14,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -148,13 +149,16 @@ final class SpringRabbitIT {
                 Account.eventually(() -> {
                     Channel channel = rabbit.channel();
                     channel.confirmSelect();
+                    // The result of waitForConfirms can miss the last nack. A listener hears it in time.
+                    AtomicBoolean nacked = new AtomicBoolean();
+                    channel.addConfirmListener((tag, multiple) -> {}, (tag, multiple) -> nacked.set(true));
                     for (int i = 0; i < 200; i++) {
                         JavaRabbit.send(channel, "q", prefix + i);
                     }
                     if (prefix.equals("2/") && account.cluster().node(leader).alive()) {
                         account.kill(leader);
                     }
-                    return channel.waitForConfirms(JavaRabbit.WAIT_MS);
+                    return channel.waitForConfirms(JavaRabbit.WAIT_MS) && !nacked.get();
                 });
             }
             Account.eventually(() -> received.size() == 1_000);
