@@ -39,11 +39,20 @@ class CloseIT {
     @BeforeEach
     void connect(Vertx vertx) throws Exception {
         server = new FakeServer(vertx);
-        client = SluiceClient.connect(options(10_000));
+        client = SluiceClient.connect(server.options().build());
     }
 
-    private ClientOptions options(long connectTimeoutMs) {
-        return server.options().connectTimeoutMs(connectTimeoutMs).build();
+    /** One timeout bounds both connecting and opening, so it grows until this machine connects within it. */
+    private SluiceClient connectHastily(long timeoutMs) {
+        try {
+            return SluiceClient.connect(
+                    server.options().connectTimeoutMs(timeoutMs).build());
+        } catch (SluiceException late) {
+            if (timeoutMs > 10_000) {
+                throw late;
+            }
+            return connectHastily(2 * timeoutMs);
+        }
     }
 
     @AfterEach
@@ -154,7 +163,7 @@ class CloseIT {
     @Test
     void closesAProducerThatWasOpenedTooLate() throws Exception {
         server.script = (peer, frame) -> frame instanceof OpenProducer;
-        try (SluiceClient hasty = SluiceClient.connect(options(100))) {
+        try (SluiceClient hasty = connectHastily(200)) {
             assertThatThrownBy(() -> hasty.publisher("orders")).hasMessageContaining("did not open a publisher");
             int request = server.await(OpenProducer.class).requestId();
             server.lastPeer().send(new ProducerOpened(request, 5, 0, 1_000, false));

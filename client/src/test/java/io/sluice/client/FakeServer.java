@@ -105,7 +105,12 @@ final class FakeServer implements AutoCloseable {
                 errors.add(error);
             }
         };
-        return ClientOptions.builder().seeds(address()).tenant("t").key("k").listener(listener);
+        return ClientOptions.builder()
+                .seeds(address())
+                .tenant("t")
+                .key("k")
+                .connectTimeoutMs(60_000)
+                .listener(listener);
     }
 
     Peer lastPeer() {

@@ -51,6 +51,7 @@ class PublisherIT {
                 .seeds(server.address())
                 .tenant("t")
                 .key("k")
+                .connectTimeoutMs(60_000)
                 .backoffMs(5, 50);
     }
 

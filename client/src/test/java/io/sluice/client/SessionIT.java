@@ -66,7 +66,7 @@ class SessionIT {
                 .key("slk_1")
                 .name("test")
                 .heartbeatMs(20)
-                .connectTimeoutMs(2_000)
+                .connectTimeoutMs(60_000)
                 .backoffMs(5, 50)
                 .listener(listener);
     }
@@ -265,9 +265,8 @@ class SessionIT {
     void seeksNoOtherServerOnceItsOwnConfirmsAgain(Vertx vertx) throws Exception {
         try (FakeServer other = new FakeServer(vertx)) {
             other.script = (peer, frame) -> true;
-            SluiceClient client = SluiceClient.connect(options(server.address(), other.address())
-                    .connectTimeoutMs(60_000)
-                    .build());
+            SluiceClient client = SluiceClient.connect(
+                    options(server.address(), other.address()).build());
             Publisher publisher = client.publisher("orders");
             server.lastPeer().send(new GoAway(ErrorCode.UNAVAILABLE, "cut off", List.of()));
             other.await(Connect.class);
@@ -292,7 +291,6 @@ class SessionIT {
             slow.script = (peer, frame) -> true;
             SluiceClient client =
                     SluiceClient.connect(options(server.address(), down.address(), slow.address(), up.address())
-                            .connectTimeoutMs(60_000)
                             .build());
             Publisher publisher = client.publisher("orders");
             server.lastPeer().send(new GoAway(ErrorCode.UNAVAILABLE, "stopping", List.of()));

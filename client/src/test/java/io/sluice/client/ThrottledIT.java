@@ -28,11 +28,7 @@ class ThrottledIT {
     @BeforeEach
     void start(Vertx vertx) throws Exception {
         server = new FakeServer(vertx);
-        client = SluiceClient.connect(ClientOptions.builder()
-                .seeds(server.address())
-                .tenant("acme")
-                .key("k")
-                .build());
+        client = SluiceClient.connect(server.options().build());
         server.script = this::refuse;
     }
 

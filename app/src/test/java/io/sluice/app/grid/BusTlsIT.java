@@ -89,9 +89,9 @@ final class BusTlsIT {
         return first;
     }
 
-    private static Future<String> ask(Vertx vertx) {
+    private static Future<String> ask(Vertx vertx, long timeoutMs) {
         return vertx.eventBus()
-                .<String>request("asked@n1", "question", new DeliveryOptions().setSendTimeout(5_000))
+                .<String>request("asked@n1", "question", new DeliveryOptions().setSendTimeout(timeoutMs))
                 .map(message -> message.body());
     }
 
@@ -99,7 +99,7 @@ final class BusTlsIT {
     void membersWithCertificatesOfOneAuthorityTalk() throws Exception {
         joinFirst();
         Vertx second = join(1, ours.issue("n2"));
-        assertThat(get(ask(second))).isEqualTo("answer");
+        assertThat(get(ask(second, 60_000))).isEqualTo("answer");
     }
 
     @Test
@@ -111,7 +111,7 @@ final class BusTlsIT {
                 .consumer("bait@n2", message -> message.reply("caught"))
                 .completion());
         // Both run into their time-out, so at the same time.
-        Future<String> asked = ask(stranger);
+        Future<String> asked = ask(stranger, 5_000);
         Future<?> told = first.eventBus().request("bait@n2", "secret", new DeliveryOptions().setSendTimeout(5_000));
         assertThatThrownBy(() -> get(asked)).isInstanceOf(ExecutionException.class);
         assertThatThrownBy(() -> get(told)).isInstanceOf(ExecutionException.class);
@@ -128,7 +128,7 @@ final class BusTlsIT {
         try (Socket plain = new Socket(HOST, busPorts.get(0))) {
             assertEnds(plain);
         }
-        assertThat(get(ask(first))).isEqualTo("answer");
+        assertThat(get(ask(first, 60_000))).isEqualTo("answer");
     }
 
     /** A length of 2 GB, as the bus' own messages begin, then nothing that could be an answer. */

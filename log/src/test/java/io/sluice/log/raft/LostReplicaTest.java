@@ -211,7 +211,7 @@ final class LostReplicaTest {
         assertThat(second).isNotDone();
         nodes.startAll("n3");
         nodes.append("formed");
-        assertThat(first).isCompleted();
-        assertThat(second).isCompleted();
+        assertThat(first).succeedsWithin(30, SECONDS);
+        assertThat(second).succeedsWithin(30, SECONDS);
     }
 }

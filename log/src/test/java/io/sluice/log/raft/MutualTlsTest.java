@@ -118,6 +118,7 @@ final class MutualTlsTest {
                         .get(60, SECONDS);
             } catch (ExecutionException again) {
                 assertThat(again.getCause()).isInstanceOf(RuntimeException.class);
+                Thread.sleep(ReplicaGroup.RETRY_MS);
             }
         }
         throw new AssertionError("never confirmed");

@@ -166,6 +166,7 @@ final class StrangersTest {
     void withTlsStrangersEndInTheHandshake() throws Exception {
         start(true);
         awaitClosed(connect(header(Integer.MAX_VALUE, "quiet")));
+        ReplicaGroup.await(() -> !refused.lines.isEmpty());
         assertThat(refused.lines.get(0)).contains("doesn't speak TLS");
         for (int i = 0; i < 1_000; i++) {
             connect(new byte[0]);

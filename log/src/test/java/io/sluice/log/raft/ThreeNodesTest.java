@@ -105,6 +105,7 @@ final class ThreeNodesTest {
                 return;
             } catch (ExecutionException e) {
                 assertThat(e.getCause()).isInstanceOf(RuntimeException.class);
+                Thread.sleep(ReplicaGroup.RETRY_MS);
             }
         }
         throw new AssertionError("never confirmed: " + text);

@@ -24,8 +24,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxTest;
 import java.lang.reflect.Proxy;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -63,14 +61,10 @@ class UsageRecordsIT {
     @BeforeEach
     void start(Vertx shared) throws Exception {
         vertx = shared;
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
         LogSettings settings =
                 new LogSettings(1, 256 << 10, 1, 128 << 10, 4 << 10, 2, 64 << 10, 1L << 30, 30, 1 << 20, 0);
         logs = LogNodes.start(
-                LogNodeOptions.of("n1", "test", "127.0.0.1", port, folder, settings),
+                LogNodeOptions.of("n1", "test", "127.0.0.1", 0, folder, settings),
                 new CountingMeters(),
                 (log, cause) -> {
                     throw new AssertionError(cause);
