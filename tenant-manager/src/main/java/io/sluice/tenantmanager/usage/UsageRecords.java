@@ -29,6 +29,7 @@ public final class UsageRecords implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(UsageRecords.class);
     private static final long STEP_SECONDS = 10;
     private static final long SAVE_TIMEOUT_MS = 2_000;
+    private static final long SAVE_ALONE_TIMEOUT_MS = 10_000;
     private static final long SAMPLE_MS = 1_000;
 
     private final ControlService control;
@@ -70,13 +71,18 @@ public final class UsageRecords implements AutoCloseable {
         return () -> {
             steps.cancel(false);
             try {
-                collecting.submit(() -> attempt(collector::save)).get(SAVE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+                collecting.submit(() -> attempt(collector::save)).get(saveTimeoutMs(), TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
                 LOG.info("the last samples of usage were not saved: a log has no leader");
             } finally {
                 started = false;
             }
         };
+    }
+
+    /** In a cluster that stops as a whole, the save may find no majority. A node alone can only be slow. */
+    private long saveTimeoutMs() {
+        return control.state().cluster().members().size() == 1 ? SAVE_ALONE_TIMEOUT_MS : SAVE_TIMEOUT_MS;
     }
 
     UsageCollector collector() {
