@@ -7,6 +7,7 @@ import io.sluice.client.SluiceClient;
 import io.sluice.protocol.Message;
 import io.sluice.testkit.SluiceExtension;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,13 +35,17 @@ class AlarmCountersIT {
                 .map(MatchResult::group)
                 .toList();
 
-        List<String> series = node.local()
+        // A confirm can overtake the shard's first count for the tenant.
+        Eventually.succeeds(
+                () -> assertThat(counters).contains("sluice_refused_total").isSubsetOf(series(node)));
+    }
+
+    private static List<String> series(TestNode node) throws IOException {
+        return node.local()
                 .admin("GET", "/metrics", "")
                 .lines()
                 .filter(line -> !line.contains("tenant=") || line.endsWith("tenant=\"alarmed\"} 0.0"))
                 .map(line -> line.replaceFirst("[{ ].*", ""))
                 .toList();
-
-        assertThat(counters).contains("sluice_refused_total").isSubsetOf(series);
     }
 }

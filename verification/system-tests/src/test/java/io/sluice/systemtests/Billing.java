@@ -35,19 +35,8 @@ record Billing(String tenant, String key) {
         return "/v1/tenants/" + tenant + "/" + rest;
     }
 
-    void move(LocalNode node, String group, int shard) throws IOException {
-        if (shardOf(node, group) != shard) {
-            node.admin(
-                    "POST",
-                    path("groups/" + group + "/move"),
-                    new JsonObject().put("shard", shard).encode());
-            Eventually.holds(() -> shardOf(node, group) == shard, () -> group + " does not get to shard " + shard);
-            TestNode.awaitInForce(node, tenant);
-        }
-    }
-
-    private int shardOf(LocalNode node, String group) throws IOException {
-        return new JsonObject(node.admin("GET", path("groups/" + group), "")).getInteger("shard");
+    void move(LocalNode node, String group, int shard) {
+        TestNode.move(node, tenant, group, shard);
     }
 
     static void order(SluiceClient client, int count) {

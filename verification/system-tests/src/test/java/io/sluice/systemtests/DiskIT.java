@@ -191,6 +191,7 @@ class DiskIT {
                 publisher.publish("created", Message.of("x".repeat(200_000))).get(30, TimeUnit.SECONDS);
                 inbox.take(1);
             }
+            Eventually.holds(() -> Files.notExists(first), () -> first + " is not released");
             Path folder = Objects.requireNonNull(first.getParent());
             Eventually.holds(
                     () -> {
@@ -198,7 +199,6 @@ class DiskIT {
                         return changed.toInstant().isBefore(Instant.now().minusMillis(2_500));
                     },
                     () -> "segments are still made or released in " + folder);
-            assertThat(first).doesNotExist();
             node.awaitHeld("acme", "orders/rest", 50);
         }
     }

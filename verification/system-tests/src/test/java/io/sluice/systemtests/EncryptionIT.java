@@ -82,6 +82,7 @@ class EncryptionIT {
                 .seeds(node.tcp())
                 .tenant("acme")
                 .key(key)
+                .connectTimeoutMs(TestCluster.CONNECT_TIMEOUT_MS)
                 .build());
     }
 

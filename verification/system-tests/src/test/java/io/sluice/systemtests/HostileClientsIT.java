@@ -46,7 +46,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class HostileClientsIT {
     private static final String QUEUE = "orders/created";
     private static final int SPARE_FILES = 40;
-    private static final int PAUSE_MS = 100;
+    private static final int PAUSE_MS = 300;
 
     @RegisterExtension
     static final SluiceExtension sluice = SluiceExtension.nodes(

@@ -29,13 +29,16 @@ class IsolationIT {
     @TempDir
     Path folder;
 
+    private final List<ProcessHandle> ofOtherTests =
+            ProcessHandle.current().children().toList();
+
     @Test
     void anAttackThatEndsTheNodeFailsTheRunAndTheOthersAreMeasured() throws Exception {
         List<String> brief = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
         IsolationOptions.Server server = new IsolationOptions.Server("512m", folder, brief, List.of());
         List<List<AttackKind>> rounds = List.of(List.of(AttackKind.PUBLISH_FLOOD), List.of(AttackKind.PRODUCER_CHURN));
         IsolationOptions options = new IsolationOptions(rounds, 1, 1, 1, server);
-        IsolationReport report = new IsolationRun(options, IsolationIT::follow).run();
+        IsolationReport report = new IsolationRun(options, this::follow).run();
         LOG.info("{}", String.join("\n", report.table()));
         assertThat(report.passed()).isFalse();
         assertThat(row(report, "publish-flood")).contains("| lived |").contains("messages confirmed");
@@ -45,15 +48,17 @@ class IsolationIT {
     }
 
     /** Ends the node, which was started before the attackers, while the second attack is measured. */
-    private static void follow(String line) {
+    private void follow(String line) {
         LOG.info(line);
         if (line.startsWith("producer-churn: measuring")) {
             ProcessHandle node = ProcessHandle.current()
                     .children()
+                    .filter(child -> !ofOtherTests.contains(child))
                     .min(Comparator.comparing(
                             child -> child.info().startInstant().orElse(Instant.MAX)))
                     .orElseThrow();
             assertThat(node.destroyForcibly()).isTrue();
+            node.onExit().join();
         }
     }
 

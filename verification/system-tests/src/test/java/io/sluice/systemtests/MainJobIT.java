@@ -14,10 +14,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxTest;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -243,16 +239,10 @@ class MainJobIT {
         try (SluiceClient client = node.connect("figures", key)) {
             publish(client, bodies("m", 10));
         }
-        HttpRequest request = HttpRequest.newBuilder(URI.create(node.local().http() + "/metrics"))
-                .header("Authorization", "Bearer " + node.local().adminToken())
-                .build();
-        HttpResponse<String> answer = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
-
-        assertThat(answer.body()
-                        .lines()
-                        .filter(line -> line.contains("tenant=\"figures\"") && line.contains("published")))
-                .anyMatch(line -> line.endsWith(" 10.0"));
-        assertThat(answer.body()).doesNotContain(key);
+        // A confirm can overtake the count.
+        Eventually.succeeds(() -> assertThat(node.local().admin("GET", "/metrics", ""))
+                .contains("sluice_published_total{tenant=\"figures\"} 10.0"));
+        assertThat(node.local().admin("GET", "/metrics", "")).doesNotContain(key);
     }
 
     private static List<String> bodies(String prefix, int count) {

@@ -29,14 +29,13 @@ class PlacementIT {
             int leader = cluster.leader(0, "control");
             int other = TestCluster.after(leader, 1);
             LocalNode through = cluster.node(other);
-            through.admin("PUT", "/v1/tenants/acme/groups/second", "{}");
+            cluster.admin(other, "PUT", "/v1/tenants/acme/groups/second", "{}");
+            TestNode.awaitInForce(through, "acme");
             load.produceOn(other).consumeOn(other).passes(200);
 
-            String answer = through.admin(
-                    "PUT",
-                    PLACEMENT,
-                    JsonObject.of("role", "dedicated", "nodes", List.of("n3", "n1", "n2"))
-                            .encode());
+            JsonObject dedicated = JsonObject.of("role", "dedicated", "nodes", List.of("n3", "n1", "n2"));
+            // It is refused during an election, and while the reports of the other nodes are late.
+            String answer = Eventually.succeeds(() -> through.admin("PUT", PLACEMENT, dedicated.encode()));
             cluster.local().kill(leader);
             assertThat(answer).contains("place group orders in shard 1, then 1 more");
             awaitShard(through, 1);

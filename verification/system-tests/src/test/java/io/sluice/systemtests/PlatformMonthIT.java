@@ -254,6 +254,7 @@ class PlatformMonthIT {
                 .seeds(node.tcp())
                 .tenant(tenant)
                 .key(keys.get(tenant))
+                .connectTimeoutMs(TestCluster.CONNECT_TIMEOUT_MS)
                 .build());
     }
 

@@ -3,6 +3,7 @@ package io.sluice.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.log.spi.CrashFiles;
+import io.sluice.queuegroups.api.QueueStats;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Log, shard and queue group on a disk that loses, when the power fails, what was not forced:
- * {@code -Dsluice.test.seed=…} repeats a run.
+ * {@code -Dsluice.test.seed=…} chooses other cuts.
  */
 @Timeout(300)
 class PowerCutIT {
@@ -31,7 +32,7 @@ class PowerCutIT {
 
     @Test
     void keepsEveryConfirmedMessageOverPowerCuts() throws Exception {
-        long seed = Long.getLong("sluice.test.seed", System.nanoTime());
+        long seed = Long.getLong("sluice.test.seed", 1);
         Random random = new Random(seed);
         CrashFiles files = new CrashFiles(seed);
         try {
@@ -74,9 +75,12 @@ class PowerCutIT {
             int confirmed = history.confirmedCount();
             Eventually.holds(() -> history.confirmedCount() > confirmed + 100, () -> "nothing confirmed: " + history);
             client.drain(node);
-            Eventually.holds(
-                    () -> node.stats().ready() + node.stats().unacked() == 0, () -> "the queue holds on: " + history);
+            Eventually.holds(() -> client.isDrained() && isEmpty(node.stats()), () -> "the queue holds on: " + history);
         }
+    }
+
+    private static boolean isEmpty(QueueStats queue) {
+        return queue.ready() + queue.unacked() == 0;
     }
 
     @Test

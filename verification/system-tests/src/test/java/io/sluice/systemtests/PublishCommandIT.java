@@ -59,9 +59,10 @@ class PublishCommandIT {
         node.local().admin("PATCH", "/v1/tenants/slow", "{\"limits\":{\"publish.messagesPerSecond\":\"unlimited\"}}");
         String rest = "publish orders/created --skip " + goesOn.group(1) + " < " + input;
         assertThat(cli.run(Cli.command(rest)).exitCode()).isZero();
-        assertThat(cli.run(Cli.command("consume orders/created --idle-ms 1000")).out())
+        assertThat(cli.run(Cli.command("consume orders/created --count 5000")).out())
                 .isEqualTo(
                         IntStream.rangeClosed(1, 5_000).mapToObj(i -> i + "\n").collect(Collectors.joining()));
+        node.awaitEmpty("slow", "orders/created");
     }
 
     @Test
@@ -84,11 +85,12 @@ class PublishCommandIT {
         // A locale that knows ASCII only.
         String export =
                 Cli.command("publish orders/created --message-key k1 --header 'a=ä' --ttl-ms 3600000 'Grüße\n✓'")
-                        + " && " + Cli.command("consume orders/created --json --idle-ms 1000");
+                        + " && " + Cli.command("consume orders/created --json --count 2");
         Cli.Ended exported = cli.run("export LC_ALL=C; " + export + " | tee " + dir.resolve("export.json") + " | "
                 + Cli.command("publish orders/copy --json"));
         assertThat(exported.exitCode()).as(exported.err()).isZero();
         assertThat(exported.err()).contains("consumed 2", "published 2");
+        node.awaitEmpty("export", "orders/created");
         String copy =
                 cli.run(Cli.command("consume orders/copy --json --count 2")).out();
         assertThat(withoutTimes(copy)).isEqualTo(withoutTimes(Files.readString(dir.resolve("export.json"))));

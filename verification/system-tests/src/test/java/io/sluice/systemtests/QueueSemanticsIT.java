@@ -178,7 +178,12 @@ class QueueSemanticsIT {
             } else {
                 process.send("ack", new JsonObject().put("consumer", consumer).put("tags", tags));
                 process.send("close", new JsonObject());
-                process.await("closed");
+                // The ack makes room for the next messages, which may be sent before the close arrives.
+                JsonObject answer = process.await();
+                while (answer.getString("op").equals("deliver")) {
+                    answer = process.await();
+                }
+                assertThat(answer.getString("op")).as(answer.encode()).isEqualTo("closed");
             }
             return poison;
         }
@@ -212,8 +217,15 @@ class QueueSemanticsIT {
 
     @Test
     void aDelayedMessageComesLaterThanOnesPublishedAfterIt() throws Exception {
-        try (Inbox inbox = Inbox.of(client, QUEUE)) {
-            publish(Message.of("late").withDelayMs(900), Message.of("now"));
+        try (Inbox inbox = Inbox.of(client, QUEUE);
+                Publisher publisher = client.publisher("orders")) {
+            // In one log entry, so that the delay cannot end between the two.
+            publisher
+                    .transaction()
+                    .publish("created", Message.of("late").withDelayMs(900))
+                    .publish("created", Message.of("now"))
+                    .commit()
+                    .get(60, TimeUnit.SECONDS);
             assertThat(inbox.take(2)).containsExactly("now", "late");
         }
     }

@@ -99,7 +99,14 @@ class ReleaseDataIT {
                 tenant.checkWithoutTaking(nodes.node(0));
             }
             IntStream.range(0, nodeCount).forEach(nodes::kill);
-            new TestCluster(nodes).startAll();
+            TestCluster cluster = new TestCluster(nodes);
+            cluster.startAll();
+            if (nodeCount > 1) {
+                // An ack that is repeated for a new leader answers false. These two groups cover both shards.
+                String name = tenants.get(0).notes().getString("name");
+                cluster.lastingLeaderOf(0, name, "orders");
+                cluster.lastingLeaderOf(0, name, "moved");
+            }
             for (StoredTenant tenant : tenants) {
                 tenant.checkWithoutTaking(nodes.node(0));
                 tenant.checkByTaking(nodes.node(0));

@@ -122,11 +122,7 @@ class SelectorsIT {
             try (SluiceClient client = cluster.connect(0, "forms", key)) {
                 Orders orders = new Orders(client);
                 orders.publish();
-                cluster.node(0)
-                        .admin(
-                                "POST",
-                                group + "/move",
-                                JsonObject.of("shard", 1 - shard).encode());
+                TestNode.move(cluster.node(0), "forms", "g", 1 - shard);
                 orders.check();
                 for (LocalNode each : cluster.local().nodes()) {
                     Eventually.succeeds(() -> assertThat(each.admin("GET", group + "/queues/topic/subscriptions", ""))

@@ -41,6 +41,7 @@ final class ShardClient {
     private int consumerEpoch;
     private long settledFrames;
     private boolean draining;
+    private volatile boolean drained;
 
     /** Of the producer, over all restarts: name, number of its first message, last sequence with an outcome. */
     static final class Progress {
@@ -82,7 +83,15 @@ final class ShardClient {
 
     /** Publishes no more; what has no outcome still gets one. */
     void drain(ShardsNode node) {
-        node.vertx.getOrCreateContext().runOnContext(now -> draining = true);
+        node.vertx.getOrCreateContext().runOnContext(now -> {
+            draining = true;
+            publish();
+        });
+    }
+
+    /** Whether every publish has its outcome after {@link #drain}. Any thread. */
+    boolean isDrained() {
+        return drained;
     }
 
     private void subscribe() {
@@ -183,6 +192,7 @@ final class ShardClient {
                 count++;
             }
             if (count == 0) {
+                drained = draining && progress.resolved == nextSequence - 1;
                 return;
             }
             send(count, messages.flip());

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,10 +32,14 @@ class SigningKeysIT {
     private SigningKey key(String tenant) throws IOException {
         String path = "/v1/tenants/" + tenant;
         JsonObject wanted = new JsonObject()
-                .put("name", "sdk")
                 .put("permissions", new JsonArray().add("publish:*/*").add("consume:*/*"))
                 .put("signing", new JsonObject().put("group", "orders"));
-        JsonObject made = new JsonObject(cluster.node(0).admin("POST", path + "/keys", wanted.encode()));
+        // An attempt that got 503 may have made its key, so each has a name of its own.
+        AtomicInteger attemptCount = new AtomicInteger();
+        JsonObject made = new JsonObject(Eventually.answered(() -> {
+            wanted.put("name", "sdk" + attemptCount.incrementAndGet());
+            return cluster.node(0).admin("POST", path + "/keys", wanted.encode());
+        }));
         return new SigningKey(
                 new JsonObject(cluster.node(0).admin("GET", path, "")).getString("account"),
                 made.getJsonObject("signing").getString("accessKeyId"),

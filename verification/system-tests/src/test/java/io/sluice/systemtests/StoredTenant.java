@@ -232,15 +232,18 @@ record StoredTenant(JsonObject notes) {
     }
 
     private SluiceClient connect(LocalNode node) {
-        return SluiceClient.connect(ClientOptions.builder()
+        ClientOptions options = ClientOptions.builder()
                 .seeds(node.tcp())
                 .tenant(name())
                 .key(notes.getString("key"))
-                .build());
+                .connectTimeoutMs(TestCluster.CONNECT_TIMEOUT_MS)
+                .build();
+        return Eventually.answered(() -> SluiceClient.connect(options));
     }
 
-    private void define(LocalNode node, String queue, JsonObject options) throws IOException {
-        node.admin("PUT", TestNode.path(name(), "orders/" + queue), options.encode());
+    private void define(LocalNode node, String queue, JsonObject options) {
+        TestNode.admin(node, "PUT", TestNode.path(name(), "orders/" + queue), options.encode());
+        TestNode.awaitInForce(node, name());
     }
 
     /** The figures are missing while the shard changes its leader. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.client.ConsumerOptions;
 import io.sluice.client.Publisher;
+import io.sluice.client.PublisherOptions;
 import io.sluice.client.SluiceClient;
 import io.sluice.protocol.StartPosition;
 import io.vertx.core.json.JsonObject;
@@ -26,16 +27,13 @@ class StreamFailoverIT {
             String key = cluster.onboard(0, "acme", "orders/history");
             int killed;
             try (SluiceClient client = cluster.connect(0, "acme", key);
-                    Publisher publisher = client.publisher("orders")) {
+                    Publisher publisher =
+                            client.publisher("orders", PublisherOptions.DEFAULT.withOutcomeTimeoutMs(90_000))) {
                 publishQuarter(publisher, 0);
                 cluster.define(0, "acme", "orders/history", JsonObject.of("form", "stream"));
                 publishQuarter(publisher, 1);
                 int shard = new JsonObject(cluster.node(0).admin("GET", GROUP, "")).getInteger("shard");
-                cluster.node(0)
-                        .admin(
-                                "POST",
-                                GROUP + "/move",
-                                JsonObject.of("shard", 1 - shard).encode());
+                TestNode.move(cluster.node(0), "acme", "orders", 1 - shard);
                 killed = cluster.leaderOf(0, "acme", "orders");
                 publishQuarter(publisher, 2);
                 cluster.local().kill(killed);

@@ -218,7 +218,8 @@ class TenantLifecycleIT {
                     .isEqualTo(50);
             Eventually.holds(() -> inbox.consumer().ended().isDone(), () -> "the consumer stays");
         }
-        assertThat(node.local().admin("GET", "/metrics", "")).doesNotContain("tenant=\"back\"");
+        Eventually.holds(
+                () -> !node.local().admin("GET", "/metrics", "").contains("tenant=\"back\""), () -> "its metrics stay");
         node.onboard("back", new JsonObject(), QUEUE);
         String undelete = "/v1/deleted-tenants/back/undelete";
         assertThatThrownBy(() -> node.local().admin("POST", undelete, "")).hasMessageContaining("--as");

@@ -32,8 +32,8 @@ class TransientClusterIT {
     @Test
     void clientsContinueWithANewLeader() throws Exception {
         String key = cluster.onboard(0, "acme", "kept/q");
-        cluster.node(0).admin("PUT", GROUPS + "live", "{\"form\":\"transient\",\"queues\":[{\"name\":\"ping\"}]}");
-        cluster.node(0).admin("PUT", GROUPS + "jobs", "{\"storage\":\"memory\",\"queues\":[{\"name\":\"q\"}]}");
+        cluster.admin(0, "PUT", GROUPS + "live", "{\"form\":\"transient\",\"queues\":[{\"name\":\"ping\"}]}");
+        cluster.admin(0, "PUT", GROUPS + "jobs", "{\"storage\":\"memory\",\"queues\":[{\"name\":\"q\"}]}");
         // A transfer of the leadership would empty the groups in memory.
         int leader = cluster.lastingLeaderOf(0, "acme", "live");
         int second = TestCluster.after(leader, 1);

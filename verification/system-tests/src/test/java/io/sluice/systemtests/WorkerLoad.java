@@ -152,7 +152,7 @@ final class WorkerLoad implements AutoCloseable {
         List<Integer> numbers = new ArrayList<>();
         List<ReceivedMessage> some;
         do {
-            some = receiver.withLeaseMs(600_000).receive(1_000, 0);
+            some = Eventually.answered(() -> receiver.withLeaseMs(600_000).receive(1_000, 0));
             some.forEach(message -> numbers.add(number(message)));
         } while (!some.isEmpty());
         return numbers.stream().sorted().toList();

@@ -65,6 +65,11 @@ final class AttackerProcess implements AutoCloseable {
         return process.isAlive();
     }
 
+    /** Whether they have reported more than failed attempts. */
+    boolean gotThrough() {
+        return tally.fieldNames().stream().anyMatch(what -> !what.equals(Attackers.RESTARTS));
+    }
+
     /** What the attackers got so far, by name. */
     JsonObject tally() {
         return tally;

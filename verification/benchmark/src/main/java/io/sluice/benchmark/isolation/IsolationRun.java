@@ -25,6 +25,7 @@ public final class IsolationRun {
     private static final int PREPARATION_PER_SECOND = 10;
 
     private static final int RISE_MS = 1_000;
+    private static final int LONGEST_RISE_MS = 20_000;
     /** How long late messages are waited for. */
     static final int LATE_MS = 10_000;
 
@@ -83,7 +84,7 @@ public final class IsolationRun {
             figures = bystanders.measure(ms, ground::serves, LATE_MS);
         } else {
             try (AttackerProcess attackers = attack(ground, name, attacks)) {
-                Thread.sleep(RISE_MS);
+                awaitRise(ground, attackers);
                 JsonObject before = attackers.tally();
                 long startNs = System.nanoTime();
                 figures = bystanders.measure(ms, ground::serves, LATE_MS);
@@ -125,6 +126,15 @@ public final class IsolationRun {
         }
         progress.accept(name + ": measuring for " + options.seconds() + " s");
         return attackers;
+    }
+
+    /** On a busy machine the attackers need seconds to log in. A measurement before that would show no attack. */
+    private static void awaitRise(Ground ground, AttackerProcess attackers) throws InterruptedException {
+        int waitedMs = 0;
+        do {
+            Thread.sleep(RISE_MS);
+            waitedMs += RISE_MS;
+        } while (!attackers.gotThrough() && ground.serves() && waitedMs < LONGEST_RISE_MS);
     }
 
     /** Often done: how often a second. Else: how often in all. */

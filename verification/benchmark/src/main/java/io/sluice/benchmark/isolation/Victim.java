@@ -29,6 +29,9 @@ final class Victim implements AutoCloseable {
     static final String GROUP = "orders";
     static final String QUEUE = "created";
 
+    /** A node that has just started is slow. {@link LoginProbe} judges the time of logins. */
+    private static final long CONNECT_TIMEOUT_MS = 30_000;
+
     private final SluiceClient producing;
     private final SluiceClient consuming;
     private final Publisher publisher;
@@ -73,6 +76,7 @@ final class Victim implements AutoCloseable {
                 .key(key)
                 .name(tenant)
                 .listener(listener)
+                .connectTimeoutMs(CONNECT_TIMEOUT_MS)
                 .build());
     }
 

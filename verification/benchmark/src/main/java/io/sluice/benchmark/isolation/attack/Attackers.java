@@ -12,6 +12,9 @@ import java.util.List;
  * attacks, and says what it got several times a second. Ends when its input does, so it never outlives who started it.
  */
 public final class Attackers {
+    /** In the tally: how often an attack failed and was started again. */
+    public static final String RESTARTS = "begun anew";
+
     private static final int REPORT_MS = 200;
     private static final int REST_MS = 1;
     private static final int AFTER_FAILURE_MS = 5;
@@ -96,7 +99,7 @@ public final class Attackers {
                 try (Attack attack = kind.make(target)) {
                     strikeOn(attack);
                 } catch (IOException ended) {
-                    tally.add("begun anew");
+                    tally.add(RESTARTS);
                     Thread.sleep(AFTER_FAILURE_MS);
                 }
             }
