@@ -56,6 +56,11 @@ final class Admin {
         throw last;
     }
 
+    /** A call that is repeated until a node takes it. */
+    JsonObject insist(String method, String path, String body) throws IOException {
+        return Insistence.on(() -> call(method, path, body));
+    }
+
     /** Makes a tenant with a plain queue and one with order by key; answers its key. */
     String onboard(String tenant) throws IOException {
         for (int attempt = 0; attempt < MOST_KEYS; attempt++) {
@@ -82,7 +87,7 @@ final class Admin {
                         "keys",
                         new JsonArray()
                                 .add(new JsonObject().put("name", keyName).put("permissions", permissions)));
-        return call("PUT", "/v1/tenants/" + tenant, body.encode()).getJsonArray("keys").stream()
+        return insist("PUT", "/v1/tenants/" + tenant, body.encode()).getJsonArray("keys").stream()
                 .map(key -> ((JsonObject) key).getString("key"))
                 .filter(Objects::nonNull)
                 .findFirst()
@@ -120,7 +125,7 @@ final class Admin {
 
     /** The shard that a queue group is in. */
     int shard(String tenant, String group) throws IOException {
-        return call("GET", path(tenant, group), "").getInteger("shard");
+        return insist("GET", path(tenant, group), "").getInteger("shard");
     }
 
     /** Orders a move once and ignores the outcome. Returns when the move is done, as a rule. */
@@ -159,7 +164,7 @@ final class Admin {
     }
 
     Map<String, Integer> shardsOfGroups(String tenant) throws IOException {
-        return call("GET", "/v1/tenants/" + tenant, "").getJsonArray("groups").stream()
+        return insist("GET", "/v1/tenants/" + tenant, "").getJsonArray("groups").stream()
                 .map(JsonObject.class::cast)
                 .collect(Collectors.toMap(group -> group.getString("name"), group -> group.getInteger("shard")));
     }
@@ -262,7 +267,7 @@ final class Admin {
     }
 
     private Stream<JsonObject> shards() throws IOException {
-        return call("GET", "/v1/cluster", "").getJsonArray("shards").stream().map(JsonObject.class::cast);
+        return insist("GET", "/v1/cluster", "").getJsonArray("shards").stream().map(JsonObject.class::cast);
     }
 
     /** The 0-based node that leads a log, or -1. */
@@ -278,22 +283,22 @@ final class Admin {
     /** Sets a limit that throttles no client, creates a queue, and turns the topic into a stream or back. */
     void change(String tenant, int number) throws IOException {
         JsonObject limits = new JsonObject().put("publish.messagesPerSecond", 1_000_000 + number);
-        call(
+        insist(
                 "PATCH",
                 "/v1/tenants/" + tenant,
                 new JsonObject().put("limits", limits).encode());
-        call("PUT", "/v1/tenants/" + tenant + "/groups/" + PLAIN + "/queues/made-" + number % 50, "{}");
+        insist("PUT", "/v1/tenants/" + tenant + "/groups/" + PLAIN + "/queues/made-" + number % 50, "{}");
         reform(tenant, isStream(tenant) ? "topic" : "stream");
     }
 
     private boolean isStream(String tenant) throws IOException {
-        return call("GET", path(tenant, TOPIC) + "/queues/" + QUEUE, "")
+        return insist("GET", path(tenant, TOPIC) + "/queues/" + QUEUE, "")
                 .getString("form")
                 .equals("stream");
     }
 
     private void reform(String tenant, String form) throws IOException {
-        call(
+        insist(
                 "PATCH",
                 path(tenant, TOPIC) + "/queues/" + QUEUE + "?force=true",
                 JsonObject.of("form", form).encode());
@@ -313,6 +318,9 @@ final class Admin {
                 PLAIN + "/queues/" + DONE,
                 PLAIN + "/queues/" + DEEP)) {
             JsonObject queue = call("GET", "/v1/tenants/" + tenant + "/groups/" + address, "");
+            if (!queue.containsKey("depth")) {
+                throw new IOException(address + " of " + tenant + " has no figures");
+            }
             held += queue.getLong("depth") + queue.getLong("unacked");
         }
         return held;

@@ -1,12 +1,13 @@
 package io.sluice.benchmark.chaos;
 
 import io.sluice.benchmark.chaos.Violation.Kind;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Follows each message from its first delivery until a consumer is done with it.
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Two things may be with a lost consumer without the judge having seen it, and get such a consumer's grace. One is a
  * delivery that was on its way, which shows as a skipped count. The other is a return that is not known to be applied.
  * A message is not late while older ones of its queue go first, or while a fault keeps its next consumer alone silent.
+ *
+ * <p>After a stall, a consumer may see a delivery that the server has taken back. So a delivery conflicts with another
+ * consumer's messages of its key only if it proves valid: its ack is applied, or its message never comes again.
  *
  * <p><em>Confined to:</em> the lock of its {@link Judge}.
  */
@@ -34,6 +38,15 @@ final class Custody {
     private final Map<String, RecentDeliveries> recent = new HashMap<>();
     /** By queue, when it last lost a consumer. */
     private final Map<String, Long> lostUs = new HashMap<>();
+    /**
+     * Messages with an ack by receipt that is not known to be applied. Without order by key it counts whenever the
+     * message waits in its queue, and a node retransmits it also after its connection ended.
+     */
+    private final Set<Long> acksInDoubt = new HashSet<>();
+    /** Violations whose deliveries have not proved valid yet. */
+    private final List<Suspicion> suspicions = new ArrayList<>();
+
+    private record Suspicion(Held delivery, Runnable report) {}
 
     /** Takes what is wrong with a message. */
     interface Reporter {
@@ -71,6 +84,10 @@ final class Custody {
 
         Judge.Seat seat() {
             return seat;
+        }
+
+        boolean isGone() {
+            return gone;
         }
     }
 
@@ -116,10 +133,10 @@ final class Custody {
         private String wrongIfAcked = "";
         /** The earliest end of its lease, if it has one. */
         private long leasedUntilUs = Long.MAX_VALUE;
-        /** It was delivered again after its lease, in a queue without order by key. There a late ack still counts. */
+        /** The lease of this or an earlier delivery ended, in a queue without order by key. A late ack counts. */
         private boolean lapsed;
-        /** The latest of the message's earlier deliveries that lapsed. */
-        private @Nullable Held lapsedBefore;
+        /** Deliveries of its key to other consumers while it was out. */
+        private final List<Held> rivals = new ArrayList<>();
 
         private Held(ProducerHistory lane, int number, int count, Hand hand) {
             this.lane = lane;
@@ -141,9 +158,8 @@ final class Custody {
             return hand;
         }
 
-        /** Whether an ack was sent for this delivery, or for an earlier one that lapsed. */
-        private boolean isAckedHereOrLate() {
-            return state == State.ACKED || (lapsedBefore != null && lapsedBefore.isAckedHereOrLate());
+        private boolean isRedelivered() {
+            return lane.isSeenAbove(number, count);
         }
 
         private boolean isBehind(Held other) {
@@ -161,15 +177,15 @@ final class Custody {
     }
 
     Held delivered(Hand hand, ProducerHistory lane, int number, int count, long nowUs) {
-        if (lane.isFinished(number)) {
-            violation(Kind.ACKED_AGAIN, lane, number, "delivered to " + hand.name + " after its ack was applied");
-        }
         Held held = new Held(lane, number, count, hand);
         Held before = latest.get(id(lane, number));
-        if (before != null && count < before.count) {
+        if (held.isRedelivered() || (before != null && count < before.count)) {
             // Taken back on its way, and overtaken by the next delivery.
             held.recalled = true;
             return held;
+        }
+        if (lane.isFinished(number)) {
+            violation(Kind.ACKED_AGAIN, lane, number, "delivered to " + hand.name + " after its ack was applied");
         }
         latest.put(id(lane, number), held);
         if (lane.byKey()) {
@@ -210,7 +226,7 @@ final class Custody {
         } else {
             before.wrongIfAcked = "delivered to " + next.hand.name + " while " + before.hand.name + " had it";
         }
-        next.lapsedBefore = before.lapsed ? before : before.lapsedBefore;
+        next.lapsed = before.lapsed;
         remove(before);
     }
 
@@ -248,16 +264,37 @@ final class Custody {
 
     private void judgeKey(Held held) {
         for (Held other : key(held).held) {
-            if (other.state == State.OUT && other.hand != held.hand) {
-                other.wrongIfAcked = held.lane + " message " + held.number + " went to " + held.hand.name + " while "
-                        + other.hand.name + " had its key";
+            boolean sameMessage = other.lane == held.lane && other.number == held.number;
+            if (other.state == State.OUT && other.hand != held.hand && !sameMessage) {
+                other.rivals.add(held);
             }
             // What arrives while its consumer is being killed was sent when that one still held the earlier ones.
             boolean returned = other.state == State.BACK && !(held.hand.gone && other.hand == held.hand);
             if (returned && held.isBehind(other) && !other.overtaken) {
                 other.overtaken = true;
                 String text = "delivered before " + other.number + " of its key, which had been returned";
-                violation(Kind.REORDERED, held.lane, held.number, text);
+                if (other.hand == held.hand) {
+                    violation(Kind.REORDERED, held.lane, held.number, text);
+                } else {
+                    suspect(held, Kind.REORDERED, held, text);
+                }
+            }
+        }
+    }
+
+    /** Reports a violation of the subject once the delivery proves valid. */
+    private void suspect(Held delivery, Kind kind, Held subject, String text) {
+        suspicions.add(new Suspicion(delivery, () -> violation(kind, subject.lane, subject.number, text)));
+    }
+
+    private void judgeSuspicions(boolean atEnd) {
+        for (Suspicion suspicion : List.copyOf(suspicions)) {
+            Held delivery = suspicion.delivery;
+            if (delivery.isRedelivered()) {
+                suspicions.remove(suspicion);
+            } else if (atEnd || delivery.lane.isFinished(delivery.number)) {
+                suspicions.remove(suspicion);
+                suspicion.report.run();
             }
         }
     }
@@ -267,7 +304,11 @@ final class Custody {
     }
 
     void acked(Held held) {
-        if (held.state == State.OUT) {
+        if (held.leasedUntilUs != Long.MAX_VALUE && !held.lane.byKey()) {
+            acksInDoubt.add(id(held.lane, held.number));
+        }
+        // An ack that crosses the end of its consumer may still reach the server.
+        if (held.state == State.OUT || (held.hand.gone && !held.recalled)) {
             held.state = State.ACKED;
         }
     }
@@ -280,10 +321,17 @@ final class Custody {
         if (!held.doubtful) {
             if (!held.wrongIfAcked.isEmpty()) {
                 violation(Kind.SHARED, held.lane, held.number, held.wrongIfAcked + ", and its ack was applied");
-            } else if ((held.lapsed || held.lapsedBefore != null) && held.lane.isFinished(held.number)) {
+            } else if (held.lapsed && held.lane.isFinished(held.number)) {
                 violation(Kind.SHARED, held.lane, held.number, "a late ack and another one were both applied");
             }
+            for (Held rival : held.rivals) {
+                String text = "%s message %d went to %s while %s had its key, and its ack was applied"
+                        .formatted(rival.lane, rival.number, rival.hand.name, held.hand.name);
+                suspect(rival, Kind.SHARED, held, text);
+            }
             held.lane.finish(held.number);
+            acksInDoubt.remove(id(held.lane, held.number));
+            judgeSuspicions(false);
         }
         drop(held, nowUs);
     }
@@ -380,8 +428,10 @@ final class Custody {
 
     /** The queues are empty: nothing may be missing. */
     void judgeEnd() {
+        judgeSuspicions(true);
         for (Held held : latest.values()) {
-            if (!held.isAckedHereOrLate()) {
+            boolean ackedLate = held.lane.isFinished(held.number) || acksInDoubt.contains(id(held.lane, held.number));
+            if (held.state != State.ACKED && !ackedLate) {
                 String how = held.state == State.BACK ? "returned by " : "held by ";
                 violation(Kind.GONE, held.lane, held.number, how + held.hand.name + " under count " + held.count);
             }

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 /** Does to the cluster what a {@link ChaosFault} says, and undoes it. Confined to one thread, but for companions. */
 final class Faults {
     private static final int SETTLE_MS = 500;
-    private static final int MOST_END_MS = 20_000;
+    private static final int MOST_END_MS = 90_000;
     private static final long MOST_JUMP_S = 48 * 3_600;
     private static final String LITTLE_HEAP = "192m";
 

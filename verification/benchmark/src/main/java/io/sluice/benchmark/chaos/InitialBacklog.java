@@ -29,8 +29,9 @@ final class InitialBacklog {
             return;
         }
         ProducerHistory lane = stage.judge().lane(where.tenant(), where.sources(), where.byKey());
-        try (SluiceClient client = stage.connect(vertx, where.tenant(), where.key(), where.node());
-                Publisher publisher = client.publisher(where.group(), PublisherOptions.DEFAULT)) {
+        try (SluiceClient client =
+                        Insistence.on(() -> stage.connect(vertx, where.tenant(), where.key(), where.node()));
+                Publisher publisher = Insistence.on(() -> client.publisher(where.group(), PublisherOptions.DEFAULT))) {
             for (int i = 0; i < count; i++) {
                 int number = stage.judge().published(lane);
                 publisher.publish(

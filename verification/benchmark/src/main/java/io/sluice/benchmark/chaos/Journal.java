@@ -36,6 +36,8 @@ final class Journal implements Closeable {
         REFUSED,
         UNKNOWN,
         DELIVERED,
+        /** The delivery answered a pull receive. */
+        LEASED,
         ACKED,
         /** The server applied the ack. */
         APPLIED,

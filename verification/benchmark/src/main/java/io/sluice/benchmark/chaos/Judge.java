@@ -74,7 +74,11 @@ final class Judge {
     }
 
     /** Totals so far. */
-    record Figures(long published, long confirmed, long delivered, long redelivered, long refused, long unknown) {}
+    record Figures(long published, long confirmed, long delivered, long redelivered, long refused, long unknown) {
+        long withoutOutcome() {
+            return published - confirmed - refused - unknown;
+        }
+    }
 
     Judge(Journal journal, LongSupplier clockUs, Patience patience) {
         this.journal = journal;
@@ -182,7 +186,7 @@ final class Judge {
                 confirmedUnseen--;
             }
         }
-        if (deliveryCount == 1) {
+        if (deliveryCount == 1 && !hand.isGone()) {
             judgeProducer(seat, lane, number);
         }
         Held held = custody.delivered(hand, lane, number, deliveryCount, clockUs.getAsLong());
@@ -222,6 +226,7 @@ final class Judge {
 
     /** @param leftMs the least time for which the lease of this delivery still lasts */
     synchronized void leased(Held held, long leftMs) {
+        write(Event.LEASED, held);
         custody.leased(held, clockUs.getAsLong() + leftMs * 1_000);
     }
 

@@ -2,6 +2,7 @@ package io.sluice.benchmark.chaos;
 
 import io.sluice.client.ConsumerOptions;
 import io.sluice.client.Delivery;
+import io.sluice.client.DeliveryHandler;
 import io.sluice.client.PublishRejectedException;
 import io.sluice.client.SluiceClient;
 import io.sluice.client.SluiceException;
@@ -53,7 +54,7 @@ final class PipelineTraffic implements AutoCloseable {
             throws IOException, InterruptedException {
         define(admin, tenant);
         this.judge = stage.judge();
-        this.client = stage.connect(vertx, tenant, key, 0);
+        this.client = Insistence.on(() -> stage.connect(vertx, tenant, key, 0));
         subscribe(STREAM, "", number -> true);
         subscribe(STREAM, "third > 0", number -> number % 3 > 0);
         subscribe(TOPIC, "third = '0' AND " + ODD, number -> number % 3 == 0 && number % 2 == 1);
@@ -65,7 +66,7 @@ final class PipelineTraffic implements AutoCloseable {
     /** Nothing expires, however far clocks jump. */
     private static void define(Admin admin, String tenant) throws IOException, InterruptedException {
         String groups = "/v1/tenants/" + tenant + "/groups/";
-        admin.call("PUT", groups + RESULTS, JsonObject.of("form", "work").encode());
+        admin.insist("PUT", groups + RESULTS, JsonObject.of("form", "work").encode());
         Map<String, JsonObject> queues = Map.of(
                 JOBS,
                 new JsonObject(),
@@ -74,7 +75,7 @@ final class PipelineTraffic implements AutoCloseable {
                 TOPIC,
                 JsonObject.of("form", "topic", "ttlMs", 0));
         for (Map.Entry<String, JsonObject> queue : queues.entrySet()) {
-            admin.call(
+            admin.insist(
                     "PUT",
                     groups + queue.getKey().replace("/", "/queues/"),
                     queue.getValue().put("maxDeliveries", 1_000_000).encode());
@@ -114,8 +115,8 @@ final class PipelineTraffic implements AutoCloseable {
         }
     }
 
-    private void work(String where, IntPredicate selects) {
-        client.consumer(JOBS, ConsumerOptions.DEFAULT.withWhere(where), delivery -> {
+    private void work(String where, IntPredicate selects) throws IOException {
+        consume(JOBS, ConsumerOptions.DEFAULT.withWhere(where), delivery -> {
             Message result = job(checked(delivery, where, selects));
             var unused = client.transaction()
                     .ack(delivery)
@@ -132,11 +133,15 @@ final class PipelineTraffic implements AutoCloseable {
         });
     }
 
+    private void consume(String queue, ConsumerOptions options, DeliveryHandler handler) throws IOException {
+        Insistence.on(() -> client.consumer(queue, options, handler));
+    }
+
     private static boolean isConflict(Throwable failure) {
         return failure instanceof PublishRejectedException rejected && rejected.code() == ErrorCode.CONFLICT;
     }
 
-    private void subscribe(String queue, String where, IntPredicate selects) {
+    private void subscribe(String queue, String where, IntPredicate selects) throws IOException {
         Sink sink = new Sink(queue + " [" + where + "]", selects, ConcurrentHashMap.newKeySet());
         sinks.add(sink);
         ConsumerOptions options = ConsumerOptions.DEFAULT
@@ -144,7 +149,7 @@ final class PipelineTraffic implements AutoCloseable {
                 .withDurable(true)
                 .withAutoAck(true)
                 .withWhere(where);
-        client.consumer(queue, options, delivery -> {
+        consume(queue, options, delivery -> {
             int number = checked(delivery, where, selects);
             Long before = queue.equals(STREAM) ? offsets.putIfAbsent(number, delivery.offset()) : null;
             if (before != null && before != delivery.offset()) {

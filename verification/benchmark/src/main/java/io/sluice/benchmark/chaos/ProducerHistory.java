@@ -174,6 +174,11 @@ final class ProducerHistory {
         return !before || deliveryCount > COUNTS_TOLD_APART;
     }
 
+    /** Whether a delivery under a higher count was seen, as far as counts are told apart. */
+    boolean isSeenAbove(int number, int deliveryCount) {
+        return deliveryCount <= COUNTS_TOLD_APART && (countsSeen[number] >> deliveryCount) != 0;
+    }
+
     /** Notes the first sight of a message; answers the highest number seen of its key before. */
     int firstSight(int number) {
         int key = number % KEYS;

@@ -133,7 +133,8 @@ final class PullLife implements Life {
         }
     }
 
-    private CompletableFuture<Void> ack(String receipt) {
+    /** Two threads ack, and results must be sent in the order of their numbers. */
+    private synchronized CompletableFuture<Void> ack(String receipt) {
         long id = lastId.incrementAndGet();
         if (results == null || id % 2 == 0) {
             return settle(receipt, "ack", new JsonObject());

@@ -2,6 +2,7 @@ package io.sluice.benchmark.chaos;
 
 import io.sluice.client.ConsumerOptions;
 import io.sluice.client.Publisher;
+import io.sluice.client.SluiceClient;
 import io.sluice.protocol.Message;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -37,13 +38,14 @@ final class RequestTraffic implements AutoCloseable {
         this.stage = stage;
         this.admin = admin;
         String key = admin.onboard(TENANT);
-        // The node that made the tenant knows it at once. Faults spread the two clients.
-        stage.connect(vertx, TENANT, key, 0)
-                .consumer(
-                        Admin.PLAIN + "/" + Admin.QUEUE,
-                        ConsumerOptions.DEFAULT.withAutoAck(true),
-                        request -> request.reply(Message.of(request.body())));
-        this.publisher = stage.connect(vertx, TENANT, key, 0).publisher(Admin.PLAIN);
+        // Faults spread the two clients.
+        SluiceClient replying = Insistence.on(() -> stage.connect(vertx, TENANT, key, 0));
+        SluiceClient asking = Insistence.on(() -> stage.connect(vertx, TENANT, key, 0));
+        Insistence.on(() -> replying.consumer(
+                Admin.PLAIN + "/" + Admin.QUEUE,
+                ConsumerOptions.DEFAULT.withAutoAck(true),
+                request -> request.reply(Message.of(request.body()))));
+        this.publisher = Insistence.on(() -> asking.publisher(Admin.PLAIN));
         var unusedAsking = timer.scheduleWithFixedDelay(this::ask, 0, ASK_EVERY_MS, TimeUnit.MILLISECONDS);
         var unusedChanging = timer.scheduleWithFixedDelay(
                 () -> change(changeCount.getAndIncrement() % 2 == 0 ? "memory" : "disk"),

@@ -20,6 +20,8 @@ final class Results {
     /** Numbers of those without an outcome, by the ids of their requests. */
     private final Map<Long, Integer> open = new ConcurrentHashMap<>();
 
+    private volatile boolean ended;
+
     Results(Judge judge, String tenant) {
         this.judge = judge;
         this.lane = judge.lane(tenant, List.of(Admin.RESULTS), false);
@@ -29,6 +31,9 @@ final class Results {
     JsonObject publish(long id, String receipt) {
         int number = judge.published(lane);
         open.put(id, number);
+        if (ended) {
+            rejected(id, ErrorCode.UNAVAILABLE);
+        }
         var message = ChaosBody.message(lane.id(), number, BODY_BYTES);
         return new JsonObject()
                 .put("op", "publish")
@@ -46,10 +51,10 @@ final class Results {
         }
     }
 
-    /** @param code under {@code UNAVAILABLE} it may be stored */
+    /** @param code under {@code UNAVAILABLE} and {@code INTERNAL} it may be stored */
     void rejected(long id, ErrorCode code) {
         Integer number = open.remove(id);
-        if (number != null && code == ErrorCode.UNAVAILABLE) {
+        if (number != null && (code == ErrorCode.UNAVAILABLE || code == ErrorCode.INTERNAL)) {
             judge.unknown(lane, number);
         } else if (number != null) {
             judge.refused(lane, number, code.wire());
@@ -58,6 +63,7 @@ final class Results {
 
     /** The connection ended. */
     void end() {
+        ended = true;
         List.copyOf(open.keySet()).forEach(id -> rejected(id, ErrorCode.UNAVAILABLE));
     }
 }

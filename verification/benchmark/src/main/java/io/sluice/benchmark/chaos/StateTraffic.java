@@ -28,13 +28,13 @@ final class StateTraffic implements AutoCloseable {
     private volatile boolean stopped;
 
     StateTraffic(Stage stage, Admin admin, Vertx vertx, String tenant, String key) throws IOException {
-        admin.call(
+        admin.insist(
                 "PUT",
                 "/v1/tenants/" + tenant + "/groups/" + Admin.KEYED + "/queues/" + QUEUE,
                 JsonObject.of("form", "state").encode());
         this.stage = stage;
-        this.client = stage.connect(vertx, tenant, key, 0);
-        this.publisher = client.publisher(Admin.KEYED);
+        this.client = Insistence.on(() -> stage.connect(vertx, tenant, key, 0));
+        this.publisher = Insistence.on(() -> client.publisher(Admin.KEYED));
         this.early = mirror("early");
         updating.start();
     }
@@ -72,19 +72,19 @@ final class StateTraffic implements AutoCloseable {
         }
     }
 
-    private Map<String, Integer> mirror(String subscription) {
+    private Map<String, Integer> mirror(String subscription) throws IOException {
         Map<String, Integer> table = new ConcurrentHashMap<>();
         ConsumerOptions options = ConsumerOptions.DEFAULT
                 .withSubscription(subscription)
                 .withDurable(true)
                 .withAutoAck(true);
-        client.consumer(Admin.KEYED + "/" + QUEUE, options, delivery -> {
+        Insistence.on(() -> client.consumer(Admin.KEYED + "/" + QUEUE, options, delivery -> {
             int number = delivery.bodyView().getInt();
             Integer before = table.put(delivery.key(), number);
             if (before != null && before > number) {
                 stage.judge().violation(Violation.Kind.REORDERED, "state: value " + number + " came after " + before);
             }
-        });
+        }));
         return table;
     }
 
@@ -93,7 +93,13 @@ final class StateTraffic implements AutoCloseable {
         long endNs = System.nanoTime() + patienceMs * 1_000_000;
         stopped = true;
         updating.join(patienceMs);
-        Map<String, Integer> late = mirror("late");
+        Map<String, Integer> late;
+        try {
+            late = mirror("late");
+        } catch (IOException e) {
+            stage.judge().violation(Violation.Kind.STUCK, "state: no new subscription " + e.getMessage());
+            return;
+        }
         while (updating.isAlive() || !early.equals(confirmed) || !late.equals(confirmed)) {
             if (System.nanoTime() > endNs) {
                 stage.judge()

@@ -178,6 +178,10 @@ final class Workload implements AutoCloseable {
         } catch (IOException e) {
             left.append(e.getMessage());
         }
+        long open = stage.judge().figures().withoutOutcome();
+        if (open > 0) {
+            left.append(open).append(" messages have no outcome");
+        }
         return left.toString();
     }
 

@@ -2,6 +2,7 @@ package io.sluice.benchmark.chaos.disk;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
@@ -45,6 +46,10 @@ public final class DiskOrder {
     }
 
     String read() throws IOException {
-        return Files.isRegularFile(file) ? Files.readString(file) : NOTHING;
+        try {
+            return Files.isRegularFile(file) ? Files.readString(file) : NOTHING;
+        } catch (NoSuchFileException withdrawn) {
+            return NOTHING;
+        }
     }
 }
