@@ -157,7 +157,8 @@ final class Feeder implements ChaosProducer {
         if (rejection == null) {
             stage.judge().confirmed(lane, number);
             stage.confirmed(where, role);
-        } else if (sequence > 0 && rejection.code() == ErrorCode.UNAVAILABLE) {
+        } else if (sequence > 0
+                && (rejection.code() == ErrorCode.UNAVAILABLE || rejection.code() == ErrorCode.INTERNAL)) {
             stage.judge().unknown(lane, number);
         } else {
             stage.judge().refused(lane, number, rejection.code().wire());

@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
 final class JsonFeeder implements ChaosProducer {
     private static final int TURN_MS = 50;
     private static final int BODY_BYTES = 100;
-    private static final int MOST_OPEN = 2_000;
+    /** Messages of so many turns may be open. Each new connection repeats them all, which slows a busy node further. */
+    private static final int OPEN_TURNS = 60;
+
     private static final long SILENCE_NS = 2_500_000_000L;
     private static final long LAST_OUTCOME_NS = 90_000_000_000L;
 
@@ -37,6 +39,9 @@ final class JsonFeeder implements ChaosProducer {
     private boolean ready;
     private boolean again;
     private long heardNs;
+    /** Connections given up as silent since the last confirm. */
+    private int silences;
+
     private volatile boolean stopping;
     private volatile boolean goingHome;
     private volatile boolean sentAway;
@@ -112,6 +117,9 @@ final class JsonFeeder implements ChaosProducer {
             due -= (int) due;
             Thread.sleep(TURN_MS);
         }
+        synchronized (this) {
+            silences += isSilent() ? 1 : 0;
+        }
         own.close();
     }
 
@@ -127,10 +135,12 @@ final class JsonFeeder implements ChaosProducer {
         return "json-" + where.number();
     }
 
-    /** Something is open, and nothing is heard. */
+    /** Something is open, and nothing is heard. If no node answered in time, the next round waits longer. */
     private synchronized boolean isSilent() {
         boolean waits = !ready || !open.isEmpty();
-        return waits && System.nanoTime() - heardNs > SILENCE_NS;
+        return waits
+                && System.nanoTime() - heardNs
+                        > SILENCE_NS * (1 + silences / stage.cluster().size());
     }
 
     private void turn(JsonLine on, int count) {
@@ -140,7 +150,7 @@ final class JsonFeeder implements ChaosProducer {
                 again = false;
                 openProducer(on);
             } else if (ready) {
-                for (int i = 0; i < count && open.size() < MOST_OPEN; i++) {
+                for (int i = 0; i < count && open.size() < perTurn * OPEN_TURNS; i++) {
                     int number = stage.judge().published(lane);
                     open.put(++lastSequence, number);
                     out.add(publish(lastSequence, number));
@@ -190,6 +200,7 @@ final class JsonFeeder implements ChaosProducer {
     private void confirmed(long sequence) {
         Integer number = open.remove(sequence);
         if (number != null) {
+            silences = 0;
             stage.judge().confirmed(lane, number);
             stage.confirmed(where, Turnout.Role.JSON_PRODUCER);
         }
