@@ -135,13 +135,25 @@ final class Feeder implements ChaosProducer {
             }
             Thread.sleep(TURN_MS);
         }
-        if ((stopping || goingHome) && !publisher.awaitOutcomes(OUTCOME_WAIT_MS)) {
+        if ((stopping || goingHome) && !awaitOutcomes(publisher)) {
             stage.judge()
                     .violation(
                             Kind.STUCK,
                             "producer " + where + " (" + lane + ") had no outcome for all its messages "
                                     + OUTCOME_WAIT_MS / 1_000 + " s after a fault");
         }
+    }
+
+    /** The next fault may begin meanwhile. Time without a majority does not count. */
+    private boolean awaitOutcomes(Publisher publisher) throws InterruptedException {
+        Patience patience = stage.watch().patience();
+        long sinceUs = patience.nowUs();
+        while (!publisher.awaitOutcomes(1_000)) {
+            if (patience.waitedUs(sinceUs) > OUTCOME_WAIT_MS * 1_000L) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private void publish(Publisher publisher, ProducerHistory lane) {

@@ -42,6 +42,10 @@ final class Patience {
         return !struck && quietSinceUs < sinceUs - QUIET_US;
     }
 
+    long nowUs() {
+        return clockUs.getAsLong();
+    }
+
     synchronized long boundUs() {
         return boundUs;
     }
