@@ -43,6 +43,8 @@ final class ConsumeCommand implements Callable<Integer> {
     private static final int POLL_MS = 50;
     private static final long LOOK_EVERY_NS = 1_000_000_000;
     private static final int ORDERLY_END_MS = 1_000;
+    /** No reader blocks a file, and its last messages are still to be acked. */
+    private static final int FILE_END_MS = 10_000;
     /** Until a message that cannot be printed comes again. */
     private static final int RETRY_MS = 1_000;
 
@@ -183,8 +185,9 @@ final class ConsumeCommand implements Callable<Integer> {
     /** On Ctrl-C. Closes the consumer itself if the command is blocked on a pipe without a reader. */
     private void interrupt(Consumer consumer) {
         interrupted = true;
+        int waitMs = out.kind() == StandardOutput.Kind.FILE ? FILE_END_MS : ORDERLY_END_MS;
         try {
-            if (!ended.await(ORDERLY_END_MS, TimeUnit.MILLISECONDS)) {
+            if (!ended.await(waitMs, TimeUnit.MILLISECONDS)) {
                 consumer.close();
             }
         } catch (InterruptedException e) {

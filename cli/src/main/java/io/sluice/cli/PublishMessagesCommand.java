@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true)
 final class PublishMessagesCommand implements Callable<Integer> {
     private static final int TICK_MS = 100;
-    private static final int SIGNAL_GRACE_MS = 5_000;
+    private static final int SIGNAL_GRACE_MS = 10_000;
     /** Much of the input is read ahead, so that it can be said how much is left. */
     private static final PublisherOptions OPTIONS = PublisherOptions.DEFAULT.withWindow(1 << 18, 32 << 20);
 

@@ -19,7 +19,7 @@ final class Publishing {
     /** Many producers may take turns at a low rate. */
     private static final long STALLED_BY_RATE_MS = 600_000;
 
-    private static final long LAST_ANSWERS_MS = 3_000;
+    private static final long LAST_ANSWERS_MS = 8_000;
 
     private final Publisher publisher;
     private final String queue;

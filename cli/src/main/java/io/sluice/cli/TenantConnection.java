@@ -12,6 +12,8 @@ import picocli.CommandLine.Option;
 /** How a client of a tenant connects. */
 final class TenantConnection {
     private static final String DEFAULT_TCP = "127.0.0.1:7610";
+    /** Outlasts an election, and the first connection of a JVM that has just started on a busy machine. */
+    private static final long CONNECT_TIMEOUT_MS = 10_000;
 
     @Option(
             names = "--tcp",
@@ -51,6 +53,7 @@ final class TenantConnection {
                 .seeds(address.split(","))
                 .tenant(need(context.find(Setting.TENANT, tenant), "--tenant", "SLUICE_TENANT"))
                 .name("sluice-cli")
+                .connectTimeoutMs(CONNECT_TIMEOUT_MS)
                 .listener(listener);
         if (certificate != null) {
             options.certificate(certificate, privateKey == null ? certificate : privateKey);
