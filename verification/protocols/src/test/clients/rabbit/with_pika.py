@@ -1,5 +1,6 @@
 """Drives pika with its default settings. The argument names the scenario."""
 
+import contextlib
 import itertools
 import os
 import select
@@ -105,6 +106,7 @@ def failover() -> None:
     missing: set[int] = set()
     sent = after_end = 0
     for node in itertools.count(int(sys.argv[2])):
+        channel = None
         try:
             channel = connect(node)
             channel.queue_declare("pika", durable=True)
@@ -123,6 +125,10 @@ def failover() -> None:
                     return
         except (AMQPError, OSError) as error:
             print(repr(error))
+            if channel is not None:
+                # After a nack the connection is still open, and its consumer would keep messages.
+                with contextlib.suppress(AMQPError, OSError):
+                    channel.connection.close()
             time.sleep(0.2)
 
 

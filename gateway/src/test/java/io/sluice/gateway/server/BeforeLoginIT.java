@@ -98,11 +98,12 @@ final class BeforeLoginIT {
 
     @Test
     void webSocketThatNeverConnectsIsToldAndClosed() throws Exception {
-        node = node.restart(TestSettings.impatient("", ""), 1);
-        assertThat(untilClosed(http(UPGRADE.formatted("sluice.v1"))))
-                .contains("101")
-                .contains("no CONNECT within");
-        assertThat(untilClosed(http(UPGRADE.formatted("sluice.v1.json")))).contains("no CONNECT within");
+        node = node.restart(TestSettings.impatientAfterUpgrade(), 1);
+        try (Socket binary = http(UPGRADE.formatted("sluice.v1"));
+                Socket json = http(UPGRADE.formatted("sluice.v1.json"))) {
+            assertThat(untilClosed(binary)).contains("101").contains("no CONNECT within");
+            assertThat(untilClosed(json)).contains("no CONNECT within");
+        }
     }
 
     @Test

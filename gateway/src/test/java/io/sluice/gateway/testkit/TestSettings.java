@@ -32,6 +32,11 @@ public final class TestSettings {
         return with(new TlsSettings(cert, key), 500, 5_000, List.of());
     }
 
+    /** Leaves time for the upgrade to a WebSocket on a busy machine, and little more. */
+    public static GatewaySettings impatientAfterUpgrade() {
+        return with(new TlsSettings("", ""), 4_000, 5_000, List.of());
+    }
+
     /** Behind load balancers at these addresses. */
     public static GatewaySettings behind(String... proxies) {
         return with(new TlsSettings("", ""), CONNECT_TIMEOUT_MS, 5_000, List.of(proxies));

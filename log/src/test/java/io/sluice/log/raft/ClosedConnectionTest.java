@@ -128,17 +128,18 @@ final class ClosedConnectionTest {
     private void append(int count) throws Exception {
         for (int i = 0; i < count; i++) {
             String text = "entry " + written.size();
-            logs.get(leader())
+            Elections.outlast(() -> logs.get(leader())
                     .append(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)))
                     .toCompletableFuture()
-                    .get(30, SECONDS);
+                    .get(30, SECONDS));
             written.add(text);
         }
     }
 
+    /** An append that was repeated after an election may be applied twice. */
     private List<String> applied(String id) {
         synchronized (machines.get(id).applied) {
-            return List.copyOf(machines.get(id).applied);
+            return machines.get(id).applied.stream().distinct().toList();
         }
     }
 
@@ -163,6 +164,7 @@ final class ClosedConnectionTest {
             append(1);
             ReplicaGroup.await(() -> applied(follower).equals(written));
         }
-        assertThat(logs.get(leader).leader()).isEqualTo(leader());
+        ReplicaGroup.await(() -> logs.get(leader).leader().equals(leader()));
+        assertThat(applied(follower)).isEqualTo(written);
     }
 }

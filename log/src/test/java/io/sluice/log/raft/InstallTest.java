@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.log.LogVerifier;
 import io.sluice.log.api.LogReport;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashSet;
@@ -84,7 +86,7 @@ final class InstallTest {
             Path temp = group.folder(away).resolve("snapshots/temp/segments");
             ReplicaGroup.await(() -> count(temp) >= 3);
             Path killed = folder.resolve("killed");
-            copy(folder.resolve(away), killed);
+            ReplicaGroup.await(() -> copiesWhole(folder.resolve(away), killed));
             group.stop(away);
             swap(killed, folder.resolve(away));
             Set<Object> had = keys(temp);
@@ -171,6 +173,18 @@ final class InstallTest {
         return keys;
     }
 
+    /** False if the running replica renamed or deleted a file meanwhile. */
+    private static boolean copiesWhole(Path from, Path to) throws IOException {
+        Files.createDirectories(to);
+        try {
+            copy(from, to);
+            return true;
+        } catch (NoSuchFileException | UncheckedIOException changed) {
+            LoopbackNodes.delete(to);
+            return false;
+        }
+    }
+
     /** The folder as a kill at this moment would leave it; links become files of their own, which nothing relies on. */
     private static void copy(Path from, Path to) throws IOException {
         try (Stream<Path> all = Files.walk(from)) {
@@ -186,11 +200,7 @@ final class InstallTest {
     }
 
     private static void swap(Path from, Path to) throws IOException {
-        try (Stream<Path> all = Files.walk(to)) {
-            for (Path one : all.sorted(java.util.Comparator.reverseOrder()).toList()) {
-                Files.delete(one);
-            }
-        }
+        LoopbackNodes.delete(to);
         Files.move(from, to);
     }
 }

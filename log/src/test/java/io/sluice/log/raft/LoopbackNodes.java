@@ -104,7 +104,7 @@ final class LoopbackNodes implements AutoCloseable {
         delete(file(id, part));
     }
 
-    private static void delete(Path gone) throws IOException {
+    static void delete(Path gone) throws IOException {
         try (Stream<Path> files = Files.walk(gone)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);

@@ -29,16 +29,23 @@ final class OwnDiskTest {
         try (LoopbackNodes nodes = new LoopbackNodes(folder, 3, new LogMembers(List.of("n1", "n2", "n3"), List.of()))) {
             nodes.startAll("n1", "n2", "n3");
             nodes.append("first");
-            String leader = nodes.leader();
-            nodes.slow.put(leader, 200L);
+
             for (int i = 0; i < 5; i++) {
                 ByteBuffer entry = ByteBuffer.wrap(("entry " + i).getBytes(StandardCharsets.UTF_8));
-                ReplicatedLog log = nodes.log(leader);
-                long index = log.append(entry).toCompletableFuture().get(60, SECONDS);
-                assertThat(log.reader().read(index)).isEqualTo(entry);
+                assertThat(Elections.outlast(() -> appendAndReadOnSlowLeader(nodes, entry)))
+                        .isEqualTo(entry);
             }
             assertThat(nodes.fatal).isEmpty();
         }
+    }
+
+    private static ByteBuffer appendAndReadOnSlowLeader(LoopbackNodes nodes, ByteBuffer entry) throws Exception {
+        String leader = nodes.leader();
+        nodes.slow.put(leader, 200L);
+        nodes.slow.keySet().retainAll(List.of(leader));
+        ReplicatedLog log = nodes.log(leader);
+        long index = log.append(entry).toCompletableFuture().get(60, SECONDS);
+        return log.reader().read(index);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.log.LogNodes;
+import io.sluice.log.api.LogConfiguration;
 import io.sluice.log.api.LogNode;
 import io.sluice.log.api.LogNodeOptions;
 import io.sluice.log.api.NotLeaderException;
@@ -258,13 +259,23 @@ final class ThreeNodesTest {
     @Test
     void refusesANodeOfAnotherCluster() throws Exception {
         append("ours", 0);
-        Member leader = leader();
-        await(() ->
-                leader.log().status().appliedIndex() == leader.log().status().lastIndex());
-        long applied = leader.log().status().lastIndex();
-        await(() -> leader.log().status().appliedIndex() == applied);
+        LogConfiguration before = configuration();
+
+        // An election, as may come about on a busy machine, adds an entry too.
+        boolean untouched = false;
+        for (int visit = 0; visit < 3 && !untouched; visit++) {
+            untouched = strangerAddsNoEntry(folder.resolve("stranger-" + visit));
+        }
+
+        assertThat(untouched).isTrue();
+        awaitEverywhere(List.of("ours"));
+        assertThat(configuration()).isEqualTo(before);
+    }
+
+    private boolean strangerAddsNoEntry(Path data) throws Exception {
+        long lastIndex = leader().log().status().lastIndex();
         LogNodeOptions stranger = LogNodeOptions.of(
-                        "n1", "other", "127.0.0.1", 0, folder.resolve("stranger"), SingleNodeTest.settings(256 << 10))
+                        "n1", "other", "127.0.0.1", 0, data, SingleNodeTest.settings(256 << 10))
                 .withPeers(peers);
         try (LogNode node = LogNodes.start(stranger, new NoMeters(), (name, cause) -> fatal.add(cause))) {
             CompletableFuture<ReplicatedLog> opening = CompletableFuture.supplyAsync(() -> {
@@ -279,6 +290,10 @@ final class ThreeNodesTest {
             node.close();
             assertThat(opening).failsWithin(10, SECONDS);
         }
-        assertThat(leader().log().status().appliedIndex()).isEqualTo(applied);
+        return leader().log().status().lastIndex() == lastIndex;
+    }
+
+    private LogConfiguration configuration() throws Exception {
+        return Elections.outlast(() -> leader().log().membership().newest());
     }
 }

@@ -5,6 +5,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
+import java.util.concurrent.locks.LockSupport;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.regions.Region;
@@ -17,12 +18,32 @@ import software.amazon.awssdk.services.sqs.SqsClientBuilder;
  * @param endpoint the HTTP port of a node
  */
 record SqsAccess(URI endpoint, String accessKeyId, String secret) {
+    private static final int MOST_REPEATS = 60;
+    private static final long PAUSE_NS = 500_000_000;
+
     /** A new tenant with the queue groups {@code jobs} and {@code other}, and a key that may do everything. */
     static SqsAccess make(LocalCluster cluster, String tenant) throws IOException {
         return make(cluster, tenant, "publish:*/*", "consume:*/*", "manage:*/*");
     }
 
+    /** Outlasts an election. An attempt that got 503 may have made its key, so each has a name of its own. */
     static SqsAccess make(LocalCluster cluster, String tenant, String... permissions) throws IOException {
+        String keyName = "sdk" + permissions.length;
+        for (int attempt = 0; ; attempt++) {
+            try {
+                return makeOnce(cluster, tenant, attempt == 0 ? keyName : keyName + "-" + attempt, permissions);
+            } catch (IOException refused) {
+                if (attempt == MOST_REPEATS
+                        || !String.valueOf(refused.getMessage()).contains(": 503 ")) {
+                    throw refused;
+                }
+                LockSupport.parkNanos(PAUSE_NS);
+            }
+        }
+    }
+
+    private static SqsAccess makeOnce(LocalCluster cluster, String tenant, String keyName, String... permissions)
+            throws IOException {
         JsonArray groups = JsonArray.of(new JsonObject().put("name", "jobs"), new JsonObject().put("name", "other"));
         String path = "/v1/tenants/" + tenant;
         cluster.node(0)
@@ -34,7 +55,7 @@ record SqsAccess(URI endpoint, String accessKeyId, String secret) {
                                 .put("groups", groups)
                                 .encode());
         JsonObject key = new JsonObject()
-                .put("name", "sdk" + permissions.length)
+                .put("name", keyName)
                 .put("permissions", JsonArray.of((Object[]) permissions))
                 .put("signing", new JsonObject().put("group", "jobs"));
         JsonObject made = new JsonObject(cluster.node(0).admin("POST", path + "/keys", key.encode()));

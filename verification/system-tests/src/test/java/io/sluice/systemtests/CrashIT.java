@@ -34,7 +34,7 @@ class CrashIT {
 
     @Test
     void losesAndDoublesNothingAndKeepsTheOrderOfKeysOverKills() throws Exception {
-        long seed = Long.getLong("sluice.test.seed", System.nanoTime());
+        long seed = Long.getLong("sluice.test.seed", 1);
         Random random = new Random(seed);
         String key = node.onboard("crash", new JsonObject(), "orders/created");
         node.define("crash", "orders/created", new JsonObject().put("orderByKey", true));

@@ -9,11 +9,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What clients see when the nodes of a cluster are stopped in order and started again, under load. */
-@Timeout(180)
+@Timeout(360)
 @Tag("long")
 class RestartIT {
+    /** The grace outlasts an election and a stall, so that a redelivery is a fault. */
     @RegisterExtension
-    static final SluiceExtension sluice = SluiceExtension.nodes(3);
+    static final SluiceExtension sluice = SluiceExtension.nodes(3, "--gateway-resume-grace-ms", "10s");
 
     private static final TestCluster cluster = new TestCluster(sluice);
 

@@ -55,7 +55,8 @@ class TransientClusterIT {
             Publisher live = asking.publisher("live");
             awaitPong(live);
             fill(asking.publisher("kept"), 4);
-            fill(asking.publisher("jobs"), 40);
+            Publisher jobs = asking.publisher("jobs");
+            Eventually.succeeds(() -> assertThat(fillJobs(jobs, second, 40)).isEqualTo(40));
             assertThat(asking.durability("kept")).isEqualTo(Durability.MAJORITY);
             assertThat(asking.durability("jobs")).isEqualTo(Durability.MEMORY);
 
@@ -90,6 +91,12 @@ class TransientClusterIT {
 
     private boolean isSettled(int node) throws IOException {
         return new JsonObject(cluster.node(node).admin("GET", "/v1/pending", "")).getInteger("count") == 0;
+    }
+
+    /** Adds what is missing, since an election empties a group in memory. Returns how many it then holds. */
+    private long fillJobs(Publisher jobs, int node, int count) throws IOException {
+        fill(jobs, count - (int) TestNode.held(cluster.queue(node, "acme", "jobs/q")));
+        return TestNode.held(cluster.queue(node, "acme", "jobs/q"));
     }
 
     private static void fill(Publisher publisher, int count) {

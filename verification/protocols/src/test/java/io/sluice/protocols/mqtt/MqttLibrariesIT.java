@@ -30,6 +30,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedNodes.class)
 final class MqttLibrariesIT {
     private static final int COUNT = 100;
+    private static final int MOST_REPEATS = 60;
+    private static final long PAUSE_MS = 500;
     private static final List<Integer> ALL = IntStream.range(0, COUNT).boxed().toList();
 
     private static Mqtt5ClientBuilder hive(Account account, int port) {
@@ -159,6 +161,21 @@ final class MqttLibrariesIT {
                 .finish();
     }
 
+    /** The tool ends if its CONNECT is refused, as it is during an election. It has taken no message then. */
+    private static String subscribeInCluster(Account account, int port, String arguments) throws Exception {
+        for (int attempt = 0; ; attempt++) {
+            try {
+                return mosquitto(account, "sub", port, arguments);
+            } catch (AssertionError failed) {
+                if (attempt == MOST_REPEATS
+                        || !String.valueOf(failed.getMessage()).contains("broker unavailable")) {
+                    throw failed;
+                }
+                Thread.sleep(PAUSE_MS);
+            }
+        }
+    }
+
     @Test
     void theToolsOfMosquittoKeepSessionsAndProperties(Account account) throws Exception {
         int port = account.port("mqtt");
@@ -188,7 +205,7 @@ final class MqttLibrariesIT {
         int doomed = account.leaderOf("mqtt");
         int first = account.port("mqtt", doomed);
         int second = account.port("mqtt", (doomed + 1) % 3);
-        mosquitto(account, "sub", first, "-i tool -c -q 2 -t paho -E");
+        subscribeInCluster(account, first, "-i tool -c -q 2 -t paho -E");
         AtomicBoolean running = new AtomicBoolean(true);
         Mqtt5BlockingClient hive = hive(account, first)
                 .addDisconnectedListener(context -> context.getReconnector()
@@ -215,7 +232,7 @@ final class MqttLibrariesIT {
             awaitAll(received);
             assertThat(js.finish()).contains(ALL.toString());
             assertThat(python.finish()).contains(ALL.toString());
-            assertThat(mosquitto(account, "sub", second, "-i tool -c -q 2 -t paho -C " + COUNT)
+            assertThat(subscribeInCluster(account, second, "-i tool -c -q 2 -t paho -C " + COUNT)
                             .lines()
                             .map(Integer::valueOf))
                     .isEqualTo(ALL);

@@ -1,0 +1,35 @@
+package io.sluice.log.raft;
+
+import io.sluice.log.api.LogUnavailableException;
+import io.sluice.log.api.MembershipException;
+import io.sluice.log.api.MembershipException.Reason;
+import io.sluice.log.api.NotLeaderException;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+
+/** On a busy machine a log may elect a leader at any time. */
+final class Elections {
+    private static final int MOST_REPEATS = 100;
+
+    private Elections() {}
+
+    /** Repeats a request that a change of leader or members made fail. It must look for the leader each time. */
+    static <T> T outlast(Callable<T> request) throws Exception {
+        for (int attempt = 0; ; attempt++) {
+            try {
+                return request.call();
+            } catch (ExecutionException | MembershipException e) {
+                if (attempt == MOST_REPEATS || !isTemporary(e instanceof ExecutionException ? e.getCause() : e)) {
+                    throw e;
+                }
+                Thread.sleep(ReplicaGroup.RETRY_MS);
+            }
+        }
+    }
+
+    private static boolean isTemporary(Throwable failure) {
+        return failure instanceof MembershipException refused
+                ? refused.reason() == Reason.NOT_LEADER || refused.reason() == Reason.BUSY
+                : failure instanceof NotLeaderException || failure instanceof LogUnavailableException;
+    }
+}
