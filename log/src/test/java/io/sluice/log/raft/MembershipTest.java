@@ -128,19 +128,9 @@ final class MembershipTest {
         Elections.outlast(() ->
                 membership().transferLeadership(target).toCompletableFuture().get(60, SECONDS));
         nodes.append("after");
-
-        // A transfer is called off if the target stalls for as long as an election takes.
-        ReplicaGroup.await(() -> leadsOrIsAskedTo(target));
+        LoopbackNodes.await("the target leads", () -> nodes.log(target).isLeader());
         LoopbackNodes.await("the target has all", () -> nodes.applied(target).contains("after"));
         assertThat(nodes.applied(target)).contains("first", "before 0", "before 49", "after");
-    }
-
-    private boolean leadsOrIsAskedTo(String target) throws InterruptedException {
-        if (nodes.log(target).isLeader()) {
-            return true;
-        }
-        var unused = membership().transferLeadership(target);
-        return false;
     }
 
     @Test

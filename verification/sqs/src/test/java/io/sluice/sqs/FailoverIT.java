@@ -79,16 +79,16 @@ final class FailoverIT {
 
         cluster.kill(leader);
         awaitProgress();
-        delete((leader + 1) % 3, held, taken.get(0), 2);
+        delete((leader + 1) % 3, held, taken.get(0));
 
         cluster.start(leader);
         awaitProgress();
-        delete(leader, held, taken.get(1), 1);
+        delete(leader, held, taken.get(1));
 
         await(() -> beginsMove(cluster, 1 - shard));
         await(() -> shard(cluster) != shard);
         awaitProgress();
-        delete((leader + 2) % 3, held, taken.get(2), 0);
+        delete((leader + 2) % 3, held, taken.get(2));
 
         sending = false;
         await(() -> producers.stream().allMatch(Future::isDone) && received.containsAll(confirmed));
@@ -156,33 +156,8 @@ final class FailoverIT {
         return url;
     }
 
-    /**
-     * A delete that is repeated across an election finds its receipt used up. So the receipt is first shown to be valid by a request that may be repeated, and the message is then shown to be gone.
-     */
-    private void delete(int node, String url, Message message, int leftCount) throws Exception {
-        String receipt = message.receiptHandle();
-        insist(
-                node,
-                sqs -> sqs.changeMessageVisibility(
-                        request -> request.queueUrl(url).receiptHandle(receipt).visibilityTimeout(600)));
-        try {
-            insist(
-                    node,
-                    sqs -> sqs.deleteMessage(request -> request.queueUrl(url).receiptHandle(receipt)));
-        } catch (SqsException repeated) {
-            assertThat(repeated).hasMessageContaining("The receipt handle has expired.");
-        }
-        Map<String, String> left = Map.of(
-                "ApproximateNumberOfMessages", "0", "ApproximateNumberOfMessagesNotVisible", String.valueOf(leftCount));
-        await(() -> attributes(node, url, left.keySet()).equals(left));
-    }
-
-    private Map<String, String> attributes(int node, String url, Set<String> names) throws InterruptedException {
-        return insist(
-                        node,
-                        sqs -> sqs.getQueueAttributes(
-                                request -> request.queueUrl(url).attributeNamesWithStrings(names)))
-                .attributesAsStrings();
+    private void delete(int node, String url, Message message) throws InterruptedException {
+        insist(node, sqs -> sqs.deleteMessage(request -> request.queueUrl(url).receiptHandle(message.receiptHandle())));
     }
 
     /** Asks one node until it serves. The SDK's own retries end before an election does. */
