@@ -4,6 +4,7 @@ import io.sluice.cli.Contexts.Setting;
 import io.sluice.client.SluiceUrl;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
 /** Which saved context a command uses; its options and the environment go over what that says. */
@@ -17,18 +18,38 @@ final class ContextOption {
     @Option(names = "--url", paramLabel = "URL", description = "sluice://TENANT:KEY@HOST,HOST; else SLUICE_URL")
     private @Nullable String url;
 
+    private final Map<String, String> environment;
     private @Nullable Map<Setting, String> settings;
 
-    ContextOption() {}
+    ContextOption() {
+        this(System.getenv(), null);
+    }
 
     ContextOption(Map<Setting, String> settings) {
+        this(System.getenv(), settings);
+    }
+
+    private ContextOption(Map<String, String> environment, @Nullable Map<Setting, String> settings) {
+        this.environment = environment;
         this.settings = settings;
+    }
+
+    /** Makes commands that find their server and credentials in this environment. */
+    static CommandLine.IFactory factory(Map<String, String> environment) {
+        return new CommandLine.IFactory() {
+            @Override
+            public <T> T create(Class<T> type) throws Exception {
+                return type == ContextOption.class
+                        ? type.cast(new ContextOption(environment, null))
+                        : CommandLine.defaultFactory().create(type);
+            }
+        };
     }
 
     /** A setting as the command line, the environment or the context says it, or null. */
     @Nullable
     String find(Setting setting, @Nullable String option) {
-        MisspeltVariables.find(System.getenv().keySet()).ifPresent(mistake -> {
+        MisspeltVariables.find(environment.keySet()).ifPresent(mistake -> {
             throw CliException.usage(mistake);
         });
         String given = given(setting, option);
@@ -69,8 +90,8 @@ final class ContextOption {
 
     /** An option goes over the URL, and the URL over variables. Only SLUICE_SERVER goes over SLUICE_URL. */
     private @Nullable String given(Setting setting, @Nullable String option) {
-        String given = setting.given(option);
-        String variable = System.getenv().getOrDefault("SLUICE_URL", "");
+        String given = setting.given(option, environment);
+        String variable = environment.getOrDefault("SLUICE_URL", "");
         // Programs for Node.js and Python also keep a WebSocket address in this variable.
         boolean inVariable =
                 variable.strip().matches("(?i)sluices?:/.*") && (setting != Setting.SERVER || given == null);
@@ -106,9 +127,9 @@ final class ContextOption {
     }
 
     private Map<Setting, String> load() {
-        String fromEnvironment = System.getenv("SLUICE_CONTEXT");
+        String fromEnvironment = environment.get("SLUICE_CONTEXT");
         String chosen = name != null ? name : fromEnvironment;
-        Contexts contexts = Contexts.load();
+        Contexts contexts = Contexts.load(environment);
         if (chosen == null || chosen.isBlank()) {
             chosen = contexts.current();
         }

@@ -35,7 +35,11 @@ final class Contexts {
 
     /** The file that {@code SLUICE_CONTEXTS} names, else one in the user's configuration folder. */
     static Contexts load() {
-        return load(file(System.getenv()));
+        return load(System.getenv());
+    }
+
+    static Contexts load(Map<String, String> environment) {
+        return load(file(environment));
     }
 
     static Contexts load(Path file) {
@@ -167,8 +171,8 @@ final class Contexts {
 
         /** What the option says, else the environment, else null. */
         @Nullable
-        String given(@Nullable String option) {
-            String value = option != null || variable.isEmpty() ? option : System.getenv(variable);
+        String given(@Nullable String option, Map<String, String> environment) {
+            String value = option != null || variable.isEmpty() ? option : environment.get(variable);
             return value == null || value.isBlank() ? null : value.strip();
         }
     }

@@ -5,6 +5,7 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import picocli.CommandLine;
 
 /** The {@code sluice} command. Exit codes: 0 done, 1 refused or failed (stderr says why in one line), 2 usage. */
@@ -16,15 +17,26 @@ public final class Main {
     }
 
     static int execute(String... args) {
-        return commandLine(args)
-                .setOut(utf8(FileDescriptor.out))
-                .setErr(utf8(FileDescriptor.err))
-                .execute(args);
+        return execute(System.getenv(), utf8(FileDescriptor.out), utf8(FileDescriptor.err), args);
+    }
+
+    /**
+     * Runs a command without ending this JVM, and returns its exit code. Messages are always read from and printed to
+     * the standard streams of the process.
+     *
+     * @param environment the variables that say which server to connect to, and as whom
+     */
+    public static int execute(Map<String, String> environment, PrintWriter out, PrintWriter err, String... args) {
+        return commandLine(environment, args).setOut(out).setErr(err).execute(args);
     }
 
     /** The commands that these arguments may need; all without arguments. */
     static CommandLine commandLine(String... args) {
-        CommandLine commands = SluiceCommand.with(args.length == 0 ? "" : args[0]);
+        return commandLine(System.getenv(), args);
+    }
+
+    private static CommandLine commandLine(Map<String, String> environment, String... args) {
+        CommandLine commands = SluiceCommand.with(args.length == 0 ? "" : args[0], ContextOption.factory(environment));
         ManualStyle.apply(commands);
         return commands.setExecutionExceptionHandler((failure, line, parsed) -> {
                     line.getErr().println("sluice: " + SluiceUrl.redact(FailureText.describe(failure)));

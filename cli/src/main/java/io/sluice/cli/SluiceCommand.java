@@ -57,12 +57,12 @@ final class SluiceCommand implements Runnable {
     private CommandSpec spec;
 
     /** With the command of that name alone, or with all if there is none. Building all takes longer than most run. */
-    static CommandLine with(String name) {
+    static CommandLine with(String name, CommandLine.IFactory factory) {
         List<Class<?>> named = COMMANDS.stream()
                 .filter(type -> type != CommandLine.HelpCommand.class)
                 .filter(type -> type.getAnnotation(Command.class).name().equals(name))
                 .toList();
-        CommandLine root = new CommandLine(new SluiceCommand());
+        CommandLine root = new CommandLine(new SluiceCommand(), factory);
         (named.isEmpty() ? COMMANDS : named).forEach(root::addSubcommand);
         return root;
     }

@@ -27,7 +27,7 @@ class ApplyIT {
     Path dir;
 
     private String run(int exitCode, String words) throws Exception {
-        Cli.Ended ended = new Cli(dir, node, "acme", "").run(Cli.command(words));
+        Cli.Ended ended = new Cli(dir, node, "acme", "").call(words);
         assertThat(ended.exitCode()).as(ended.err()).isEqualTo(exitCode);
         return exitCode == 0 ? ended.out() : ended.err();
     }

@@ -1,11 +1,15 @@
 package io.sluice.systemtests;
 
+import io.sluice.cli.Main;
 import io.sluice.local.LocalNode;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +45,21 @@ final class Cli {
     /** A command as words of a shell. */
     static String command(String words) {
         return "'" + String.join("' '", NodeProcess.jvm("64m")) + "' io.sluice.cli.Main " + words;
+    }
+
+    /**
+     * Runs one command in this JVM, which saves seconds. Not for {@code context}, nor for commands that read standard
+     * input or print messages.
+     *
+     * @param words quoted as for a shell
+     */
+    Ended call(String words) throws Exception {
+        String[] split = run("printf '%s\\0' " + words).out().split("\0", -1);
+        String[] arguments = Arrays.copyOf(split, split.length - 1);
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        int exitCode = Main.execute(environment, new PrintWriter(out), new PrintWriter(err), arguments);
+        return new Ended(exitCode, out.toString(), err.toString());
     }
 
     Process start(String shellLine) throws IOException {

@@ -185,7 +185,7 @@ class CrossShardTransactionIT {
                 .map(order -> " --ack " + order.receipt())
                 .collect(Collectors.joining());
         Cli.Ended ended = new Cli(dir, node, billing.tenant(), workerKey())
-                .run(Cli.command("publish " + BILLS + " 'bill 0' --ack-group orders" + acks));
+                .call("publish " + BILLS + " 'bill 0' --ack-group orders" + acks);
         assertThat(ended.exitCode()).as(ended.err()).isZero();
         assertBilled(1);
     }

@@ -26,6 +26,8 @@ class FormsDocumentIT {
     private static final List<String> PAGES =
             List.of("QUEUES.md", "STREAMS.md", "SELECTORS.md", "TRANSACTIONS.md", "STATE.md", "REDEPLOY.md");
     private static final Pattern EXAMPLE = Pattern.compile("```sh\n(.*?)```\n(?:```text\n(.*?)```)?", Pattern.DOTALL);
+    /** Needs no pipe and no standard stream, and so no process of its own. */
+    private static final Pattern PLAIN = Pattern.compile("\\./sluice ((?:queue|group|publish) [^|<>&;]*)");
 
     @TempDir
     static Path dir;
@@ -62,7 +64,10 @@ class FormsDocumentIT {
         for (Matcher example = EXAMPLE.matcher(section); example.find(); ) {
             String printed = "";
             for (String command : example.group(1).replace("\\\n", " ").split("\n")) {
-                Cli.Ended ended = cli.run(command.replace("./sluice", Cli.command("")));
+                Matcher plain = PLAIN.matcher(command);
+                Cli.Ended ended = plain.matches()
+                        ? cli.call(plain.group(1))
+                        : cli.run(command.replace("./sluice", Cli.command("")));
                 assertThat(ended.exitCode()).as("%s: %s", command, ended.err()).isZero();
                 printed = ended.out();
             }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(180)
 class HttpMessagesIT {
     @RegisterExtension
-    static final SluiceExtension sluice = SluiceExtension.nodes(1);
+    static final SluiceExtension sluice = new SluiceExtension();
 
     private static final TestNode node = new TestNode(sluice);
     private static final HttpClient HTTP =

@@ -20,12 +20,12 @@ class ImportRabbitIT {
             "import rabbitmq src/test/resources/rabbitmq-definitions.json --vhost /=moved --vhost billing=moved/billing";
 
     @RegisterExtension
-    static final SluiceExtension sluice = SluiceExtension.nodes(1);
+    static final SluiceExtension sluice = new SluiceExtension();
 
     private final TestNode node = new TestNode(sluice);
 
     private static Cli.Ended run(Cli cli, String words) throws Exception {
-        Cli.Ended ended = cli.run(Cli.command(words));
+        Cli.Ended ended = cli.call(words);
         assertThat(ended.exitCode()).as(ended.err()).isZero();
         return ended;
     }

@@ -40,7 +40,7 @@ class PublishAgainIT {
     private static final int SENT = 160;
 
     @RegisterExtension
-    static final SluiceExtension sluice = SluiceExtension.nodes(1);
+    static final SluiceExtension sluice = new SluiceExtension();
 
     private static final TestNode node = new TestNode(sluice);
     private static Vertx vertx;

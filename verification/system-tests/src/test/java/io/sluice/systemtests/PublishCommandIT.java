@@ -28,7 +28,7 @@ class PublishCommandIT {
     static Path dir;
 
     @RegisterExtension
-    static final SluiceExtension sluice = SluiceExtension.nodes(1);
+    static final SluiceExtension sluice = new SluiceExtension();
 
     private static final TestNode node = new TestNode(sluice);
 

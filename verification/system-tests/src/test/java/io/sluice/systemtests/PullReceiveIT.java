@@ -113,9 +113,9 @@ class PullReceiveIT {
         assertThat(cli.run(receive + "--count 2 --ack").out()).isEqualTo("a\nb\n");
         JsonObject third = cli.run(receive).json();
         assertThat(third.getString("body")).isEqualTo("c");
-        String settle = Cli.command("settle ack " + third.getString("receipt"));
-        assertThat(cli.run(settle).exitCode()).isZero();
-        assertThat(cli.run(settle).exitCode()).isEqualTo(1);
+        String settle = "settle ack " + third.getString("receipt");
+        assertThat(cli.call(settle).exitCode()).isZero();
+        assertThat(cli.call(settle).exitCode()).isEqualTo(1);
         node.awaitEmpty(tenant, QUEUE);
     }
 }

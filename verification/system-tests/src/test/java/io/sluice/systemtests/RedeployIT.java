@@ -29,7 +29,7 @@ class RedeployIT {
     private static final String QUEUE = "jobs/mail";
 
     @RegisterExtension
-    static final SluiceExtension sluice = SluiceExtension.nodes(1);
+    static final SluiceExtension sluice = new SluiceExtension();
 
     private static final TestNode node = new TestNode(sluice);
 

@@ -31,7 +31,7 @@ class ReturnedMessagesIT {
     private static final String DEAD = "orders/dead";
 
     @RegisterExtension
-    static final SluiceExtension sluice = SluiceExtension.nodes(1);
+    static final SluiceExtension sluice = new SluiceExtension();
 
     private static final TestNode node = new TestNode(sluice);
 

@@ -202,7 +202,7 @@ class SelectorsIT {
                         "selectors",
                         JsonObject.of("a", "total > 100")));
         assertThat(new Cli(dir, node, "shown", key)
-                        .run(Cli.command("queue subscriptions g/topic"))
+                        .call("queue subscriptions g/topic")
                         .out())
                 .contains("SELECTOR", "total > 100");
     }

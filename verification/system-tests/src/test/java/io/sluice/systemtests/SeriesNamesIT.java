@@ -21,11 +21,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What our alarms and our dashboard ask Prometheus for exists. */
-@ExtendWith(SluiceExtension.class)
 class SeriesNamesIT {
+    /** Its own node, since only the busiest queues have series. */
+    @RegisterExtension
+    static final SluiceExtension sluice = SluiceExtension.nodes(1);
+
     private static final Pattern NAME = Pattern.compile("\\b(?:sluice|process|jvm)_[a-z_]+");
 
     /** A node alone has no grid, this one has no TLS, and a young one may have had no garbage collection. */

@@ -24,7 +24,7 @@ class StartRefusalIT {
     Path dir;
 
     @RegisterExtension
-    static final SluiceExtension sluice = SluiceExtension.nodes(1);
+    static final SluiceExtension sluice = new SluiceExtension();
 
     private static final TestNode running = new TestNode(sluice);
 

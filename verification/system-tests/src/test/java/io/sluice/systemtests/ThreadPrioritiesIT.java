@@ -19,15 +19,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Threads inherit their priority, so a low one must not spread to those that start later. */
 @EnabledOnOs(
         value = OS.LINUX,
         architectures = {"amd64", "aarch64"})
 @EnabledForJreRange(minVersion = 24)
-@ExtendWith(SluiceExtension.class)
 class ThreadPrioritiesIT {
+    /** Its own node, since other tests would start threads of their own. */
+    @RegisterExtension
+    static final SluiceExtension sluice = SluiceExtension.nodes(1);
+
     /** Among the fields of {@code /proc/PID/task/TID/stat} after the name. */
     private static final int NICE_FIELD = 16;
 

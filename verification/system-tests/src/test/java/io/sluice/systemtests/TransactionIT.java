@@ -164,9 +164,9 @@ class TransactionIT {
             assertThat(json.await("reject").getString("code")).isEqualTo("CONFLICT");
         }
         Cli cli = new Cli(dir, node, tenant, key);
-        String publish = Cli.command("publish " + BILLS + " b c --ack " + taken.get(1));
-        assertThat(cli.run(publish).exitCode()).isZero();
-        Cli.Ended again = cli.run(publish);
+        String publish = "publish " + BILLS + " b c --ack " + taken.get(1);
+        assertThat(cli.call(publish).exitCode()).isZero();
+        Cli.Ended again = cli.call(publish);
         assertThat(again.exitCode()).isEqualTo(1);
         assertThat(again.err()).contains("CONFLICT", "nothing was stored");
         node.awaitEmpty(tenant, ORDERS);
