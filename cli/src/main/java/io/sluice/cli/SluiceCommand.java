@@ -57,6 +57,10 @@ final class SluiceCommand implements Runnable {
     private CommandSpec spec;
 
     /** With the command of that name alone, or with all if there is none. Building all takes longer than most run. */
+    static CommandLine with(String name) {
+        return with(name, CommandLine.defaultFactory());
+    }
+
     static CommandLine with(String name, CommandLine.IFactory factory) {
         List<Class<?>> named = COMMANDS.stream()
                 .filter(type -> type != CommandLine.HelpCommand.class)

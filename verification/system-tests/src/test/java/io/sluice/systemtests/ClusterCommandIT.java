@@ -3,6 +3,7 @@ package io.sluice.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.sluice.local.JvmOptions;
 import io.vertx.core.json.JsonObject;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -10,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -64,11 +64,13 @@ class ClusterCommandIT {
     }
 
     private Process start() throws IOException {
-        List<String> line = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx64m"));
+        List<String> line = NodeProcess.jvm("64m");
+        // The launcher sets these three properties.
+        line.add("-Dsluice.node.options=" + String.join(" ", JvmOptions.forNodes(3)));
+        line.add("-Dsluice.node.archive=" + System.getProperty("sluice.node.archive", ""));
         line.add("-Dsluice.node.classpath="
                 + System.getProperty("sluice.node.classpath", System.getProperty("java.class.path")));
-        line.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.sluice.cli.Main", "cluster", "3"));
+        line.addAll(List.of("io.sluice.cli.Main", "cluster", "3"));
         line.addAll(List.of("--port", "0"));
         line.addAll(List.of("--tls", "--data", dir.resolve("data").toString()));
         line.add("--node-flag=--log-segment-bytes=16MB");
