@@ -154,13 +154,18 @@ final class NodeStarter {
         reports.report();
         if (!membership.isAlone()) {
             entry.watchForIsolation(vertx, tenants, groups, cluster, gateway, meters.events());
-            long lostMs = config.groups().gatewayLostMs();
-            parts.add("balance", new LeaderBalance(vertx, logs, config.node().id(), () -> cluster.balance(lostMs)));
+            parts.add("balance", startBalance(vertx, logs, cluster));
         }
         parts.add("members", new MemberDriver(vertx, config.node().id(), logs, tenants, groups, placed));
         Path folder = data.path().toAbsolutePath();
         LOG.info("node {} serves, start {} on {}", config.node().id(), data.boot(), folder);
         return new Node(endpoints.readyLine(data.path()), readiness, reports, gateway, certificate, parts);
+    }
+
+    private LeaderBalance startBalance(Vertx vertx, LogNode logs, ClusterOverview cluster) {
+        long calmMs = config.cluster().balanceAfterMs();
+        long lostMs = config.groups().gatewayLostMs();
+        return new LeaderBalance(vertx, logs, config.node().id(), calmMs, () -> cluster.balance(lostMs));
     }
 
     private OperatorRoutes startOperatorRoutes(Vertx vertx, TenantManager tenants, MicrometerMeters registry)

@@ -283,7 +283,15 @@ public record SluiceConfig(
                     value = "false",
                     oneOf = {"true", "false"},
                     doc = "true to start without cluster.tls on a cluster.host that other machines reach")
-            String insecure) {
+            String insecure,
+
+            @Setting(
+                    value = "10s",
+                    min = "1s",
+                    max = "1h",
+                    doc = "time without a change of leader, after which the next shard is handed to the node that"
+                            + " should lead it")
+            long balanceAfterMs) {
 
         /** {@link #nodes} taken apart, sorted by id. */
         public List<Member> members() {

@@ -16,14 +16,15 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Confined to:</em> one thread.
  */
 public final class BalanceRule {
-    static final long CALM_NS = 10_000_000_000L;
     private static final long NEAR_ENTRIES = 1_000;
 
     private final String self;
+    private final long calmNs;
     private final Map<String, Lead> leads = new HashMap<>();
 
-    BalanceRule(String self) {
+    BalanceRule(String self, long calmNs) {
         this.self = self;
+        this.calmNs = calmNs;
     }
 
     /** Since when neither the leader of a shard nor {@link Shard#preferredServes} has changed. */
@@ -58,7 +59,7 @@ public final class BalanceRule {
                 known = new Lead(shard, nowNs);
                 leads.put(shard.name(), known);
             }
-            calm &= !shard.leader().isEmpty() && nowNs - known.sinceNs() >= CALM_NS;
+            calm &= !shard.leader().isEmpty() && nowNs - known.sinceNs() >= calmNs;
         }
         if (!calm) {
             return null;

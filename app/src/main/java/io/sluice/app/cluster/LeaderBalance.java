@@ -4,6 +4,7 @@ import io.sluice.log.api.LogMembership;
 import io.sluice.log.api.LogNode;
 import io.vertx.core.Vertx;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,11 +24,12 @@ public final class LeaderBalance implements AutoCloseable {
     private final BalanceRule rule;
     private final long timer;
 
-    public LeaderBalance(Vertx vertx, LogNode logs, String self, Supplier<List<BalanceRule.Shard>> shards) {
+    public LeaderBalance(
+            Vertx vertx, LogNode logs, String self, long calmMs, Supplier<List<BalanceRule.Shard>> shards) {
         this.vertx = vertx;
         this.logs = logs;
         this.shards = shards;
-        this.rule = new BalanceRule(self);
+        this.rule = new BalanceRule(self, TimeUnit.MILLISECONDS.toNanos(calmMs));
         this.timer = vertx.setPeriodic(EVERY_MS, tick -> check());
     }
 

@@ -7,9 +7,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class BalanceRuleTest {
-    private static final long CALM = BalanceRule.CALM_NS;
+    private static final long CALM = 10_000_000_000L;
 
-    private final BalanceRule n1 = new BalanceRule("n1");
+    private final BalanceRule n1 = new BalanceRule("n1", CALM);
 
     private static Shard shard(int number, String leader, String preferred) {
         return new Shard("shard-" + number, leader, preferred, true, 0);

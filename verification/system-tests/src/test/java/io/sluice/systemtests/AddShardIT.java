@@ -56,8 +56,9 @@ class AddShardIT {
             load.passes(200);
 
             // The node that was away needs no --replace, and its vote makes the majority from here on.
-            cluster.local().start(2);
+            cluster.startNode(2);
             cluster.awaitReplicas(2);
+            load.passes(200);
             cluster.local().kill(1);
             load.passes(200);
             awaitLeaders(cluster, 1);
@@ -70,7 +71,7 @@ class AddShardIT {
                     .put("host", "127.0.0.1")
                     .put("raftPort", cluster.local().raftPort(added));
             cluster.admin(0, "POST", "/v1/cluster/nodes", node.encode());
-            cluster.local().start(added);
+            cluster.startNode(added);
             awaitSettled(through);
             cluster.remove(0, "n2");
             awaitSettled(through);

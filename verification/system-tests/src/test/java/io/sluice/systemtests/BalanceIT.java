@@ -29,7 +29,7 @@ class BalanceIT {
     private static final Map<String, String> SPREAD = Map.of("shard-0", "n1", "shard-1", "n2", "shard-2", "n3");
 
     @RegisterExtension
-    final SluiceExtension sluice = SluiceExtension.nodes(3, "--log-shards", "3");
+    final SluiceExtension sluice = SluiceExtension.nodes(3, "--log-shards", "3", "--cluster-balance-after-ms", "1s");
 
     private final TestCluster cluster = new TestCluster(sluice);
 
@@ -54,7 +54,7 @@ class BalanceIT {
             awaitDelivered(1_000);
             cluster.local().kill(leader);
             awaitDelivered(history.deliveredCount() + 1_000);
-            cluster.local().start(leader);
+            cluster.startNode(leader);
             awaitSpread(other);
             awaitDelivered(history.deliveredCount() + 1_000);
             stopped = true;
@@ -93,8 +93,9 @@ class BalanceIT {
                     history.rejected(number);
                 }
             });
-            if (number % 10 == 0) {
-                LockSupport.parkNanos(5_000_000);
+            int burst = cluster.isStarting() ? 200 : 10;
+            if (number % burst == 0) {
+                LockSupport.parkNanos(burst * 500_000L);
             }
         }
     }

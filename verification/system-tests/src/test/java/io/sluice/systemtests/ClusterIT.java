@@ -13,6 +13,7 @@ import io.sluice.testkit.SluiceExtension;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -98,7 +99,7 @@ class ClusterIT {
             assertThat(client.receipt(receipt).ack().get(60, TimeUnit.SECONDS)).isTrue();
         }
         cluster.awaitEmpty(other, "pull", "orders/created");
-        cluster.local().start(leader);
+        cluster.startNode(leader);
     }
 
     @Test
@@ -115,7 +116,7 @@ class ClusterIT {
             Traffic.awaitDelivered(history, 2_000);
             assertThat(cluster.local().stop(leader)).isZero();
             Traffic.awaitDelivered(history, history.deliveredCount() + 2_000);
-            cluster.local().start(leader);
+            cluster.startNode(leader);
             stopped = true;
             publishing.join();
             assertThat(publisher.awaitOutcomes(60_000)).isTrue();
@@ -129,6 +130,9 @@ class ClusterIT {
     private void publish(Publisher publisher) {
         while (!stopped) {
             Traffic.publish(history, publisher, BODY_BYTES, KEYS, () -> {});
+            if (cluster.isStarting() && history.publishedCount() % 200 == 0) {
+                LockSupport.parkNanos(100_000_000);
+            }
         }
     }
 }

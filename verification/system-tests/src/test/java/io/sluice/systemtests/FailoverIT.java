@@ -28,7 +28,7 @@ class FailoverIT {
     private static final int KEPT = 50;
 
     @RegisterExtension
-    static final SluiceExtension sluice = SluiceExtension.nodes(3);
+    static final SluiceExtension sluice = SluiceExtension.nodes(3, TestCluster.LEADERS_STAY);
 
     private static final TestCluster cluster = new TestCluster(sluice);
 
@@ -46,7 +46,7 @@ class FailoverIT {
             cluster.local().kill(leader);
             load.passes(2_000);
             Load.tell("leader killed: no confirm for " + load.takeLongestGapMs() + " ms");
-            cluster.local().start(leader);
+            cluster.startNode(leader);
             load.passes(2_000).finish("leader killed");
 
             assertThat(load.history().redeliveredCount()).isZero();
@@ -96,7 +96,7 @@ class FailoverIT {
         assertThat(keeping.waiting()).isZero();
         assertThat(rival.waiting()).isZero();
         assertThat(keeping.consumer().ended()).isNotDone();
-        cluster.local().start(killed);
+        cluster.startNode(killed);
         cluster.awaitReplicas(killed);
     }
 
@@ -107,7 +107,7 @@ class FailoverIT {
     @Test
     void messagesOfAConsumerReturnWhenItsNodeIsKilledAndItsClientStaysAway() throws Exception {
         try (Load load = Load.of(cluster, "away")) {
-            int leader = cluster.lastingLeaderOf(0, "away", "orders");
+            int leader = load.leader(0);
             int killed = TestCluster.after(leader, 1);
             try (RawClient leaving = Eventually.succeeds(() -> subscribe(killed, "away", load.key()))) {
                 publish(load, leader);
@@ -128,7 +128,7 @@ class FailoverIT {
                 again.ack();
             }
             cluster.awaitEmpty(leader, "away", "orders/kept");
-            cluster.local().start(killed);
+            cluster.startNode(killed);
         }
     }
 
@@ -185,7 +185,7 @@ class FailoverIT {
             cluster.local().kill(killed);
             load.passes(2_000);
             Load.tell("node of the clients killed: no confirm for " + load.takeLongestGapMs() + " ms");
-            cluster.local().start(killed);
+            cluster.startNode(killed);
             load.passes(2_000).finish("node of the clients killed");
             load.awaitEmpty(killed);
         }

@@ -26,6 +26,9 @@ final class Load implements AutoCloseable {
     private static final long PAUSE_NS = 15_000_000;
     private static final String QUEUE = "orders/created";
 
+    /** While a node starts, so many bursts are sent as one: the same rate in fewer entries costs less CPU. */
+    private static final int JOINED_BURSTS = 8;
+
     private final TestCluster cluster;
     private final String tenant;
     private final String key;
@@ -85,10 +88,11 @@ final class Load implements AutoCloseable {
 
     private void publish() {
         while (!stopped) {
-            for (int i = 0; i < BURST; i++) {
+            int bursts = cluster.isStarting() ? JOINED_BURSTS : 1;
+            for (int i = 0; i < bursts * BURST; i++) {
                 Traffic.publish(history, publisher, BODY_BYTES, KEYS, this::confirmed);
             }
-            LockSupport.parkNanos(PAUSE_NS);
+            LockSupport.parkNanos(bursts * PAUSE_NS);
         }
     }
 

@@ -155,7 +155,7 @@ class MoveIT {
                 awaitMoved(other, "killed", to);
                 load.passes(1_000);
                 Load.tell("leader killed while a group moves: no confirm for " + load.takeLongestGapMs() + " ms");
-                cluster.local().start(victim);
+                cluster.startNode(victim);
                 cluster.awaitReplicas(victim);
             }
             load.finish("leaders killed while the group moves");

@@ -27,7 +27,7 @@ class RestartIT {
                 assertThat(cluster.local().stop(node)).isZero();
                 load.passes(1_000);
                 Load.tell("node " + node + " stopped: no confirm for " + load.takeLongestGapMs() + " ms");
-                cluster.local().start(node);
+                cluster.startNode(node);
                 cluster.awaitReplicas(node);
                 load.passes(1_000);
             }

@@ -25,9 +25,13 @@ final class TestCluster implements AutoCloseable {
     /** Opening a publisher or consumer outlasts an election and a stall. A dial to a frozen node takes as long. */
     static final long CONNECT_TIMEOUT_MS = 15_000;
 
+    /** A flag for nodes: the balance moves no leader during a test. Elections still happen. */
+    static final String LEADERS_STAY = "--cluster-balance-after-ms=1h";
+
     private static final Duration READY = Duration.ofSeconds(120);
 
     private final Supplier<LocalCluster> nodes;
+    private volatile boolean starting;
 
     TestCluster(SluiceExtension sluice) {
         this(sluice::cluster);
@@ -178,6 +182,21 @@ final class TestCluster implements AutoCloseable {
                 },
                 () -> log + " has no leader");
         return nodes.get().index(found[0]);
+    }
+
+    /** Starts a node that has ended, or was added. */
+    void startNode(int node) throws IOException {
+        starting = true;
+        try {
+            local().start(node);
+        } finally {
+            starting = false;
+        }
+    }
+
+    /** True during {@link #startNode}. Background traffic should then leave most of the CPU to that node. */
+    boolean isStarting() {
+        return starting;
     }
 
     /** Starts every node, which have all ended, at once: none serves before a majority is there. */

@@ -11,6 +11,7 @@ import io.sluice.testkit.SluiceExtension;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,7 +43,7 @@ class TransactionFailoverIT {
                 awaitProgress();
                 int leader = cluster.leaderOf(0, billing.tenant(), group);
                 cluster.local().kill(leader);
-                cluster.local().start(leader);
+                cluster.startNode(leader);
             }
             awaitProgress();
             billing.move(cluster.node(0), "orders", 1);
@@ -59,6 +60,9 @@ class TransactionFailoverIT {
         int count = 0;
         while (!over) {
             orders.publish("created", Message.of("" + count++)).join();
+            if (cluster.isStarting()) {
+                LockSupport.parkNanos(100_000_000);
+            }
         }
         return count;
     }

@@ -23,9 +23,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class TransientClusterIT {
     private static final String GROUPS = "/v1/tenants/acme/groups/";
 
+    /** A transfer of the leadership would empty the groups in memory. */
     @RegisterExtension
-    static final SluiceExtension sluice =
-            SluiceExtension.nodes(3, "--log-shards", "1", "--groups-move-bytes-per-second", "256KB");
+    static final SluiceExtension sluice = SluiceExtension.nodes(
+            3, "--log-shards", "1", "--groups-move-bytes-per-second", "256KB", TestCluster.LEADERS_STAY);
 
     private final TestCluster cluster = new TestCluster(sluice);
 
@@ -34,8 +35,7 @@ class TransientClusterIT {
         String key = cluster.onboard(0, "acme", "kept/q");
         cluster.admin(0, "PUT", GROUPS + "live", "{\"form\":\"transient\",\"queues\":[{\"name\":\"ping\"}]}");
         cluster.admin(0, "PUT", GROUPS + "jobs", "{\"storage\":\"memory\",\"queues\":[{\"name\":\"q\"}]}");
-        // A transfer of the leadership would empty the groups in memory.
-        int leader = cluster.lastingLeaderOf(0, "acme", "live");
+        int leader = cluster.leaderOf(0, "acme", "live");
         int second = TestCluster.after(leader, 1);
         int third = TestCluster.after(leader, 2);
         for (int node : List.of(second, third)) {
