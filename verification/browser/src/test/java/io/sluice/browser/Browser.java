@@ -199,7 +199,7 @@ final class Browser implements AutoCloseable {
         Object found = driver.executeAsyncScript("""
                 const done = arguments[arguments.length - 1];
                 const rules = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"];
-                axe.run(document, { runOnly: rules }).then(
+                axe.run(document, { runOnly: rules, resultTypes: ["violations"] }).then(
                   ({ violations }) => done(violations.flatMap(({ id, nodes }) =>
                     nodes.map(({ html, failureSummary }) => `${id}: ${html} ${failureSummary}`))),
                   (failure) => done([String(failure)]));

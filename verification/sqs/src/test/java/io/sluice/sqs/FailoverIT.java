@@ -18,7 +18,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -54,6 +56,8 @@ final class FailoverIT {
     private final Semaphore steps = new Semaphore(0);
 
     private volatile boolean sending = true;
+    /** At full speed the producers would take the CPU from a node that starts. */
+    private volatile boolean starting;
 
     @AfterEach
     void stop() {
@@ -81,7 +85,9 @@ final class FailoverIT {
         awaitProgress();
         delete((leader + 1) % 3, held, taken.get(0));
 
+        starting = true;
         cluster.start(leader);
+        starting = false;
         awaitProgress();
         delete(leader, held, taken.get(1));
 
@@ -200,6 +206,9 @@ final class FailoverIT {
             String body = "message " + numbers.incrementAndGet();
             call(node, sqs -> sqs.sendMessage(request -> request.queueUrl(url).messageBody(body)));
             confirmed.add(body);
+            if (starting) {
+                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+            }
         }
     }
 

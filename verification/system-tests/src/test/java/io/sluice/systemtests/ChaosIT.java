@@ -26,6 +26,8 @@ class ChaosIT {
 
     private static final Load LOAD = new Load(3, 2_000);
 
+    private static ChaosReport longReport;
+
     @TempDir
     Path folder;
 
@@ -40,15 +42,32 @@ class ChaosIT {
 
     @Test
     @Tag("long")
+    @Timeout(900)
     void norWithASlowDiskAClockThatJumpsAndAMajorityKilled() throws Exception {
-        suffer(List.of(ChaosFault.DISK_SLOW, ChaosFault.CLOCK_JUMP, ChaosFault.KILL_MAJORITY), true);
+        assertThat(longRun().table()).contains(ChaosFault.DISK_SLOW.label(), ChaosFault.KILL_MAJORITY.label());
     }
 
     /** Late packets only where network namespaces can be made. */
     @Test
     @Tag("long")
+    @Timeout(900)
     void norWithADiskThatFailsLittleMemoryAndLatePackets() throws Exception {
-        suffer(List.of(ChaosFault.DISK_FAILS, ChaosFault.LITTLE_MEMORY, ChaosFault.DELAY), false);
+        assertThat(longRun().table()).contains(ChaosFault.DISK_FAILS.label(), ChaosFault.LITTLE_MEMORY.label());
+    }
+
+    /** The long tests share a run, since its start and its end cost as much as three faults. */
+    private ChaosReport longRun() throws Exception {
+        if (longReport == null) {
+            List<ChaosFault> faults = List.of(
+                    ChaosFault.DISK_FAILS,
+                    ChaosFault.LITTLE_MEMORY,
+                    ChaosFault.DELAY,
+                    ChaosFault.DISK_SLOW,
+                    ChaosFault.CLOCK_JUMP,
+                    ChaosFault.KILL_MAJORITY);
+            longReport = suffer(faults, false);
+        }
+        return longReport;
     }
 
     private ChaosReport suffer(List<ChaosFault> faults, boolean loopback) throws Exception {

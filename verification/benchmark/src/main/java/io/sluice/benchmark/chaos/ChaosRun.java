@@ -24,6 +24,8 @@ public final class ChaosRun {
     private static final int COMPANION_PERCENT = 35;
     /** Pause before the first fault of a timed run, while all JVMs compile. Times count from that fault on. */
     private static final int WARMUP_MS = 15_000;
+    /** Only for an untimed run with each fault once. */
+    private static final int START_SLOWDOWN = 10;
 
     private final ChaosOptions options;
     private final Consumer<String> progress;
@@ -46,11 +48,12 @@ public final class ChaosRun {
                 ChaosCluster ground = ChaosCluster.prepare(options, progress)) {
             Patience patience = new Patience(this::nowUs, ChaosFault.UNBOUNDED_US);
             Judge judge = new Judge(journal, this::nowUs, patience);
-            Stage stage = new Stage(ground.cluster(), Observations.of(judge, patience, this::nowUs));
+            TrafficPace pace = new TrafficPace(options.runMs() == 0 && !options.timed() ? START_SLOWDOWN : 1);
+            Stage stage = new Stage(ground.cluster(), Observations.of(judge, patience, this::nowUs), pace);
             Admin admin = new Admin(ground.cluster());
             try (Workload workload = new Workload(stage, admin, random.split());
                     RequestTraffic requests = new RequestTraffic(stage, admin)) {
-                workload.begin(options.perSecond(), options.load());
+                pace.easeDuring(() -> workload.begin(options.perSecond(), options.load()));
                 suffer(ground, stage, admin, workload);
                 progress.accept("healed; draining");
                 workload.drain();
@@ -86,9 +89,9 @@ public final class ChaosRun {
 
     private void suffer(ChaosCluster ground, Stage stage, Admin admin, Workload workload) throws InterruptedException {
         boolean once = options.runMs() == 0;
-        Faults faults = new Faults(
-                ground, admin, stage.judge(), random.split(), once ? LONGEST_SHORT_FAULT_MS : LONGEST_FAULT_MS);
-        Faults companions = new Faults(ground, admin, stage.judge(), random.split(), 0);
+        Faults faults =
+                new Faults(ground, admin, stage, random.split(), once ? LONGEST_SHORT_FAULT_MS : LONGEST_FAULT_MS);
+        Faults companions = new Faults(ground, admin, stage, random.split(), 0);
         Trial.Striker striker = fault -> {
             String target = faults.strike(fault);
             admin.awaitReady();

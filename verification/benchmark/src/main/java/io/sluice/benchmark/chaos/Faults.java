@@ -25,17 +25,19 @@ final class Faults {
     private final LocalCluster cluster;
     private final Admin admin;
     private final Judge judge;
+    private final TrafficPace pace;
     private final SplittableRandom random;
     private final int longestMs;
     private final Executor starters = task -> new Thread(task, "chaos-starter").start();
     private int changes;
 
     /** @param longestMs a fault lasts */
-    Faults(ChaosCluster ground, Admin admin, Judge judge, SplittableRandom random, int longestMs) {
+    Faults(ChaosCluster ground, Admin admin, Stage stage, SplittableRandom random, int longestMs) {
         this.ground = ground;
         this.cluster = ground.cluster();
         this.admin = admin;
-        this.judge = judge;
+        this.judge = stage.judge();
+        this.pace = stage.pace();
         this.random = random;
         this.longestMs = longestMs;
     }
@@ -103,7 +105,7 @@ final class Faults {
     private String killed(int node) throws IOException, InterruptedException {
         cluster.kill(node);
         int ms = lasts(1_000);
-        cluster.start(node);
+        startOne(node);
         return told(node, ms);
     }
 
@@ -118,7 +120,7 @@ final class Faults {
     private String stopped(int node) throws IOException, InterruptedException {
         stop(node);
         int ms = lasts(1_000);
-        cluster.start(node);
+        startOne(node);
         return told(node, ms);
     }
 
@@ -132,7 +134,7 @@ final class Faults {
     private String rolling() throws IOException, InterruptedException {
         for (int node = 0; node < cluster.size(); node++) {
             stop(node);
-            cluster.start(node);
+            startOne(node);
             admin.awaitReady();
             Thread.sleep(2_000);
         }
@@ -174,9 +176,13 @@ final class Faults {
         judge.majorityIsGone();
         int ms = lasts(2_000);
         judge.majorityIsBack();
-        startAll(nodes);
+        pace.easeDuring(() -> startAll(nodes));
         judge.healed();
         return told(nodes, ms);
+    }
+
+    private void startOne(int node) throws IOException, InterruptedException {
+        pace.easeDuring(() -> cluster.start(node));
     }
 
     /** All at once: none serves before a majority is there. */
@@ -291,7 +297,7 @@ final class Faults {
         cluster.kill(node);
         int ms = lasts(1_000);
         cluster.wipe(node);
-        cluster.start(node, List.of("--replace"));
+        pace.easeDuring(() -> cluster.start(node, List.of("--replace")));
         admin.awaitVotes(node);
         return told(node, ms) + ", without its folder";
     }
@@ -299,7 +305,7 @@ final class Faults {
     private String grown() throws IOException, InterruptedException {
         int added = cluster.add(ground.spare());
         admin.addNode(added, ground.spare().host());
-        cluster.start(added);
+        startOne(added);
         admin.awaitSettled();
         int ms = lasts(1_000);
         admin.removeNode(added);
@@ -315,7 +321,7 @@ final class Faults {
         // A node that could not write has ended, as it must.
         boolean ended = !cluster.node(node).alive();
         if (ended) {
-            cluster.start(node);
+            startOne(node);
         }
         return told(node, ms) + (ended ? ", which ended" : "");
     }
@@ -332,7 +338,7 @@ final class Faults {
     private String ended(int node, String order) throws IOException, InterruptedException {
         end(node, order);
         int ms = lasts(1_000);
-        cluster.start(node);
+        startOne(node);
         return told(node, ms);
     }
 
@@ -365,7 +371,7 @@ final class Faults {
         judge.majorityIsGone();
         int ms = lasts(1_000);
         judge.majorityIsBack();
-        startAll(all);
+        pace.easeDuring(() -> startAll(all));
         judge.healed();
         return told(all, ms);
     }
@@ -395,11 +401,12 @@ final class Faults {
         stop(node);
         // A placement adds a third data shard, and its bounds must fit this heap too.
         List<String> bounds = logCount > 3 ? List.of("--groups-max-pending-bytes-per-tenant", "6MB") : List.of();
-        cluster.start(
-                node, spec -> spec.withFlags(bounds).withJvmFlags(List.of("-Xms" + LITTLE_HEAP, "-Xmx" + LITTLE_HEAP)));
+        pace.easeDuring(() -> cluster.start(
+                node,
+                spec -> spec.withFlags(bounds).withJvmFlags(List.of("-Xms" + LITTLE_HEAP, "-Xmx" + LITTLE_HEAP))));
         int ms = lasts(3_000);
         stop(node);
-        cluster.start(node);
+        startOne(node);
         return told(node, ms) + ", " + LITTLE_HEAP;
     }
 }

@@ -133,7 +133,7 @@ final class Feeder implements ChaosProducer {
             for (due += perTurn; due >= 1 && !refusedForGood; due--) {
                 publish(publisher, lane);
             }
-            Thread.sleep(TURN_MS);
+            stage.pace().pause(TURN_MS);
         }
         if ((stopping || goingHome) && !awaitOutcomes(publisher)) {
             stage.judge()

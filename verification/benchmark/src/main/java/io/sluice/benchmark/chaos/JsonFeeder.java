@@ -115,7 +115,7 @@ final class JsonFeeder implements ChaosProducer {
             due = stopping ? 0 : due + perTurn;
             turn(own, (int) due);
             due -= (int) due;
-            Thread.sleep(TURN_MS);
+            stage.pace().pause(TURN_MS);
         }
         synchronized (this) {
             silences += isSilent() ? 1 : 0;

@@ -41,6 +41,7 @@ final class PipelineTraffic implements AutoCloseable {
     private static final int ROUND = 6;
 
     private final Judge judge;
+    private final TrafficPace pace;
     private final SluiceClient client;
     private final Set<Integer> stored = ConcurrentHashMap.newKeySet();
     private final Map<Integer, Long> offsets = new ConcurrentHashMap<>();
@@ -54,6 +55,7 @@ final class PipelineTraffic implements AutoCloseable {
             throws IOException, InterruptedException {
         define(admin, tenant);
         this.judge = stage.judge();
+        this.pace = stage.pace();
         this.client = Insistence.on(() -> stage.connect(vertx, tenant, key, 0));
         subscribe(STREAM, "", number -> true);
         subscribe(STREAM, "third > 0", number -> number % 3 > 0);
@@ -97,7 +99,7 @@ final class PipelineTraffic implements AutoCloseable {
             for (int number = 0; left > 0; number++) {
                 boolean last = stopped;
                 left = publish(number) && last ? left - 1 : ROUND;
-                Thread.sleep(left < ROUND ? 0 : PAUSE_MS);
+                pace.pause(left < ROUND ? 0 : PAUSE_MS);
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** What all clients of a run share. Safe for any thread. */
-record Stage(LocalCluster cluster, Observations watch) {
+record Stage(LocalCluster cluster, Observations watch, TrafficPace pace) {
     private static final int HEARTBEAT_MS = 2_000;
 
     Judge judge() {

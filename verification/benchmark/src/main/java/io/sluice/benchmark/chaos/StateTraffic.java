@@ -47,7 +47,7 @@ final class StateTraffic implements AutoCloseable {
             while (!stopped || inDoubt) {
                 inDoubt = !publish(number);
                 number += inDoubt ? 0 : 1;
-                Thread.sleep(PAUSE_MS);
+                stage.pace().pause(PAUSE_MS);
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();

@@ -29,7 +29,7 @@ class PipelineTrafficIT {
                 Journal journal = new Journal(folder.resolve("journal"))) {
             Patience patience = new Patience(() -> 0, ChaosFault.UNBOUNDED_US);
             Judge judge = new Judge(journal, () -> 0, patience);
-            Stage stage = new Stage(node, Observations.of(judge, patience, () -> 0));
+            Stage stage = new Stage(node, Observations.of(judge, patience, () -> 0), new TrafficPace(1));
             Admin admin = new Admin(node);
             String key = admin.onboard("red");
             try (PipelineTraffic traffic = new PipelineTraffic(stage, admin, vertx, "red", key)) {
