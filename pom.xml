@@ -232,7 +232,9 @@
     </test.jvm.brief>
     <test.jvm.args />
     <!-- Follows the launcher's options in clusters, except under chaos. Three optimising compilers fill two cores. -->
-    <test.cluster.jvm.args>-XX:TieredStopAtLevel=1</test.cluster.jvm.args>
+    <test.cluster.jvm.args>
+      -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
+    </test.cluster.jvm.args>
     <!-- JVMs that run the tests of a module beside each other. -->
     <test.forks>1</test.forks>
     <!-- Tests that take minutes with real nodes. -Plong runs only them, -Dtest.excluded.tags=none runs all. -->
