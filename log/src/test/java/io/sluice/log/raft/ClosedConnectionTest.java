@@ -1,6 +1,5 @@
 package io.sluice.log.raft;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.local.FreePorts;
@@ -16,8 +15,6 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -42,6 +39,7 @@ final class ClosedConnectionTest {
     private final Map<String, ReplicatedLog> logs = new LinkedHashMap<>();
     private final Map<String, ListMachine> machines = new LinkedHashMap<>();
     private final List<String> written = new ArrayList<>();
+    private final Appends appends = new Appends(() -> logs.get(leader()));
 
     /** The real disk, but for writes that take as long as the test wants. */
     private static final class Disk {
@@ -128,19 +126,13 @@ final class ClosedConnectionTest {
     private void append(int count) throws Exception {
         for (int i = 0; i < count; i++) {
             String text = "entry " + written.size();
-            Elections.outlast(() -> logs.get(leader())
-                    .append(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)))
-                    .toCompletableFuture()
-                    .get(30, SECONDS));
+            appends.untilConfirmed(text, 0);
             written.add(text);
         }
     }
 
-    /** An append that was repeated after an election may be applied twice. */
     private List<String> applied(String id) {
-        synchronized (machines.get(id).applied) {
-            return machines.get(id).applied.stream().distinct().toList();
-        }
+        return appends.appliedBy(machines.get(id));
     }
 
     @Test

@@ -11,6 +11,9 @@ import java.util.concurrent.ExecutionException;
 final class Elections {
     private static final int MOST_REPEATS = 100;
 
+    /** A deposed leader refuses at once, but counts as leader until its apply thread has heard of it. */
+    private static final int RETRY_MS = 200;
+
     private Elections() {}
 
     /** Repeats a request that a change of leader or members made fail. It must look for the leader each time. */
@@ -22,7 +25,7 @@ final class Elections {
                 if (attempt == MOST_REPEATS || !isTemporary(e instanceof ExecutionException ? e.getCause() : e)) {
                     throw e;
                 }
-                Thread.sleep(ReplicaGroup.RETRY_MS);
+                Thread.sleep(RETRY_MS);
             }
         }
     }

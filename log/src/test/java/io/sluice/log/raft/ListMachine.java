@@ -31,6 +31,9 @@ final class ListMachine implements LogStateMachine {
 
     volatile boolean mayLead = true;
 
+    /** The last term in which this replica led. */
+    volatile long ledTerm;
+
     @Override
     public boolean mayLead() {
         return mayLead;
@@ -61,6 +64,7 @@ final class ListMachine implements LogStateMachine {
 
     @Override
     public void onLeading(long term) {
+        ledTerm = term;
         leading.countDown();
     }
 

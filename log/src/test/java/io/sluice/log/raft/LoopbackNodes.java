@@ -10,8 +10,6 @@ import io.sluice.log.api.LogNodeOptions;
 import io.sluice.log.api.ReplicatedLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,8 +19,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -39,6 +35,7 @@ final class LoopbackNodes implements AutoCloseable {
     private final Path folder;
     private final LogMembers members;
     private final List<String> peers = new ArrayList<>();
+    private final Appends appends = new Appends(() -> log(leader()));
     private final Map<String, LogNode> nodes = new ConcurrentSkipListMap<>();
     private final Map<String, ReplicatedLog> logs = new ConcurrentSkipListMap<>();
     private final Map<String, ListMachine> machines = new ConcurrentSkipListMap<>();
@@ -121,7 +118,7 @@ final class LoopbackNodes implements AutoCloseable {
     }
 
     List<String> applied(String id) {
-        return List.copyOf(machines.get(id).applied);
+        return appends.appliedBy(machines.get(id));
     }
 
     String leader() throws InterruptedException {
@@ -149,16 +146,7 @@ final class LoopbackNodes implements AutoCloseable {
 
     /** Appends until confirmed. */
     void append(String text) throws Exception {
-        for (int attempt = 0; attempt < 100; attempt++) {
-            try {
-                ByteBuffer entry = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-                log(leader()).append(entry).toCompletableFuture().get(60, SECONDS);
-                return;
-            } catch (ExecutionException | TimeoutException again) {
-                Thread.sleep(50);
-            }
-        }
-        throw new AssertionError("never confirmed: " + text);
+        appends.untilConfirmed(text, 0);
     }
 
     static void await(String what, BooleanSupplier condition) throws InterruptedException {

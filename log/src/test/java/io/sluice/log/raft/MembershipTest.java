@@ -93,8 +93,7 @@ final class MembershipTest {
                 .doesNotContain(gone);
         nodes.append("with n4");
         LoopbackNodes.await("n4 has all", () -> nodes.applied("n4").contains("with n4"));
-        // An append that was repeated after an election may be applied twice.
-        assertThat(nodes.applied("n4").stream().distinct()).containsExactly("first", "with n4");
+        assertThat(nodes.applied("n4")).containsExactly("first", "with n4");
         assertThat(nodes.fatal).isEmpty();
     }
 

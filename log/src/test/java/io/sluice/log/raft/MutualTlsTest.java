@@ -12,7 +12,6 @@ import io.sluice.log.api.ReplicatedLog;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetServerOptions;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -108,20 +106,12 @@ final class MutualTlsTest {
 
     /** On the majority that trusts itself. */
     private long append() throws Exception {
-        for (int attempt = 0; attempt < 50; attempt++) {
-            await(() -> logs.stream().anyMatch(ReplicatedLog::isLeader));
-            ReplicatedLog leader =
-                    logs.stream().filter(ReplicatedLog::isLeader).findFirst().orElseThrow();
-            try {
-                return leader.append(ByteBuffer.wrap(new byte[] {'x'}))
-                        .toCompletableFuture()
-                        .get(60, SECONDS);
-            } catch (ExecutionException again) {
-                assertThat(again.getCause()).isInstanceOf(RuntimeException.class);
-                Thread.sleep(ReplicaGroup.RETRY_MS);
-            }
-        }
-        throw new AssertionError("never confirmed");
+        return new Appends(this::leader).untilConfirmed("x", 0);
+    }
+
+    private ReplicatedLog leader() throws InterruptedException {
+        await(() -> logs.stream().anyMatch(ReplicatedLog::isLeader));
+        return logs.stream().filter(ReplicatedLog::isLeader).findFirst().orElseThrow();
     }
 
     /** The two go on without the third, which gets nothing. */

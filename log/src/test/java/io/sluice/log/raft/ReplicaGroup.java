@@ -14,26 +14,22 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
 
 /** Three replicas of one log in this JVM, over real sockets and files, of which any may be stopped and started. */
 final class ReplicaGroup implements AutoCloseable {
     static final String LOG = "shard-0";
 
-    /** A deposed leader refuses at once, but counts as leader until its apply thread has heard of it. */
-    static final int RETRY_MS = 200;
-
     final Map<String, Replica> running = new ConcurrentSkipListMap<>();
     final List<Throwable> fatal = new CopyOnWriteArrayList<>();
     final List<String> written = new ArrayList<>();
     private final List<String> peers = new ArrayList<>();
+    private final Appends appends = new Appends(() -> leader().log());
     private final Path folder;
     private final LogSettings settings;
 
@@ -134,22 +130,8 @@ final class ReplicaGroup implements AutoCloseable {
     }
 
     void append(String text, int bytes) throws Exception {
-        byte[] padded = Arrays.copyOf(text.getBytes(StandardCharsets.UTF_8), Math.max(bytes, text.length()));
-        Arrays.fill(padded, text.length(), padded.length, (byte) ' ');
-        for (int attempt = 0; attempt < 50; attempt++) {
-            try {
-                leader().log()
-                        .append(ByteBuffer.wrap(padded))
-                        .toCompletableFuture()
-                        .get(60, SECONDS);
-                written.add(text);
-                return;
-            } catch (ExecutionException e) {
-                assertThat(e.getCause()).isInstanceOf(RuntimeException.class);
-                Thread.sleep(RETRY_MS);
-            }
-        }
-        throw new AssertionError("never confirmed: " + text);
+        appends.untilConfirmed(text, bytes);
+        written.add(text);
     }
 
     void append(String text, int bytes, int count) throws Exception {
@@ -165,10 +147,10 @@ final class ReplicaGroup implements AutoCloseable {
     /** Until a replica has applied everything, and then that it can read every body that its state refers to. */
     void assertWhole(String id) throws Exception {
         Replica replica = running.get(id);
-        await(() -> applied(replica).equals(written));
-        assertThat(applied(replica)).isEqualTo(written);
+        await(() -> appends.appliedBy(replica.machine()).equals(written));
+        assertThat(appends.appliedBy(replica.machine())).isEqualTo(written);
         List<Long> pinned = List.copyOf(replica.machine().pinned.keySet());
-        // An append that was repeated after an election may be applied twice.
+        // The duplicate of a repeated append is pinned too.
         assertThat(pinned).hasSize((int) List.copyOf(replica.machine().applied).stream()
                 .filter(text -> text.startsWith("pin"))
                 .count());
@@ -176,12 +158,6 @@ final class ReplicaGroup implements AutoCloseable {
             ByteBuffer body = replica.log().reader().read(index);
             assertThat(body.remaining()).isEqualTo(replica.machine().pinned.get(index));
             assertThat(StandardCharsets.UTF_8.decode(body).toString()).startsWith("pin");
-        }
-    }
-
-    private static List<String> applied(Replica replica) {
-        synchronized (replica.machine().applied) {
-            return replica.machine().applied.stream().distinct().toList();
         }
     }
 

@@ -16,13 +16,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,6 +34,7 @@ final class ThreeNodesTest {
 
     private final Map<String, Member> members = new ConcurrentSkipListMap<>();
     private final List<String> peers = new ArrayList<>();
+    private final Appends appends = new Appends(() -> leader().log());
     private final List<Throwable> fatal = new ArrayList<>();
 
     /** A running replica. */
@@ -95,32 +94,14 @@ final class ThreeNodesTest {
     }
 
     private void append(String text, int bytes) throws Exception {
-        for (int attempt = 0; attempt < 50; attempt++) {
-            byte[] padded = Arrays.copyOf(text.getBytes(StandardCharsets.UTF_8), Math.max(bytes, text.length()));
-            Arrays.fill(padded, text.length(), padded.length, (byte) ' ');
-            try {
-                leader().log()
-                        .append(ByteBuffer.wrap(padded))
-                        .toCompletableFuture()
-                        .get(60, SECONDS);
-                return;
-            } catch (ExecutionException e) {
-                assertThat(e.getCause()).isInstanceOf(RuntimeException.class);
-                Thread.sleep(ReplicaGroup.RETRY_MS);
-            }
-        }
-        throw new AssertionError("never confirmed: " + text);
+        appends.untilConfirmed(text, bytes);
     }
 
     private void awaitEverywhere(List<String> expected) throws InterruptedException {
         for (Member member : members.values()) {
-            await(() -> distinct(member).equals(expected));
-            assertThat(distinct(member)).isEqualTo(expected);
+            await(() -> appends.appliedBy(member.machine()).equals(expected));
+            assertThat(appends.appliedBy(member.machine())).isEqualTo(expected);
         }
-    }
-
-    private static List<String> distinct(Member member) {
-        return List.copyOf(member.machine().applied).stream().distinct().toList();
     }
 
     @Test
@@ -261,10 +242,15 @@ final class ThreeNodesTest {
         append("ours", 0);
         LogConfiguration before = configuration();
 
-        // An election, as may come about on a busy machine, adds an entry too.
         boolean untouched = false;
         for (int visit = 0; visit < 3 && !untouched; visit++) {
+            long term = leader().machine().ledTerm;
             untouched = strangerAddsNoEntry(folder.resolve("stranger-" + visit));
+            if (!untouched) {
+                LoopbackNodes.await(
+                        "an election that explains the new entry",
+                        () -> members.values().stream().anyMatch(member -> member.machine().ledTerm > term));
+            }
         }
 
         assertThat(untouched).isTrue();
