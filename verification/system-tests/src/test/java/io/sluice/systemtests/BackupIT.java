@@ -14,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,7 +27,13 @@ import org.junit.jupiter.api.io.TempDir;
 class BackupIT {
     /** Without relocation, so that even a small backlog stays in its segment between two backups. */
     private static final String[] FLAGS = {
-        "--log-shards", "2", "--groups-gateway-lost-ms", "5s", "--log-relocate-below-percent", "0"
+        "--log-shards",
+        "2",
+        "--groups-gateway-lost-ms",
+        "5s",
+        "--log-relocate-below-percent",
+        "0",
+        TestCluster.LEADERS_STAY
     };
 
     private static final int ORDER_COUNT = 40;
@@ -54,26 +62,31 @@ class BackupIT {
 
     private JsonObject backUp(LocalNode node) throws Exception {
         Cli.Ended ended = new Cli(dir, node, billing.tenant(), billing.key())
-                .run(Cli.command("backup '" + path("backups") + "' --keep 1 --json"));
+                .call("backup '" + path("backups") + "' --keep 1 --json");
         assertThat(ended.exitCode()).as(ended.err()).isZero();
         return ended.json();
     }
 
-    private static void relay(SluiceClient client, String from, String to) {
+    /** The result completes with the first commit. */
+    private static CompletableFuture<Void> relay(SluiceClient client, String from, String to) {
+        CompletableFuture<Void> begun = new CompletableFuture<>();
         client.consumer(from, ConsumerOptions.DEFAULT, each -> {
             // A message whose transaction fails is delivered again.
             var unused = client.transaction()
                     .ack(each)
                     .publish(to, Message.of(each.body()))
-                    .commit();
+                    .commit()
+                    .thenRun(() -> begun.complete(null));
         });
+        return begun;
     }
 
     /** The messages circle between two shards meanwhile. Images of different moments would lose or double some. */
     private JsonObject backUpUnderLoad(LocalNode node) throws Exception {
         try (SluiceClient client = connect(node)) {
-            relay(client, Billing.ORDERS, Billing.BILLS);
-            relay(client, Billing.BILLS, Billing.ORDERS);
+            CompletableFuture.allOf(
+                            relay(client, Billing.ORDERS, Billing.BILLS), relay(client, Billing.BILLS, Billing.ORDERS))
+                    .get(90, TimeUnit.SECONDS);
             return backUp(node);
         }
     }
@@ -105,7 +118,7 @@ class BackupIT {
 
     private void assertEachMessageIsThereOnce(LocalNode node) throws InterruptedException {
         try (SluiceClient client = connect(node)) {
-            relay(client, Billing.ORDERS, Billing.BILLS);
+            var unused = relay(client, Billing.ORDERS, Billing.BILLS);
             Eventually.succeeds(() -> assertThat(List.of(held(node, Billing.ORDERS), held(node, Billing.BILLS)))
                     .containsExactly(0L, (long) ORDER_COUNT));
             try (Inbox bills = Inbox.of(client, Billing.BILLS)) {

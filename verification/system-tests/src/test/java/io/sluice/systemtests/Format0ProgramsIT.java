@@ -42,7 +42,16 @@ class Format0ProgramsIT {
     @Timeout(900)
     static void compile() throws Exception {
         oldJars = OldRelease.ofFormat(0).clientClassPath();
-        execute("javac", List.of("-proc:none", "-cp", oldJars, "-d", folder.toString(), SOURCE.toString()));
+        execute(
+                "javac",
+                List.of(
+                        "-J-XX:TieredStopAtLevel=1",
+                        "-proc:none",
+                        "-cp",
+                        oldJars,
+                        "-d",
+                        folder.toString(),
+                        SOURCE.toString()));
     }
 
     @Test
@@ -136,6 +145,10 @@ class Format0ProgramsIT {
     private static List<String> run(String jars, String... arguments) throws Exception {
         String classPath = folder + File.pathSeparator + jars;
         List<String> words = new ArrayList<>(List.of("-XX:TieredStopAtLevel=1", "-cp", classPath, "Format0Program"));
+        // A node that the program starts shares the classes of the other nodes.
+        System.getProperties().stringPropertyNames().stream()
+                .filter(name -> name.startsWith("sluice.node."))
+                .forEach(name -> words.add(0, "-D" + name + "=" + System.getProperty(name)));
         words.addAll(List.of(arguments));
         return execute("java", words).stream()
                 .filter(line -> line.startsWith(SAID))

@@ -86,7 +86,7 @@ class MigrateIT {
         assertThat(fresh).isEmptyDirectory();
         assertThat(migrate(old).out()).contains("a data folder for each node: n1, n2, n3");
 
-        try (LocalCluster today = TestCluster.start(3, fresh)) {
+        try (LocalCluster today = TestCluster.start(3, fresh, TestCluster.LEADERS_STAY)) {
             today.kill(2);
             for (String group : List.of("orders", "files")) {
                 Eventually.holds(
@@ -94,6 +94,7 @@ class MigrateIT {
                         () -> group + " has no new leader");
             }
             compare(today.node(0), 3);
+            today.nodes().forEach(LocalNode::kill);
         }
     }
 

@@ -66,7 +66,7 @@ class PlatformMonthIT {
             run("encryption on");
             onboard();
             publish();
-            run("backup backups");
+            run("backup " + path("backups"));
             deleteAndUndo();
             definitions = run("export --definitions");
             run("tenant delete t3 --yes");
@@ -77,7 +77,7 @@ class PlatformMonthIT {
         refuseADamagedBackup();
         NodeProcess.Ended restored = restore();
         assertThat(restored.exitCode()).as(restored.err()).isZero();
-        try (TestCluster second = TestCluster.start(dir.resolve("new"))) {
+        try (TestCluster second = TestCluster.start(dir.resolve("new"), TestCluster.LEADERS_STAY)) {
             node = second.node(0);
             undeleteAfterRestore(second);
             assertThat(read("export --definitions")).isEqualTo(definitions);
@@ -96,10 +96,10 @@ class PlatformMonthIT {
             Files.writeString(folder.resolve(i + ".yaml"), TENANT.formatted(i, i == 0));
         }
         Path wrong = Files.writeString(folder.resolve("wrong.yaml"), "tenant: t1x\nwieght: 2");
-        assertThat(refusal("apply -f tenants")).contains("wrong.yaml", "wieght");
+        assertThat(refusal("apply -f " + path("tenants"))).contains("wrong.yaml", "wieght");
         assertThat(node.admin("GET", "/v1/tenants", "")).doesNotContain(BUSY);
         Files.delete(wrong);
-        for (String line : run("apply -f tenants --json").lines().toList()) {
+        for (String line : run("apply --json -f " + path("tenants")).lines().toList()) {
             JsonObject step = new JsonObject(line);
             step.getJsonArray("keys")
                     .forEach(key -> keys.put(step.getString("tenant"), ((JsonObject) key).getString("key")));
@@ -135,14 +135,14 @@ class PlatformMonthIT {
         assertThat(refusal("tenant undelete t1")).contains("--as");
         run("tenant delete t1 --purge --yes");
         run("tenant undelete t1");
-        run("tenant export t2 --file t2.tenant");
-        run("tenant import --file t2.tenant --as copy");
+        run("tenant export t2 --file " + path("t2.tenant"));
+        run("tenant import --as copy --file " + path("t2.tenant"));
         keys.put("copy", keys.get("t2"));
     }
 
     /** Returns how many messages were confirmed before the backup began. */
     private int backUpUnderLoad() throws Exception {
-        FutureTask<String> backup = new FutureTask<>(() -> run("backup backups --keep 1"));
+        FutureTask<String> backup = new FutureTask<>(() -> run("backup --keep 1 " + path("backups")));
         int before = 20;
         try (SluiceClient client = connect(BUSY);
                 Publisher orders = client.publisher("orders")) {
@@ -258,8 +258,12 @@ class PlatformMonthIT {
                 .build());
     }
 
+    private String path(String name) {
+        return "'" + dir.resolve(name) + "'";
+    }
+
     private Cli.Ended attempt(String words) throws Exception {
-        return new Cli(dir, node, "", "").run("cd '" + dir + "' && " + Cli.command(words));
+        return new Cli(dir, node, "", "").call(words);
     }
 
     private String run(String words) throws Exception {

@@ -94,7 +94,7 @@ class ReleaseDataIT {
         List<StoredTenant> tenants = new JsonArray(Files.readString(data.resolve(NOTES)))
                 .stream().map(notes -> new StoredTenant((JsonObject) notes)).toList();
         assertThat(tenants).hasSize(2);
-        try (LocalCluster nodes = TestCluster.start(nodeCount, data, smallLog())) {
+        try (LocalCluster nodes = TestCluster.start(nodeCount, data, smallLog(TestCluster.LEADERS_STAY))) {
             for (StoredTenant tenant : tenants) {
                 tenant.checkWithoutTaking(nodes.node(0));
             }
@@ -102,15 +102,17 @@ class ReleaseDataIT {
             TestCluster cluster = new TestCluster(nodes);
             cluster.startAll();
             if (nodeCount > 1) {
+                IntStream.range(0, nodeCount).forEach(cluster::awaitReplicas);
                 // An ack that is repeated for a new leader answers false. These two groups cover both shards.
                 String name = tenants.get(0).notes().getString("name");
-                cluster.lastingLeaderOf(0, name, "orders");
-                cluster.lastingLeaderOf(0, name, "moved");
+                cluster.leaderOf(0, name, "orders");
+                cluster.leaderOf(0, name, "moved");
             }
             for (StoredTenant tenant : tenants) {
                 tenant.checkWithoutTaking(nodes.node(0));
                 tenant.checkByTaking(nodes.node(0));
             }
+            IntStream.range(0, nodeCount).forEach(nodes::kill);
         }
     }
 

@@ -37,16 +37,17 @@ class TenantExportIT {
     @Test
     void anExportOutlivesItsMessagesAndAnImportItsNode() throws Exception {
         Path file = dir.resolve("acme.sluice");
-        String key;
-        SigningKey signing;
-        try (TestNode source = start("source")) {
-            key = source.onboard("acme", new JsonObject(), QUEUE);
-            signing = SigningKey.create(source.local(), "acme");
+        try (TestNode source = start("source");
+                TestNode target = start("target")) {
+            String key = source.onboard("acme", new JsonObject(), QUEUE);
+            SigningKey signing = SigningKey.create(source.local(), "acme");
             exportWhileSegmentsAreReused(source, key, file);
-            copyWithin(source, signing);
-        }
-        try (TestNode target = start("target")) {
             killDuringImport(target, Files.readAllBytes(file));
+            // The target takes some seconds to notice the abandoned import.
+            copyWithin(source, signing);
+            source.local().kill();
+            awaitAudit(target, "cancel import");
+            assertThat(target.local().admin("GET", "/v1/tenants", "")).doesNotContain("acme");
             assertThat(run(target, "import --file '" + file + "'"))
                     .contains("imported acme", "messages " + COUNT, "rotate it");
             String rotated = new JsonObject(target.local().admin("POST", "/v1/tenants/acme/keys/sdk/rotate", ""))
@@ -127,8 +128,6 @@ class TenantExportIT {
             awaitAudit(node, "begin import");
             node.killAndRestart();
         }
-        awaitAudit(node, "cancel import");
-        assertThat(node.local().admin("GET", "/v1/tenants", "")).doesNotContain("acme");
     }
 
     private static void awaitAudit(TestNode node, String action) {
@@ -136,7 +135,7 @@ class TenantExportIT {
     }
 
     private String run(TestNode node, String words) throws Exception {
-        Cli.Ended ended = new Cli(dir, node, "acme", "").run(Cli.command("tenant " + words));
+        Cli.Ended ended = new Cli(dir, node, "acme", "").call("tenant " + words);
         assertThat(ended.exitCode()).as(ended.err()).isZero();
         return ended.err();
     }

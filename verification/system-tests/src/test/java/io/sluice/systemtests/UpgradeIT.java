@@ -49,6 +49,7 @@ class UpgradeIT {
     private final Set<Integer> upgraded = new HashSet<>();
     private TestCluster cluster;
     private Publisher filler;
+    private WorkerLoad load;
     private int shard;
 
     @Test
@@ -60,12 +61,14 @@ class UpgradeIT {
             shard = new JsonObject(nodes.node(0).admin("GET", "/v1/tenants/" + TENANT + "/groups/orders", ""))
                     .getInteger("shard");
             try (SluiceClient client = cluster.connect(2, TENANT, key);
-                    WorkerLoad load = new WorkerLoad(cluster, TENANT, cluster.connect(1, TENANT, key))) {
+                    WorkerLoad running = new WorkerLoad(cluster, TENANT, cluster.connect(1, TENANT, key))) {
                 filler = client.publisher("orders", PublisherOptions.DEFAULT.withOutcomeTimeoutMs(90_000));
-                upgradeOneByOne(load);
+                load = running;
+                upgradeOneByOne();
                 load.finish();
             }
             assertThat(nodes.nodes()).allMatch(LocalNode::alive);
+            ALL.forEach(nodes::kill);
         }
     }
 
@@ -105,7 +108,7 @@ class UpgradeIT {
         Eventually.holds(() -> inForce(node) == FormatVersion.NEWEST, () -> "the version is not raised");
     }
 
-    private void upgradeOneByOne(WorkerLoad load) throws Exception {
+    private void upgradeOneByOne() throws Exception {
         load.passes(JOBS);
         upgraded.add(0);
         restartFromASnapshotOfTheOthers(0);
@@ -140,7 +143,9 @@ class UpgradeIT {
     }
 
     private void start(int node) throws IOException {
+        load.setSlow(true);
         cluster.local().start(node, spec -> upgraded.contains(node) ? OldRelease.present(spec) : spec);
+        load.setSlow(false);
         awaitCaughtUp(ALL);
     }
 

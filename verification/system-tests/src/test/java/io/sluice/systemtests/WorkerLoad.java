@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /**
@@ -41,6 +42,7 @@ final class WorkerLoad implements AutoCloseable {
     private static final int ORDERED_PER_JOB = 10;
     private static final int DISCARD_EVERY = 5;
     private static final int ABANDON_EVERY = 7;
+    private static final long SLOW_PAUSE_NS = 200_000_000;
 
     private final History history = new History();
     private final TestCluster cluster;
@@ -49,6 +51,7 @@ final class WorkerLoad implements AutoCloseable {
     private final FutureTask<Integer> running = new FutureTask<>(this::run);
     private volatile int confirmedCount;
     private volatile boolean publishing = true;
+    private volatile boolean slow;
 
     /** Starts at once, in the tenant's group {@code orders}. Takes over the client. */
     WorkerLoad(TestCluster cluster, String tenant, SluiceClient client) throws IOException {
@@ -69,6 +72,7 @@ final class WorkerLoad implements AutoCloseable {
                     && (publishing || TestNode.held(cluster.queue(0, tenant, "orders/jobs")) > 0)) {
                 for (int i = 0; publishing && i < JOBS_PER_ROUND; i++) {
                     publishNext(publisher);
+                    LockSupport.parkNanos(slow ? SLOW_PAUSE_NS : 0);
                 }
                 try {
                     jobs.receive(2 * JOBS_PER_ROUND, 100).forEach(job -> work(publisher, job));
@@ -118,6 +122,11 @@ final class WorkerLoad implements AutoCloseable {
 
     private static int number(ReceivedMessage message) {
         return Integer.parseInt(new String(message.body(), StandardCharsets.UTF_8));
+    }
+
+    /** Slow traffic leaves most of the CPU to a node that starts. */
+    void setSlow(boolean slow) {
+        this.slow = slow;
     }
 
     /** Waits until so many further jobs were confirmed. */
