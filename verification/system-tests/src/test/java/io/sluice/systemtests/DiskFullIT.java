@@ -67,9 +67,10 @@ class DiskFullIT {
         for (int node = 1; node <= TestCluster.SIZE; node++) {
             mount(data.resolve("n" + node));
         }
-        try (TestCluster cluster = TestCluster.start(data, TestNode.smallLog("--log-reserve-bytes", "32MB"))) {
+        String[] flags = TestNode.smallLog("--log-reserve-bytes", "32MB", TestCluster.LEADERS_STAY);
+        try (TestCluster cluster = TestCluster.start(data, flags)) {
             String key = cluster.onboard(0, "full", QUEUE);
-            int leader = cluster.lastingLeaderOf(0, "full", "orders");
+            int leader = cluster.leaderOf(0, "full", "orders");
             int first = TestCluster.after(leader, 1);
             int second = TestCluster.after(leader, 2);
             try (SluiceClient client = cluster.connect(first, "full", key);

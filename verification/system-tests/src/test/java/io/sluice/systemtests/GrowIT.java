@@ -48,13 +48,13 @@ class GrowIT {
             awaitSettled("n1", false);
             Eventually.holds(() -> !cluster.node(REMOVED).alive(), () -> "the removed node goes on");
             assertThat(view().getJsonArray("nodes").encode()).doesNotContain("\"n1\"");
-            assertThatThrownBy(() -> cluster.local().start(REMOVED)).hasMessageContaining("it was removed");
+            assertThatThrownBy(() -> cluster.startNode(REMOVED)).hasMessageContaining("it was removed");
             load.passes(500);
 
             // The new one carries a majority.
             cluster.local().kill(2);
             load.passes(500);
-            cluster.local().start(2);
+            cluster.startNode(2);
             load.finish("a node added, another removed");
         }
     }
@@ -68,12 +68,12 @@ class GrowIT {
             load.passes(500);
             cluster.remove(THROUGH, "n3");
             awaitSettled("n3", false);
-            assertThatThrownBy(() -> cluster.local().start(DEAD)).hasMessageContaining("it was removed");
+            assertThatThrownBy(() -> cluster.startNode(DEAD)).hasMessageContaining("it was removed");
 
             // The three that are left can do without one of them.
             cluster.local().kill(0);
             load.passes(500);
-            cluster.local().start(0);
+            cluster.startNode(0);
             load.finish("a dead node removed");
         }
     }
@@ -83,7 +83,7 @@ class GrowIT {
         addNode();
         cluster.local().kill(DEAD);
         Eventually.holds(() -> refusal("n1").contains("majority"), () -> "n1 may go");
-        cluster.local().start(DEAD);
+        cluster.startNode(DEAD);
         assertThat(view().getJsonArray("changing")).isEmpty();
     }
 
@@ -98,7 +98,7 @@ class GrowIT {
     private void addNode() throws IOException {
         int added = cluster.local().add();
         add(added);
-        cluster.local().start(added);
+        cluster.startNode(added);
         awaitSettled("n4", true);
     }
 

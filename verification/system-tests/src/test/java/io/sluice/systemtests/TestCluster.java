@@ -157,14 +157,6 @@ final class TestCluster implements AutoCloseable {
         return leader(through, "shard-" + definition.getInteger("shard"));
     }
 
-    /** As {@link #leaderOf}, once the balance of leaders will not move it any more: shard n is then led by node n. */
-    int lastingLeaderOf(int through, String tenant, String group) throws IOException {
-        int shard = new JsonObject(node(through).admin("GET", "/v1/tenants/" + tenant + "/groups/" + group, ""))
-                .getInteger("shard");
-        Eventually.holds(() -> leader(through, "shard-" + shard) == shard % SIZE, () -> "leaders are not spread");
-        return shard % SIZE;
-    }
-
     /** The running node that leads a log, once there is one. A killed node's last report counts for some seconds. */
     int leader(int through, String log) throws IOException {
         String[] found = {""};
@@ -266,8 +258,9 @@ final class TestCluster implements AutoCloseable {
                 () -> TestNode.held(queue(through, tenant, queue)) == 0, () -> tenant + ": " + queue + " is not empty");
     }
 
+    /** Kills the nodes, since an orderly stop takes seconds. */
     @Override
     public void close() {
-        nodes.get().close();
+        local().nodes().forEach(LocalNode::kill);
     }
 }
