@@ -3,7 +3,9 @@ package io.sluice.architecture;
 import com.tngtech.archunit.core.domain.JavaClass;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Our modules, what each may import, and what each shows to the others: the module table of ARCHITECTURE.md as code.
@@ -63,6 +65,9 @@ enum Module {
 
     static final String OURS = "io.sluice.";
 
+    private static final Map<String, Module> BY_ROOT_PACKAGE = Arrays.stream(values())
+            .collect(Collectors.toUnmodifiableMap(module -> module.rootPackage, module -> module));
+
     private final String rootPackage;
     private final Shows shows;
     private final List<Module> imports;
@@ -74,11 +79,13 @@ enum Module {
     }
 
     static Optional<Module> of(JavaClass type) {
-        return Arrays.stream(values()).filter(module -> module.owns(type)).findFirst();
+        String name = type.getPackageName();
+        int end = name.indexOf('.', OURS.length());
+        return Optional.ofNullable(BY_ROOT_PACKAGE.get(end < 0 ? name : name.substring(0, end)));
     }
 
     boolean owns(JavaClass type) {
-        return (type.getPackageName() + '.').startsWith(rootPackage + '.');
+        return of(type).equals(Optional.of(this));
     }
 
     boolean mayImport(Module other) {

@@ -17,7 +17,8 @@ import java.util.List;
  * <p><em>Invariants:</em> of equal ids the tables hold the newest.
  */
 public final class SeenIds {
-    private static final int BLOCK_IDS = 128;
+    private static final int BLOCK_BITS = 7;
+    private static final int BLOCK_IDS = 1 << BLOCK_BITS;
     private static final int ID_BYTES = 24;
     private static final int TABLES = 256;
     private static final int LEAST_SLOTS = 4;
@@ -102,11 +103,11 @@ public final class SeenIds {
     }
 
     private static int offset(long number) {
-        return (int) (number % BLOCK_IDS) * ID_BYTES;
+        return (int) (number & BLOCK_IDS - 1) * ID_BYTES;
     }
 
     private long field(long number, int at) {
-        int block = (int) (number / BLOCK_IDS - first / BLOCK_IDS);
+        int block = (int) ((number >> BLOCK_BITS) - (first >> BLOCK_BITS));
         return blocks.get(block).ids.getLong(offset(number) + at);
     }
 
@@ -131,7 +132,7 @@ public final class SeenIds {
         int slot = home(table, low);
         while (table[slot] != 0) {
             long number = number(table[slot]);
-            if (field(number, 0) == high && field(number, 8) == low) {
+            if (field(number, 8) == low && field(number, 0) == high) {
                 return slot;
             }
             slot = slot + 1 & table.length - 1;
