@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
  * into a file. It then prints "filled", and ends the nodes when its input ends.
  *
  * <p>Arguments: data folder, file, number of nodes, number of large messages, and "stop", "kill", or "move" to kill
- * them during a move.
+ * them during a move. The property {@code node.jvmFlags} holds the options of their JVMs.
  */
 public final class FillOldNodes {
     private static final long DAY_MS = 86_400_000;
@@ -42,7 +42,7 @@ public final class FillOldNodes {
     public static void main(String[] args) throws Exception {
         int count = Integer.parseInt(args[2]);
         LocalCluster.Spec spec = LocalCluster.Spec.of(Path.of(args[0]), "256m", count)
-                .withJvmFlags(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"))
+                .withJvmFlags(List.of(System.getProperty("node.jvmFlags").split(" ")))
                 .withFlags(List.of("--log-tail-cache-bytes", "8MB", "--groups-move-bytes-per-second", "64KB"))
                 .withFlags(List.of("--log-segment-bytes", "16MB", "--log-snapshot-log-bytes", "40MB"));
         try (LocalCluster nodes = LocalCluster.start(spec, Duration.ofSeconds(120))) {

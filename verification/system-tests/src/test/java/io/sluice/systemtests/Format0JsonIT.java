@@ -2,6 +2,7 @@ package io.sluice.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.local.JvmOptions;
 import io.sluice.local.LocalNode;
 import io.sluice.local.LocalNodeSpec;
 import io.sluice.testkit.SluiceExtension;
@@ -10,7 +11,6 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
@@ -61,8 +61,7 @@ class Format0JsonIT {
 
     @Test
     void answersHaveEveryFieldThatTheyHad(@TempDir Path folder) throws Exception {
-        LocalNodeSpec spec =
-                LocalNodeSpec.of(folder.resolve("data"), "512m").withJvmFlags(List.of("-XX:TieredStopAtLevel=1"));
+        LocalNodeSpec spec = LocalNodeSpec.of(folder.resolve("data"), "512m").withJvmFlags(JvmOptions.forNodes(1));
         Vertx vertx = Vertx.vertx();
         try (LocalNode old = LocalNode.start(OldRelease.ofFormat(0).node(spec), Duration.ofSeconds(120))) {
             Set<String> before = fields(vertx, old);

@@ -7,6 +7,7 @@ import io.sluice.client.Delivery;
 import io.sluice.client.Publisher;
 import io.sluice.client.PublisherOptions;
 import io.sluice.client.SluiceClient;
+import io.sluice.local.JvmOptions;
 import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
 import io.sluice.protocol.Message;
@@ -110,6 +111,7 @@ class MigrateIT {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
+                        "-Dnode.jvmFlags=" + String.join(" ", JvmOptions.forNodes(1)),
                         "-Dsluice.node.classpath=" + release.nodeClassPath(),
                         "-cp",
                         release.clientClassPath(),
