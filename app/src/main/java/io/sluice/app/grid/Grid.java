@@ -7,6 +7,7 @@ import com.hazelcast.config.MapConfig;
 import com.hazelcast.config.MultiMapConfig;
 import com.hazelcast.config.NetworkConfig;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.internal.util.ConcurrencyUtil;
 import io.github.bucket4j.grid.hazelcast.HazelcastProxyManager;
 import io.sluice.app.start.Endpoints;
 import io.sluice.app.tls.ClusterTls;
@@ -23,6 +24,8 @@ import io.vertx.core.eventbus.EventBusOptions;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -81,6 +84,7 @@ public final class Grid {
      * see {@link BusDirectory#joined}.
      */
     public static Future<Vertx> start(SluiceConfig config) {
+        reuseCallbackThreads();
         EventBusOptions bus = new EventBusOptions()
                 .setHost(config.cluster().host())
                 .setPort(config.cluster().busPort())
@@ -98,6 +102,17 @@ public final class Grid {
                 .withTransport(ClientTransport.best())
                 .withClusterManager(new BusDirectory(config))
                 .buildClustered();
+    }
+
+    /** With fewer than three cores, Hazelcast starts a thread for each answer. It has no setting for that. */
+    private static void reuseCallbackThreads() {
+        if (ForkJoinPool.getCommonPoolParallelism() <= 1) {
+            ConcurrencyUtil.setDefaultAsyncExecutor(Executors.newCachedThreadPool(task -> {
+                Thread thread = new Thread(task, "grid-callback");
+                thread.setDaemon(true);
+                return thread;
+            }));
+        }
     }
 
     /** The member that the event bus of this node registers with. */

@@ -70,10 +70,12 @@ final class LeasedBucket implements TokenBucket {
         long nowNs = source.nowNs();
         this.sentNs = nowNs - LONGEST_PAUSE_NS;
         this.cluster = new TokenLevel((double) rate.perSecond(), (double) rate.burst(), (double) rate.burst(), nowNs);
-        synchronized (this) {
-            lowWater = leaseSize() / 2;
-            plan(nowNs);
-        }
+        this.lowWater = leaseSize() / 2;
+    }
+
+    /** Otherwise the first use settles, as after an idle time. */
+    synchronized void settleInAdvance() {
+        plan(source.nowNs());
     }
 
     @Override

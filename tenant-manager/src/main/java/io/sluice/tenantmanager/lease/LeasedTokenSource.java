@@ -10,6 +10,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,10 +24,17 @@ import org.slf4j.LoggerFactory;
 public final class LeasedTokenSource implements TokenSource {
     private static final Logger LOG = LoggerFactory.getLogger(LeasedTokenSource.class);
 
+    /**
+     * The first calls to the grid are slow, so a node makes them before clients need an answer. Further buckets wait
+     * for their first use: a starting node opens those of all tenants, which would overload the grid.
+     */
+    static final int WARM_UP_BUCKET_COUNT = 50;
+
     private final ClusterBuckets grid;
     private final Background background;
     private final LongSupplier clockNs;
     private final AtomicInteger cutOff = new AtomicInteger();
+    private final AtomicLong openedCount = new AtomicLong();
     /** Guarded by this object. */
     private int unanswered;
 
@@ -59,7 +67,11 @@ public final class LeasedTokenSource implements TokenSource {
 
     @Override
     public TokenBucket open(long tenantId, String limit, Limits.Rate rate) {
-        return new LeasedBucket(this, grid.open(tenantId + "/" + limit, rate), rate);
+        LeasedBucket bucket = new LeasedBucket(this, grid.open(tenantId + "/" + limit, rate), rate);
+        if (openedCount.incrementAndGet() <= WARM_UP_BUCKET_COUNT) {
+            bucket.settleInAdvance();
+        }
+        return bucket;
     }
 
     @Override

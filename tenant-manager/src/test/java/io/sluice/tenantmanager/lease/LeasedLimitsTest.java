@@ -278,6 +278,25 @@ class LeasedLimitsTest {
     }
 
     @Test
+    void bucketsOfManyTenantsReachTheGridWithTheirFirstUse() {
+        Rate rate = new Rate(1_000, 2_000);
+        for (int node = 0; node < 3; node++) {
+            LeasedTokenSource source =
+                    new LeasedTokenSource(grid.new Side(), new ByHand(), grid::currentTimeNanos, new CountingMeters());
+            for (int tenant = 1; tenant < 1_000; tenant++) {
+                source.open(tenant, "publish.messagesPerSecond", rate);
+            }
+            nodes.add(source.open(1_000, "publish.messagesPerSecond", rate));
+        }
+        grid.advance(3 * NS_PER_S);
+        assertThat(grid.buckets).hasSize(LeasedTokenSource.WARM_UP_BUCKET_COUNT);
+
+        assertThat(letIn(300 * NS_PER_MS, node -> rejectedClient(node, 1, 10_000), ALL))
+                .isBetween(2_200L, 2_500L);
+        assertThat(grid.buckets).hasSize(LeasedTokenSource.WARM_UP_BUCKET_COUNT + 1);
+    }
+
+    @Test
     void whatNobodyUsesGoesBack() {
         open(new Rate(1_000, 1_000));
         nodes.forEach(node -> node.take(10));
