@@ -45,6 +45,7 @@ class DiskIT {
     private static String key;
 
     private Path data;
+    private int stayingCount;
 
     /**
      * A folder as a killed node leaves it, with a backlog over several segments and no snapshot that a test would have
@@ -178,7 +179,7 @@ class DiskIT {
     }
 
     @Test
-    void anIdleNodeStopsMovingItsLastMessages() throws Exception {
+    void relocationEndsOnAnIdleNodeAndWhileABacklogGrowsSlowly() throws Exception {
         Path first = segments().get(0);
         try (TestNode node = TestNode.start(data, TestNode.smallLog());
                 SluiceClient client = node.connect("acme", key);
@@ -186,21 +187,34 @@ class DiskIT {
                 Inbox inbox = Inbox.of(client, QUEUE)) {
             inbox.take(MESSAGES);
             node.define("acme", "orders/rest", new JsonObject());
-            for (int i = 0; i < 50; i++) {
-                publisher.publish("rest", Message.of("stays")).get(30, TimeUnit.SECONDS);
-                publisher.publish("created", Message.of("x".repeat(200_000))).get(30, TimeUnit.SECONDS);
-                inbox.take(1);
-            }
-            Eventually.holds(() -> Files.notExists(first), () -> first + " is not released");
             Path folder = Objects.requireNonNull(first.getParent());
-            Eventually.holds(
-                    () -> {
-                        FileTime changed = Files.getLastModifiedTime(folder);
-                        return changed.toInstant().isBefore(Instant.now().minusMillis(2_500));
-                    },
-                    () -> "segments are still made or released in " + folder);
-            node.awaitHeld("acme", "orders/rest", 50);
+            // Twice with a trickle, since it matters where the segments happen to end.
+            for (boolean trickle : List.of(false, true, true)) {
+                for (int i = 0; i < 50; i++) {
+                    publishToStay(publisher);
+                    publisher
+                            .publish("created", Message.of("x".repeat(200_000)))
+                            .get(30, TimeUnit.SECONDS);
+                    inbox.take(1);
+                }
+                Eventually.holds(() -> Files.notExists(first), () -> first + " is not released");
+                Eventually.holds(
+                        () -> {
+                            if (trickle) {
+                                publishToStay(publisher);
+                            }
+                            FileTime changed = Files.getLastModifiedTime(folder);
+                            return changed.toInstant().isBefore(Instant.now().minusMillis(2_500));
+                        },
+                        () -> "segments are still made or released in " + folder);
+            }
+            node.awaitHeld("acme", "orders/rest", stayingCount);
         }
+    }
+
+    private void publishToStay(Publisher publisher) throws Exception {
+        publisher.publish("rest", Message.of("stays")).get(30, TimeUnit.SECONDS);
+        stayingCount++;
     }
 
     @Test

@@ -47,6 +47,7 @@ public final class Relocator {
     private final Reads reads;
     private final LongOpenHashSet emptied = new LongOpenHashSet();
     private boolean working;
+    private boolean movedInRound;
     private int stepsSinceSnapshot;
     private long seenSnapshotIndex;
     /**
@@ -133,6 +134,12 @@ public final class Relocator {
             return Future.succeededFuture();
         }
         emptied.clear();
+        if (!movedInRound) {
+            // Live bytes are counted by blocks of entries, so an empty segment can stay sparse for its neighbour's
+            // messages. Without this, each step would take a snapshot for it, and so start another segment.
+            emptyUpToIndex = 0;
+        }
+        movedInRound = false;
         return snapshot().onSuccess(done -> seenSnapshotIndex = log.status().snapshotIndex());
     }
 
@@ -150,6 +157,7 @@ public final class Relocator {
                 emptied.add(segment.firstIndex());
                 return empty(sparse, at + 1, budgetBytes);
             }
+            movedInRound = true;
             long bytes = runs.stream().mapToLong(LiveRun::bytes).sum();
             return move(runs).compose(moved -> empty(sparse, at, budgetBytes - Math.max(1, bytes)));
         });
