@@ -64,7 +64,8 @@ public final class Main {
      *
      * <p>An event loop that has many tasks reads from no client for up to a second, unless it is told to look sooner.
      *
-     * <p>JRaft keeps up to 4,096 buffers of up to 4 MB for each thread, for later requests.
+     * <p>JRaft keeps up to 4,096 buffers of up to 4 MB for each thread, for later requests. It reads each 128 kB of
+     * a snapshot into a buffer that grows by 1 kB at a time, and is copied each time.
      *
      * <p>Hazelcast looks names up through the JDK, which keeps an address for 30 s and a failure for 10 s.
      */
@@ -72,6 +73,7 @@ public final class Main {
         setUnlessSet("io.netty.allocator.type", "pooled");
         setUnlessSet("io.netty.eventLoop.maxTaskProcessingQuantumMs", "100");
         setUnlessSet("jraft.recyclers.maxCapacityPerThread", "0");
+        setUnlessSet("jraft.byte_buf.size", String.valueOf(128 << 10));
         Security.setProperty("networkaddress.cache.ttl", String.valueOf(NameResolution.CACHE_SECONDS));
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
     }
