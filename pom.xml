@@ -239,8 +239,9 @@
     <test.forks>1</test.forks>
     <!-- Tests that take minutes with real nodes. -Plong runs only them, -Dtest.excluded.tags=none runs all. -->
     <test.excluded.tags>long</test.excluded.tags>
-    <!-- System tests that run one at a time. -->
-    <test.alone.tags>alone | long</test.alone.tags>
+    <!-- How many system tests run at a time, and which run by themselves. -->
+    <test.system.forks>3</test.system.forks>
+    <test.alone.tags>alone</test.alone.tags>
   </properties>
 
   <dependencyManagement>
@@ -1222,7 +1223,8 @@
       <properties>
         <groups>long</groups>
         <test.excluded.tags>none</test.excluded.tags>
-        <test.alone.tags>long</test.alone.tags>
+        <test.system.forks>2</test.system.forks>
+        <test.alone.tags>alone &amp; long</test.alone.tags>
         <surefire.reportNameSuffix>long</surefire.reportNameSuffix>
       </properties>
     </profile>

@@ -67,11 +67,11 @@
         </configuration>
         <executions>
           <execution>
-            <!-- Three tests at a time: they often wait for a node. -->
+            <!-- Several tests at a time: they often wait for a node. -->
             <id>default</id>
             <configuration>
-              <forkCount>3</forkCount>
-              <excludedGroups>alone | long</excludedGroups>
+              <forkCount>${test.system.forks}</forkCount>
+              <excludedGroups>alone | ${test.excluded.tags}</excludedGroups>
             </configuration>
           </execution>
           <execution>

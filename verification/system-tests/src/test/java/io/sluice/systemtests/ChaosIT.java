@@ -26,8 +26,6 @@ class ChaosIT {
 
     private static final Load LOAD = new Load(3, 2_000);
 
-    private static ChaosReport longReport;
-
     @TempDir
     Path folder;
 
@@ -40,34 +38,21 @@ class ChaosIT {
                 .doesNotContainValue(0L);
     }
 
-    @Test
-    @Tag("long")
-    @Timeout(900)
-    void norWithASlowDiskAClockThatJumpsAndAMajorityKilled() throws Exception {
-        assertThat(longRun().table()).contains(ChaosFault.DISK_SLOW.label(), ChaosFault.KILL_MAJORITY.label());
-    }
-
     /** Late packets only where network namespaces can be made. */
     @Test
     @Tag("long")
     @Timeout(900)
-    void norWithADiskThatFailsLittleMemoryAndLatePackets() throws Exception {
-        assertThat(longRun().table()).contains(ChaosFault.DISK_FAILS.label(), ChaosFault.LITTLE_MEMORY.label());
-    }
-
-    /** The long tests share a run, since its start and its end cost as much as three faults. */
-    private ChaosReport longRun() throws Exception {
-        if (longReport == null) {
-            List<ChaosFault> faults = List.of(
-                    ChaosFault.DISK_FAILS,
-                    ChaosFault.LITTLE_MEMORY,
-                    ChaosFault.DELAY,
-                    ChaosFault.DISK_SLOW,
-                    ChaosFault.CLOCK_JUMP,
-                    ChaosFault.KILL_MAJORITY);
-            longReport = suffer(faults, false);
-        }
-        return longReport;
+    void norWithFaultsOfDiskMemoryNetworkAndClockAndAMajorityKilled() throws Exception {
+        List<ChaosFault> faults = List.of(
+                ChaosFault.DISK_FAILS,
+                ChaosFault.LITTLE_MEMORY,
+                ChaosFault.DELAY,
+                ChaosFault.DISK_SLOW,
+                ChaosFault.CLOCK_JUMP,
+                ChaosFault.KILL_MAJORITY);
+        assertThat(suffer(faults, false).table())
+                .contains(ChaosFault.DISK_FAILS.label(), ChaosFault.LITTLE_MEMORY.label())
+                .contains(ChaosFault.DISK_SLOW.label(), ChaosFault.KILL_MAJORITY.label());
     }
 
     private ChaosReport suffer(List<ChaosFault> faults, boolean loopback) throws Exception {

@@ -21,6 +21,7 @@ import org.slf4j.LoggerFactory;
  * {@code ./sluice bench isolation} works: attacks get through, a node that ends is noticed and started again. Says
  * nothing about times.
  */
+@Tag("alone")
 @Tag("long") // It tests the benchmark. HostileClientsIT tests the node.
 @Timeout(240)
 class IsolationIT {

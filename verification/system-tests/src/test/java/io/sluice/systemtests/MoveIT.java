@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A queue group goes to another shard while its clients use it. */
+@Tag("alone")
 @Tag("long")
 @Timeout(240)
 class MoveIT {
@@ -134,6 +135,7 @@ class MoveIT {
     }
 
     @Test
+    @Tag("alone")
     @Tag("long")
     void nothingIsLostWhenLeadersAreKilledWhileTheGroupMoves() throws Exception {
         try (Load load = Load.of(cluster, "killed")) {

@@ -79,6 +79,7 @@ class ReleaseDataIT {
         findsEverything("format-1-node-killed.zip", 1);
     }
 
+    @Tag("alone")
     @Tag("long")
     @ParameterizedTest
     @CsvSource({

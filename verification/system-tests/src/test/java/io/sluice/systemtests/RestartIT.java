@@ -10,6 +10,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What clients see when the nodes of a cluster are stopped in order and started again, under load. */
 @Timeout(360)
+@Tag("alone")
 @Tag("long")
 class RestartIT {
     /** The grace outlasts an election and a stall, so that a redelivery is a fault. */

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Groups in memory and replies across three nodes, when the leader is killed during a change of storage. */
+@Tag("alone")
 @Tag("long")
 @Timeout(240)
 class TransientClusterIT {

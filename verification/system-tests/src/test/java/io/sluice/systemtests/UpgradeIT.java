@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Upgrades real nodes from an earlier release to this build. */
+@Tag("alone")
 @Tag("long")
 @Timeout(900)
 class UpgradeIT {
