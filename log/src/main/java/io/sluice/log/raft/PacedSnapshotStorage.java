@@ -86,13 +86,16 @@ final class PacedSnapshotStorage extends LocalSnapshotStorage {
         return writer.init(null) ? writer : null;
     }
 
+    /** With null, JRaft refuses this one snapshot. After an exception it would refuse all later ones too. */
     @Override
-    public SnapshotCopier startToCopyFrom(String uri, SnapshotCopierOptions copy) {
+    @SuppressWarnings("NullAway")
+    public @Nullable SnapshotCopier startToCopyFrom(String uri, SnapshotCopierOptions copy) {
         LocalSnapshotCopier copier = new LocalSnapshotCopier();
         copier.setStorage(this);
         copier.setSnapshotThrottle(receiving);
         if (!copier.init(uri, copy)) {
-            throw new IllegalStateException("a snapshot cannot be copied from " + uri);
+            LOG.warn("a snapshot cannot be copied from {}; the leader will offer it again", uri);
+            return null;
         }
         copier.start();
         return copier;

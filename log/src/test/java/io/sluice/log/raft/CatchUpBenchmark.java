@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * How long a member that missed 1,000,000 messages of 256 B takes to have them: 256 MB of log, in entries of the sizes
  * that much and little load make; and the same by a snapshot whose segments hold them.
  *
- * <p>Run it like {@link LogBenchmark}, with {@code -Djraft.byte_buf.size=131072} as a node sets it.
+ * <p>Run it like {@link LogBenchmark}, with the properties {@code jraft.*} that a node's {@code Main} sets.
  */
 @EnabledIfSystemProperty(named = "sluice.bench", matches = ".+")
 final class CatchUpBenchmark {

@@ -2,7 +2,9 @@ package io.sluice.log.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
 import java.io.IOException;
@@ -23,6 +25,13 @@ final class PacedSnapshotStorageTest {
         storage = new PacedSnapshotStorage(
                 folder.toString(), new RaftOptions(), new SnapshotPace(1 << 20, System::nanoTime));
         assertThat(storage.init(null)).isTrue();
+    }
+
+    @Test
+    void aCopyThatCannotBeginIsRefusedWithoutAnException() {
+        SnapshotCopierOptions copy = new SnapshotCopierOptions();
+        copy.setNodeOptions(new NodeOptions());
+        assertThat(storage.startToCopyFrom("nowhere", copy)).isNull();
     }
 
     /** Without it, JRaft's copier logs an error for each segment that the replica has, and fetches it again. */
