@@ -14,6 +14,7 @@
 
   <properties>
     <internal>true</internal>
+    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>

@@ -135,8 +135,6 @@ class MoveIT {
     }
 
     @Test
-    @Tag("alone")
-    @Tag("long")
     void nothingIsLostWhenLeadersAreKilledWhileTheGroupMoves() throws Exception {
         try (Load load = Load.of(cluster, "killed")) {
             for (int time = 0; time < 4; time++) {
