@@ -48,6 +48,7 @@ public enum FormatFeature {
     /** Longer selectors, more of them in a work queue, and one SCREEN for many. */
     LARGE_SELECTORS(4),
     START_AT_LAST(4),
+    PARTITIONS(4),
     /** An operator's rule outlives its group, queue or key. */
     DORMANT_LIMIT_RULES(4),
     POLICIES(4),

@@ -4,11 +4,14 @@ import static io.sluice.protocol.GroupForm.STATE;
 import static io.sluice.protocol.GroupForm.STREAM;
 import static io.sluice.protocol.GroupForm.TOPIC;
 import static io.sluice.protocol.GroupForm.WORK;
+import static io.sluice.protocol.QueueOption.ACK_TIMEOUT_MS;
 import static io.sluice.protocol.QueueOption.BOUNDS;
+import static io.sluice.protocol.QueueOption.CONSUMER_MODE;
 import static io.sluice.protocol.QueueOption.DEAD_LETTER_EXCHANGE;
 import static io.sluice.protocol.QueueOption.DEAD_LETTER_KEY;
 import static io.sluice.protocol.QueueOption.DEAD_LETTER_QUEUE;
 import static io.sluice.protocol.QueueOption.DEDUPE_HEADER;
+import static io.sluice.protocol.QueueOption.DEDUPE_SCOPE;
 import static io.sluice.protocol.QueueOption.DELAY_MS;
 import static io.sluice.protocol.QueueOption.FAIR_BY;
 import static io.sluice.protocol.QueueOption.FORM;
@@ -20,6 +23,8 @@ import static io.sluice.protocol.QueueOption.MAX_REDELIVERY_DELAY_MS;
 import static io.sluice.protocol.QueueOption.ORDER_BY;
 import static io.sluice.protocol.QueueOption.ORDER_BY_KEY;
 import static io.sluice.protocol.QueueOption.OVERFLOW;
+import static io.sluice.protocol.QueueOption.PARTITIONS;
+import static io.sluice.protocol.QueueOption.POISON;
 import static io.sluice.protocol.QueueOption.PRIORITY;
 import static io.sluice.protocol.QueueOption.PRIORITY_FOR;
 import static io.sluice.protocol.QueueOption.REDELIVERY_DELAY_MS;
@@ -112,6 +117,19 @@ public final class OptionRules {
                     "queue {queue} has fairBy, so the turn of a message cannot follow from its priority:"
                             + " set one of them"),
             excludes(FAIR_BY, ORDER_BY_KEY, OVERTAKES),
+            unpartitioned(CONSUMER_MODE, "each partition would choose its own consumer"),
+            unpartitioned(ACK_TIMEOUT_MS, "the time would run while the consumer works for another partition"),
+            unpartitioned(DEAD_LETTER_EXCHANGE, "exchanges are in one shard, so use deadLetterQueue"),
+            unpartitioned(POISON, "the default dead-letter queue has no partitions, so use deadLetterQueue"),
+            unpartitioned(KEY_SYNTAX, "an MQTT session keeps one order for all its topics"),
+            new PairRule(
+                    DEDUPE_SCOPE,
+                    PARTITIONS,
+                    set -> set.has(PARTITIONS)
+                            && set.has(DEDUPE_HEADER)
+                            && (!set.has(DEDUPE_SCOPE) || set.has(ORDER_BY)),
+                    "queue {queue} has partitions, which cannot see each other's repeats:"
+                            + " set dedupeScope to 'key', and use no orderBy"),
             new PairRule(
                     PRIORITY,
                     ORDER_BY_KEY,
@@ -184,6 +202,14 @@ public final class OptionRules {
 
     private static FormRule refusesOverflow(GroupForm form, String text, String... values) {
         return new FormRule(List.of(form), List.of(OVERFLOW), List.of(values), text);
+    }
+
+    private static PairRule unpartitioned(QueueOption<?> option, String reason) {
+        return excludes(
+                option,
+                PARTITIONS,
+                "queue {queue} cannot have both partitions and {option} '{value}': " + reason
+                        + "; set {option} to '{default}'");
     }
 
     private static PairRule excludes(QueueOption<?> option, QueueOption<?> other, String text) {

@@ -5,13 +5,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where a queue is inside its tenant: {@code group/queue}.
  *
- * <p><em>Invariants:</em> both names keep the rules of {@link Names}.
+ * <p><em>Invariants:</em> both names keep the rules of {@link Names}. The group may name one of the {@link Partitions}.
  */
 public record QueueAddress(String group, String queue) {
-    public static final int MAX_CHARS = Names.MAX_CHARS + 1 + Names.MAX_QUEUE_CHARS;
+    public static final int MAX_CHARS = Names.MAX_CHARS + Partitions.SUFFIX_CHARS + 1 + Names.MAX_QUEUE_CHARS;
 
     public QueueAddress {
-        if (!Names.isValid(group) || !Names.isValidQueue(queue)) {
+        if (Partitions.problem(group) != null || !Names.isValidQueue(queue)) {
             throw new IllegalArgumentException(problem(group + "/" + queue));
         }
     }
@@ -37,7 +37,7 @@ public record QueueAddress(String group, String queue) {
             return "queue address \"" + text.substring(0, Math.min(text.length(), MAX_CHARS))
                     + "\" has no group: it must be group/queue";
         }
-        String group = Names.problem("group name", text.substring(0, slash));
+        String group = Partitions.problem(text.substring(0, slash));
         return group != null ? group : Names.queueProblem(text.substring(slash + 1));
     }
 

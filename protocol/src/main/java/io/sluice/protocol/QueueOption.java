@@ -200,6 +200,9 @@ public final class QueueOption<T> {
     /** How priorities take turns: by {@code age}, in {@code strict} order, or as two levels that {@code share}. */
     public static final QueueOption<String> PRIORITY_RULE = choice(V4, 50, "priorityRule", "age", "strict", "share");
 
+    /** Into how many {@link Partitions} the queue is divided. */
+    public static final QueueOption<Long> PARTITIONS = number(V4, 46, "partitions", 1);
+
     /** Two quotation marks: the {@link #DEAD_LETTER_KEY} that removes the key. */
     public static final String EMPTY_KEY = "\"\"";
 
@@ -245,6 +248,7 @@ public final class QueueOption<T> {
             SUSPECT_RULE,
             STICKY_KEYS,
             OUTCOME_RULE,
+            PARTITIONS,
             MAX_PRIORITY,
             PRIORITY_RULE);
 

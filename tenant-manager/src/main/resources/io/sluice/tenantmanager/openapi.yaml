@@ -3349,6 +3349,8 @@ components:
           $ref: "#/components/schemas/Priority"
         priorityFor:
           $ref: "#/components/schemas/PriorityFor"
+        partitions:
+          $ref: "#/components/schemas/PartitionCount"
         maxPriority:
           $ref: "#/components/schemas/MaxPriority"
         priorityRule:
@@ -3659,6 +3661,11 @@ components:
       description: Whether the priority of `all` messages counts, or of `keyless` ones only. The others then count as 4.
       type: string
       enum: [all, keyless]
+    PartitionCount:
+      type: integer
+      minimum: 1
+      maximum: 256
+      description: Into how many partitions the queue is divided. It never falls. Bounds hold for each partition.
     MaxPriority:
       description: Higher priorities count as this one; 9 if not given. Only AMQP clients send priorities above 9.
       type: integer
@@ -3757,6 +3764,8 @@ components:
           $ref: "#/components/schemas/Priority"
         priorityFor:
           $ref: "#/components/schemas/PriorityFor"
+        partitions:
+          $ref: "#/components/schemas/PartitionCount"
         maxPriority:
           $ref: "#/components/schemas/MaxPriority"
         priorityRule:
@@ -4503,6 +4512,8 @@ components:
           type: boolean
         priorityFor:
           type: string
+        partitions:
+          type: integer
         maxPriority:
           type: integer
         priorityRule:

@@ -239,7 +239,8 @@ final class QueueActions {
             refuse(request, refused);
             return;
         }
-        List<QueueAddress> found = request.tenant().groups().values().stream()
+        List<QueueAddress> found = request.tenant()
+                .homeGroups()
                 .flatMap(QueueActions::addresses)
                 .filter(queue -> maySee(request, queue) && wanted.test(queue))
                 .filter(queue -> request.names().name(queue).compareTo(after) > 0)

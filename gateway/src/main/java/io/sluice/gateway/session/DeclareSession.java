@@ -74,9 +74,7 @@ final class DeclareSession {
 
     private static int room(TenantView tenant) {
         long quota = tenant.limits().queues();
-        long defined = tenant.groups().values().stream()
-                .mapToInt(group -> group.queues().size())
-                .sum();
+        long defined = tenant.queueCount();
         return quota < 0 ? Integer.MAX_VALUE : (int) Math.min(Integer.MAX_VALUE, Math.max(0, quota - defined));
     }
 

@@ -49,10 +49,8 @@ final class RulesInForce {
             rules = tenant.rules();
             replace(tenant.tenantId());
         }
-        long groups = tenant.groups().size();
-        long queues = tenant.groups().values().stream()
-                .mapToLong(group -> group.queues().size())
-                .sum();
+        long groups = tenant.homeGroups().count();
+        long queues = tenant.queueCount();
         if (groups > groupCount) {
             observe(LimitName.GROUPS, groups);
         }

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.api;
 
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueOptions;
 import java.util.Map;
 
@@ -8,4 +9,9 @@ import java.util.Map;
  *
  * @param labels what protocols keep about it, and nothing here reads
  */
-public record QueueView(long queueId, QueueOptions options, Map<String, String> labels) {}
+public record QueueView(long queueId, QueueOptions options, Map<String, String> labels) {
+    /** In a home group, the number of partitions that are ready for use. */
+    public int partitions() {
+        return Partitions.count(options);
+    }
+}

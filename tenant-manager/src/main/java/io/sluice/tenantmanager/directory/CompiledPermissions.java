@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.directory;
 
+import io.sluice.protocol.Partitions;
 import io.sluice.tenantmanager.api.Permissions;
 import io.sluice.tenantmanager.api.TopicRules;
 import java.util.ArrayList;
@@ -28,7 +29,11 @@ public final class CompiledPermissions implements Permissions {
 
     private record Rule(Glob group, Glob queue) {
         boolean matches(String groupName, String queueName) {
-            return group.matches(groupName) && queue.matches(queueName);
+            return covers(groupName) && queue.matches(queueName);
+        }
+
+        boolean covers(String groupName) {
+            return group.matches(Partitions.home(groupName));
         }
     }
 
@@ -99,7 +104,7 @@ public final class CompiledPermissions implements Permissions {
     @Override
     public boolean mayPublishIn(String group) {
         for (Rule rule : publish) {
-            if (rule.group().matches(group)) {
+            if (rule.covers(group)) {
                 return true;
             }
         }
@@ -113,7 +118,7 @@ public final class CompiledPermissions implements Permissions {
 
     @Override
     public boolean mayConsumeIn(String group) {
-        return Arrays.stream(consume).anyMatch(rule -> rule.group().matches(group));
+        return Arrays.stream(consume).anyMatch(rule -> rule.covers(group));
     }
 
     @Override

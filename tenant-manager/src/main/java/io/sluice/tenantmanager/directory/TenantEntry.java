@@ -1,5 +1,8 @@
 package io.sluice.tenantmanager.directory;
 
+import io.sluice.protocol.Partitions;
+import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
 import io.sluice.tenantmanager.api.AuthResult;
 import io.sluice.tenantmanager.api.GroupDefinition;
 import io.sluice.tenantmanager.api.GroupView;
@@ -9,6 +12,7 @@ import io.sluice.tenantmanager.api.QueueView;
 import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.control.identity.Key;
 import io.sluice.tenantmanager.control.limits.LimitSettings;
+import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -17,6 +21,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +37,7 @@ record TenantEntry(TenantRecord tenant, TenantView view, List<Signer> signers) {
         Map<String, GroupView> groups = new LinkedHashMap<>();
         for (GroupRecord group : tenant.groups().values()) {
             if (group.ready()) {
-                groups.put(group.name(), view(group));
+                groups.put(group.name(), view(tenant, group));
             }
         }
 
@@ -77,13 +82,37 @@ record TenantEntry(TenantRecord tenant, TenantView view, List<Signer> signers) {
     }
 
     /** Without queues that their shard has not confirmed yet, since they cannot be used. */
-    private static GroupView view(GroupRecord group) {
+    private static GroupView view(TenantRecord tenant, GroupRecord group) {
         Map<String, QueueView> queues = new LinkedHashMap<>();
-        group.queues().values().stream()
-                .filter(queue -> queue.ready())
-                .forEach(queue -> queues.put(queue.name(), new QueueView(queue.id(), queue.options(), queue.labels())));
+        for (QueueRecord queue : group.queues().values()) {
+            int count = group.holdsPartitions() ? queue.partitions() : readyPartitions(tenant, group, queue);
+            if (queue.ready() && count > 0) {
+                QueueOptions options = count == queue.partitions()
+                        ? queue.options()
+                        : queue.options().with(QueueOption.PARTITIONS, (long) count);
+                queues.put(queue.name(), new QueueView(queue.id(), options, queue.labels()));
+            }
+        }
         return new GroupView(
                 group.id(), group.name(), group.form(), group.shard(), Collections.unmodifiableMap(queues));
+    }
+
+    /** Partitions that were made together appear together, so that a key changes its partition only once. */
+    private static int readyPartitions(TenantRecord tenant, GroupRecord home, QueueRecord first) {
+        int earlierCount = 0;
+        long madeAt = ControlState.indexOf(first.id());
+        for (int partition = 1; partition < first.partitions(); partition++) {
+            GroupRecord sibling = Objects.requireNonNull(tenant.groups().get(Partitions.group(home.name(), partition)));
+            QueueRecord queue = Objects.requireNonNull(sibling.queues().get(first.name()));
+            if (ControlState.indexOf(queue.id()) != madeAt) {
+                earlierCount = partition;
+                madeAt = ControlState.indexOf(queue.id());
+            }
+            if (!sibling.ready() || !queue.ready()) {
+                return earlierCount;
+            }
+        }
+        return first.partitions();
     }
 
     Stream<GroupDefinition> groupsIn(int shard) {

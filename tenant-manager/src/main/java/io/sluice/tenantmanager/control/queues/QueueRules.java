@@ -98,6 +98,7 @@ public final class QueueRules {
             return Refused.invalid(field + "alias", alias);
         }
         Refused refused = checkOptions(options, before, name, field);
+        refused = refused == null ? PartitionRules.check(group, queue, before, field) : refused;
         refused = refused == null ? OrderRules.check(group, queue, before, field) : refused;
 
         refused = refused == null ? checkSubscriptions(queue, before, name, field) : refused;

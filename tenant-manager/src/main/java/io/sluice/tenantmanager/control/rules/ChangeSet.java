@@ -17,6 +17,7 @@ import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.StagedTenant;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -118,6 +119,13 @@ public final class ChangeSet {
     void defineQueue(TenantRecord owner, GroupRecord group, QueueRecord queue) {
         QueueRecord target = group.queues().get(queue.deadLetterQueue());
         task(ShardTask.Kind.DEFINE_QUEUE, owner, group, queue, target == null ? 0 : target.id());
+    }
+
+    /** Queues without a dead-letter queue come first, so that the others find theirs. */
+    void defineQueues(TenantRecord owner, GroupRecord group, List<QueueRecord> queues) {
+        queues.stream()
+                .sorted(Comparator.comparing(queue -> !queue.deadLetterQueue().isEmpty()))
+                .forEach(queue -> defineQueue(owner, group, queue));
     }
 
     void deleteQueue(TenantRecord owner, GroupRecord group, QueueRecord queue) {

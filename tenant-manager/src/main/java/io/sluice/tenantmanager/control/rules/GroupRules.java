@@ -19,8 +19,6 @@ import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.GroupStorage;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -86,7 +84,8 @@ public final class GroupRules {
                     "group '" + spec.name() + "' has form '" + before.form().label()
                             + "', which cannot change: delete the group and make it anew");
         }
-        Refused refused = before == null ? groupQuota(pending, tenant, field) : null;
+        Refused refused = SiblingRules.refuseDefinition(spec.name(), field + "name");
+        refused = refused == null && before == null ? groupQuota(pending, tenant, field) : refused;
         if (refused != null) {
             return refused;
         }
@@ -108,7 +107,8 @@ public final class GroupRules {
         }
         define(pending, tenant, group, before == null, changed);
         PlacementRules.followStreams(pending, tenant, base, group);
-        return StorageRules.apply(pending, tenant, group, spec.storage(), field);
+        refused = StorageRules.apply(pending, tenant, group, spec.storage(), field);
+        return refused == null ? SiblingRules.follow(pending, group.name(), field) : refused;
     }
 
     /** The form of a group is only the default for its new queues. */
@@ -212,7 +212,7 @@ public final class GroupRules {
     }
 
     private static @Nullable Refused groupQuota(ChangeSet pending, TenantRecord tenant, String field) {
-        return quota(pending, tenant, LimitName.GROUPS, tenant.groups().size(), 1, field + "name");
+        return quota(pending, tenant, LimitName.GROUPS, tenant.homeGroups().size(), 1, field + "name");
     }
 
     private static @Nullable Refused quota(
@@ -230,18 +230,17 @@ public final class GroupRules {
                         + (most < bound ? ": raise the limit or delete some" : ": delete some"));
     }
 
-    /** Queues without a dead-letter queue come first, so that the others find theirs. */
     private static void define(
             ChangeSet pending, TenantRecord tenant, GroupRecord group, boolean isNew, Map<String, Integer> changed) {
         if (isNew) {
             pending.defineGroup(tenant, group);
         }
-        List<QueueRecord> queues = new ArrayList<>();
-        changed.keySet()
-                .forEach(
-                        name -> queues.add(Objects.requireNonNull(group.queues().get(name))));
-        queues.sort(Comparator.comparing(queue -> !queue.deadLetterQueue().isEmpty()));
-        queues.forEach(queue -> pending.defineQueue(tenant, group, queue));
+        pending.defineQueues(
+                tenant,
+                group,
+                changed.keySet().stream()
+                        .map(name -> Objects.requireNonNull(group.queues().get(name)))
+                        .toList());
     }
 
     public static @Nullable Refused delete(ChangeSet pending, ControlCommand.DeleteGroup delete) {
@@ -261,7 +260,7 @@ public final class GroupRules {
         pending.deleteGroup(tenant, group);
         pending.tenant = tenant.withGroups(groups, pending.timeMs());
         pending.changes.add(Change.delete("group " + group.name()));
-        return null;
+        return SiblingRules.follow(pending, group.name(), "");
     }
 
     public static @Nullable Refused deleteQueue(ChangeSet pending, ControlCommand.DeleteQueue delete) {
@@ -288,7 +287,7 @@ public final class GroupRules {
         pending.deleteQueue(tenant, group, queue);
         pending.tenant = tenant.withGroup(group.withoutQueue(queue.name()), pending.timeMs());
         pending.changes.add(Change.delete("queue " + group.name() + "/" + queue.name()));
-        return null;
+        return SiblingRules.follow(pending, group.name(), "");
     }
 
     public static @Nullable Refused purge(ChangeSet pending, ControlCommand.PurgeQueue purge) {

@@ -104,7 +104,7 @@ public final class OffboardingRules {
                 pending.timeMs(),
                 pending.who(),
                 reason,
-                tenant.groups().size(),
+                tenant.homeGroups().size(),
                 tenant.queueCount(),
                 tenant.keys().size(),
                 contents == null ? deleted.contents() : contents);

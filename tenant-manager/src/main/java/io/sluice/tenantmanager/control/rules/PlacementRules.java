@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.control.rules;
 
 import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueOption;
 import io.sluice.tenantmanager.control.command.ControlCommand.GroupSpec;
 import io.sluice.tenantmanager.control.command.ControlResult.Change;
@@ -23,7 +24,7 @@ final class PlacementRules {
 
     private PlacementRules() {}
 
-    /** The shard of a new group. A tenant's groups live together, so a flood stays in one shard. */
+    /** The shard of a new group. A tenant's groups live together, so a flood stays in one shard. Siblings spread. */
     static int shardOfNew(ChangeSet pending, TenantRecord tenant, GroupSpec spec, int shardCount) {
         int dedicated = pending.placements.dedicatedTo(tenant.name());
         if (dedicated >= 0) {
@@ -37,7 +38,7 @@ final class PlacementRules {
         int count = pending.placements.shards().isEmpty()
                 ? Math.max(1, shardCount)
                 : pending.state().cluster().usableShards();
-        return choose(pending, tenant, roleFor(pending, streams), count);
+        return choose(pending, tenant, spec.name(), roleFor(pending, streams), count);
     }
 
     /** A group in a general shard that gets its first stream goes to a keep shard, if there is one. */
@@ -53,6 +54,7 @@ final class PlacementRules {
                     choose(
                             pending,
                             tenant,
+                            after.name(),
                             ShardRole.KEEP,
                             pending.state().cluster().usableShards()));
             // Tenants see this change, so it names no shard.
@@ -69,11 +71,19 @@ final class PlacementRules {
         for (GroupRecord group : tenant.groups().values()) {
             int now = ShardNumbers.home(group.shard());
             int target = dedicated;
-            if (dedicated < 0) {
+            if (dedicated < 0 && group.holdsPartitions()) {
+                ShardRole role = roleFor(pending, hasStream(group));
+                ShardRole present = pending.placements.of(now).role();
+                int home = targets.getOrDefault(Partitions.home(group.name()), now);
+                target = present == role || present == ShardRole.KEEP
+                        ? now
+                        : inTurn(pending.placements.having(role, count), home, group.name());
+            } else if (dedicated < 0) {
                 target = pending.placements.of(now).role() == ShardRole.KEEP
                         ? now
                         : chosen.computeIfAbsent(
-                                roleFor(pending, hasStream(group)), role -> choose(pending, tenant, role, count));
+                                roleFor(pending, hasStream(group)),
+                                role -> choose(pending, tenant, group.name(), role, count));
             }
             // Also if it is there now: a move that is under way may take it elsewhere.
             targets.put(group.name(), target);
@@ -112,19 +122,28 @@ final class PlacementRules {
     }
 
     /** A shard with that role that the tenant uses already, or else the next one in turn. */
-    private static int choose(ChangeSet pending, TenantRecord tenant, ShardRole role, int shardCount) {
-        for (GroupRecord group : tenant.groups().values()) {
+    private static int choose(ChangeSet pending, TenantRecord tenant, String name, ShardRole role, int shardCount) {
+        List<Integer> shards = pending.placements.having(role, shardCount);
+        GroupRecord home = Partitions.isSibling(name) ? tenant.groups().get(Partitions.home(name)) : null;
+        if (home != null) {
+            return inTurn(shards, planned(pending, tenant, home), name);
+        }
+        for (GroupRecord group : tenant.homeGroups().values()) {
             int shard = planned(pending, tenant, group);
             if (pending.placements.of(shard).role() == role) {
                 return shard;
             }
         }
-        List<Integer> shards = pending.placements.having(role, shardCount);
         // Only general shards use up turns. Else tenants with both kinds of groups would skip every other shard.
         return shards.get(
                 role == ShardRole.GENERAL
                         ? pending.nextShard(shards.size())
                         : Math.floorMod(tenant.account(), shards.size()));
+    }
+
+    /** Siblings take the shards after that of their home group. */
+    private static int inTurn(List<Integer> shards, int homeShard, String sibling) {
+        return shards.get((shards.indexOf(homeShard) + Partitions.numberIn(sibling)) % shards.size());
     }
 
     private static int planned(ChangeSet pending, TenantRecord tenant, GroupRecord group) {

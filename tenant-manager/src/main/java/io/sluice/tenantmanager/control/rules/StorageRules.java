@@ -38,7 +38,7 @@ final class StorageRules {
         boolean inMemory = ShardNumbers.isMemoryShard(group.shard())
                 || planned == GroupStorage.MEMORY
                 || wanted == GroupStorage.MEMORY;
-        Refused refused = inMemory ? refuseStreams(group, field) : null;
+        Refused refused = inMemory ? refuseInMemory(group, field) : null;
         if (refused != null || wanted == null || wanted == planned) {
             return refused;
         }
@@ -65,8 +65,15 @@ final class StorageRules {
         return GroupStorage.of(group.shard());
     }
 
-    private static @Nullable Refused refuseStreams(GroupRecord group, String field) {
+    private static @Nullable Refused refuseInMemory(GroupRecord group, String field) {
         for (QueueRecord queue : group.queues().values()) {
+            if (queue.partitions() > 1) {
+                return Refused.invalid(
+                        field + "storage",
+                        "queue " + group.name() + "/" + queue.name()
+                                + " cannot have partitions in memory, since each would lose its subscriptions apart:"
+                                + " use a group on disk");
+            }
             if (queue.form() == GroupForm.STREAM) {
                 return Refused.invalid(
                         field + "storage",

@@ -60,12 +60,13 @@ public record ClientMade(int localQueues, long subscriptions, int mostSubscripti
         Map<Long, QueueRecord> had =
                 before == null ? Map.of() : queues(before).collect(Collectors.toMap(QueueRecord::id, queue -> queue));
         long mostQueues = state.effectiveLimits(after).quota(LimitName.QUEUES);
-        int moreQueues = after.queueCount() - had.size();
+        int hadQueues = before == null ? 0 : before.queueCount();
+        int moreQueues = after.queueCount() - hadQueues;
         if (moreQueues > 0 && mostQueues >= 0 && after.queueCount() + localQueues > mostQueues) {
             return Refused.quota(
                     "queues",
                     "quota 'queues' of tenant '" + after.name() + "' is " + mostQueues + ", "
-                            + (had.size() + localQueues) + " are in use (" + localQueues + " local) and " + moreQueues
+                            + (hadQueues + localQueues) + " are in use (" + localQueues + " local) and " + moreQueues
                             + " more are asked for: raise the limit or delete some");
         }
         long more = queues(after)

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.control.tenants;
 
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.Partitions;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -16,6 +17,11 @@ public record GroupRecord(
         long id, String name, GroupForm form, int shard, boolean ready, SortedMap<String, QueueRecord> queues) {
     public GroupRecord {
         queues = Collections.unmodifiableSortedMap(new TreeMap<>(queues));
+    }
+
+    /** Whether it holds further {@link Partitions} of another group's queues. */
+    public boolean holdsPartitions() {
+        return Partitions.isSibling(name);
     }
 
     public GroupRecord withQueues(SortedMap<String, QueueRecord> replaced) {

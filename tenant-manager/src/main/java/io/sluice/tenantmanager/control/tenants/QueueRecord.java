@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.control.tenants;
 
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.Selector;
@@ -25,6 +26,10 @@ public record QueueRecord(
     /** Name of its dead-letter queue, or empty. */
     public String deadLetterQueue() {
         return options.get(QueueOption.DEAD_LETTER_QUEUE);
+    }
+
+    public int partitions() {
+        return Partitions.count(options);
     }
 
     public GroupForm form() {

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.control.tenants;
 
+import io.sluice.protocol.Partitions;
 import io.sluice.tenantmanager.control.identity.Key;
 import io.sluice.tenantmanager.control.limits.LimitSettings;
 import java.util.ArrayDeque;
@@ -20,6 +21,7 @@ import java.util.TreeMap;
  * @param account 12 digits at random, which tell clients of AWS protocols nothing of the id; never changed
  * @param limits its own settings, which go over its plan's
  * @param weight share in the fair append, 1–100
+ * @param groups by name, with the siblings that hold {@link Partitions}
  */
 public record TenantRecord(
         long id,
@@ -43,8 +45,30 @@ public record TenantRecord(
         return TenantKeys.of(keys);
     }
 
+    /** The groups that users define and see: all but the siblings. */
+    public SortedMap<String, GroupRecord> homeGroups() {
+        SortedMap<String, GroupRecord> homes = new TreeMap<>(groups);
+        homes.values().removeIf(GroupRecord::holdsPartitions);
+        return homes;
+    }
+
+    /** A home group and its siblings, by partition; empty if there is no such group. */
+    public List<GroupRecord> withSiblings(String home) {
+        List<GroupRecord> found = new ArrayList<>();
+        for (GroupRecord next = groups.get(home);
+                next != null;
+                next = groups.get(Partitions.group(home, found.size()))) {
+            found.add(next);
+        }
+        return found;
+    }
+
+    /** A queue with partitions counts once. */
     public int queueCount() {
-        return groups.values().stream().mapToInt(group -> group.queues().size()).sum();
+        return groups.values().stream()
+                .filter(group -> !group.holdsPartitions())
+                .mapToInt(group -> group.queues().size())
+                .sum();
     }
 
     /** The key, those that were made with it, those that were made with these, and so on. */

@@ -44,7 +44,7 @@ public final class GroupHandlers {
     public void list(Request request) {
         TenantRecord tenant = request.tenant(state);
         if (tenant != null) {
-            request.answer(200, Pages.byName(request, "groups", tenant.groups(), Views::group));
+            request.answer(200, Pages.byName(request, "groups", tenant.homeGroups(), Views::group));
         }
     }
 

@@ -54,7 +54,9 @@ record ManagementCall(Request request, TenantRecord tenant, ControlState state) 
     List<GroupRecord> groups() {
         return request.ctx().pathParam("vhost") != null
                 ? List.of(group())
-                : tenant.groups().values().stream().filter(GroupRecord::ready).toList();
+                : tenant.homeGroups().values().stream()
+                        .filter(GroupRecord::ready)
+                        .toList();
     }
 
     String vhostOf(GroupRecord group) {

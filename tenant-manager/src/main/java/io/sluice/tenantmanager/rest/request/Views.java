@@ -47,7 +47,7 @@ public final class Views {
         return (state.offboarding().isProtected(tenant) ? view.put("protected", true) : view)
                 .put("limits", limits(tenant.limits()))
                 .put("effectiveLimits", limits(state.effectiveLimits(tenant)))
-                .put("groups", array(tenant.groups().values(), Views::group))
+                .put("groups", array(tenant.homeGroups().values(), Views::group))
                 .put("keys", array(tenant.keyTable().withoutDevices(), Views::key));
     }
 
@@ -61,7 +61,7 @@ public final class Views {
                 .put("suspended", tenant.suspended())
                 .put("created", time(tenant.createdMs()))
                 .put("changed", time(tenant.changedMs()))
-                .put("groupCount", tenant.groups().size())
+                .put("groupCount", tenant.homeGroups().size())
                 .put("queueCount", tenant.queueCount());
     }
 

@@ -182,7 +182,7 @@ public final class OffboardingHandlers {
                         .put("deleted", Views.time(deleted.deletedMs()))
                         .put("deletedBy", deleted.deletedBy())
                         .put("keptUntil", Views.time(deleted.purgeMs()))
-                        .put("groupCount", tenant.groups().size())
+                        .put("groupCount", tenant.homeGroups().size())
                         .put("queueCount", tenant.queueCount())
                         .put("keyCount", tenant.keys().size()));
     }

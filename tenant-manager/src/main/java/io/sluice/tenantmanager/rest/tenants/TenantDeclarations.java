@@ -39,7 +39,7 @@ final class TenantDeclarations {
         List<Key> keys = tenant.keyTable().withoutDevices().stream()
                 .filter(key -> key.expiry() == null)
                 .toList();
-        return json.put("groups", Views.array(tenant.groups().values(), TenantDeclarations::group))
+        return json.put("groups", Views.array(tenant.homeGroups().values(), TenantDeclarations::group))
                 .put("keys", Views.array(keys, TenantDeclarations::key));
     }
 

@@ -204,7 +204,7 @@ public final class TenantHandlers {
             case OPERATIONS -> usage.operationsLeft();
             case CONNECTIONS -> usage.connections();
             case QUEUES -> (long) tenant.queueCount() + localQueueCount(tenant);
-            case GROUPS -> (long) tenant.groups().size();
+            case GROUPS -> (long) tenant.homeGroups().size();
             case STORAGE_BYTES -> usage.storageBytes();
             case MESSAGE_BYTES -> null;
             case UNACKED_MESSAGES -> usage.unackedMessages();

@@ -1,0 +1,58 @@
+package io.sluice.tenantmanager.control.queues;
+
+import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.Partitions;
+import io.sluice.protocol.QueueOption;
+import io.sluice.tenantmanager.control.command.ControlResult.Refused;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueueRecord;
+import org.jspecify.annotations.Nullable;
+
+/** How many partitions a queue may have, and when it may get more. */
+final class PartitionRules {
+    private PartitionRules() {}
+
+    /** @param before the queue as it was, null for a new one */
+    static @Nullable Refused check(GroupRecord group, QueueRecord queue, @Nullable QueueRecord before, String field) {
+        String name = "queue " + group.name() + "/" + queue.name();
+        long count = queue.options().get(QueueOption.PARTITIONS);
+        if (count < 1 || count > Partitions.MAX_COUNT) {
+            return Refused.invalid(
+                    field + "partitions",
+                    "partitions of " + name + " must be 1 to " + Partitions.MAX_COUNT + ", is " + count);
+        }
+        Refused refused = before == null ? null : checkChange(name, before, queue, field);
+        QueueRecord dead = group.queues().get(queue.deadLetterQueue());
+        if (refused == null && dead != null && dead.options().get(QueueOption.PARTITIONS) < count) {
+            return Refused.invalid(
+                    field + "partitions",
+                    "dead letters of " + name + " stay in their partition: set partitions of '" + dead.name() + "' to "
+                            + count + " first, or in the same request");
+        }
+        return refused;
+    }
+
+    private static @Nullable Refused checkChange(String name, QueueRecord before, QueueRecord after, String field) {
+        if (after.partitions() < before.partitions()) {
+            return Refused.conflict(
+                    field + "partitions",
+                    name + " has " + before.partitions() + " partitions, and no message changes its partition:"
+                            + " keep that number, or make another queue");
+        }
+        boolean state = before.form() == GroupForm.STATE || after.form() == GroupForm.STATE;
+        boolean topic = before.form() == GroupForm.TOPIC || after.form() == GroupForm.TOPIC;
+        if (after.partitions() > before.partitions() && (state || topic)) {
+            String reason =
+                    state ? "old values would stay in their partition" : "its subscriptions would miss messages";
+            return Refused.conflict(
+                    field + "partitions",
+                    name + " cannot get more partitions, since " + reason
+                            + ": make another queue; only work queues and streams can grow");
+        }
+        return state && before.form() != after.form() && after.partitions() > 1
+                ? Refused.conflict(
+                        field + "form",
+                        name + " has partitions, so it cannot change to or from form 'state': make another queue")
+                : null;
+    }
+}
