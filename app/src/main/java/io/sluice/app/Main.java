@@ -15,6 +15,7 @@ import io.sluice.config.ConfigException;
 import io.sluice.config.ConfigLoader;
 import io.sluice.config.ConfigPrinter;
 import io.sluice.config.LoadedConfig;
+import io.sluice.config.MisspeltVariables;
 import io.sluice.config.Resources;
 import io.sluice.log.api.NameResolution;
 import java.io.PrintStream;
@@ -97,6 +98,8 @@ public final class Main {
 
     /** The exit code; 0 for {@code up} means that the node serves. */
     int run(List<String> args) {
+        MisspeltVariables.warnings(environment.keySet()).forEach(warning -> err.println("sluice: warning: " + warning));
+
         try {
             return dispatch(args);
         } catch (ConfigException e) {

@@ -2,9 +2,10 @@ package io.sluice.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sluice.cli.access.MisspeltVariables;
+import io.sluice.config.MisspeltVariables;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,22 @@ class TypingErrorsTest {
     @ValueSource(strings = {"SLUICE_SEVER", "SLUICE_SERVERS", "SLUICE_SREVER", "SLUICE_SERVAR"})
     void namesTheVariableThatWasMeant(String name) {
         assertThat(MisspeltVariables.find(Set.of(name)).orElseThrow()).contains(name, "did you mean SLUICE_SERVER?");
+    }
+
+    @Test
+    void warnsOfAMisspeltUrlAndGoesOn() {
+        StringWriter errors = new StringWriter();
+        int exitCode = Main.execute(
+                Map.of("SLUICE_ULR", "secret"),
+                new PrintWriter(new StringWriter()),
+                new PrintWriter(errors),
+                "top",
+                "--help");
+
+        assertThat(exitCode).isZero();
+        assertThat(errors.toString())
+                .contains("SLUICE_ULR", "did you mean SLUICE_URL?")
+                .doesNotContain("secret");
     }
 
     @Test

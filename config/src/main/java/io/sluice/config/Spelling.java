@@ -17,6 +17,7 @@ public final class Spelling {
     /** The nearest candidate at most {@code away} letters away. */
     static Optional<String> nearest(String typed, Collection<String> candidates, int away) {
         return candidates.stream()
+                .filter(candidate -> Math.abs(typed.length() - candidate.length()) <= away)
                 .filter(candidate -> distance(typed, candidate) <= away)
                 .min(Comparator.comparingInt(candidate -> distance(typed, candidate)));
     }

@@ -23,13 +23,30 @@ public final class TextFiles {
      * @throws IOException also when the file is no text; the message never holds any of its content
      */
     public static String read(Path file) throws IOException {
-        byte[] bytes;
+        return decode(bytes(file), file.toString());
+    }
+
+    /** The same for a stream, which stays open. @param name for messages */
+    public static String read(InputStream in, String name) throws IOException {
+        return decode(bytes(in, name), name);
+    }
+
+    /** A file as it is, within the limit for text. */
+    public static byte[] bytes(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            bytes = in.readNBytes((MOST_MB << 20) + 1);
+            return bytes(in, file.toString());
         }
+    }
+
+    private static byte[] bytes(InputStream in, String file) throws IOException {
+        byte[] bytes = in.readNBytes((MOST_MB << 20) + 1);
         if (bytes.length > MOST_MB << 20) {
             throw new IOException(file + " is larger than " + MOST_MB + "MB; is this the right file?");
         }
+        return bytes;
+    }
+
+    private static String decode(byte[] bytes, String file) throws IOException {
         CharBuffer decoded = CharBuffer.allocate(bytes.length);
         boolean broken = charsetOf(bytes)
                 .newDecoder()
@@ -55,7 +72,7 @@ public final class TextFiles {
             return read(Path.of(file)).getBytes(StandardCharsets.UTF_8);
         } catch (IOException noText) {
             try {
-                return Files.readAllBytes(Path.of(file));
+                return bytes(Path.of(file));
             } catch (IOException e) {
                 throw new UncheckedIOException(e.getMessage(), e);
             }

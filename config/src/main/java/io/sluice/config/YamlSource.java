@@ -11,12 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
-import org.snakeyaml.engine.v2.api.lowlevel.Parse;
-import org.snakeyaml.engine.v2.events.CollectionEndEvent;
-import org.snakeyaml.engine.v2.events.CollectionStartEvent;
-import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
@@ -33,7 +27,6 @@ import org.snakeyaml.engine.v2.nodes.Tag;
  */
 final class YamlSource {
     private static final int LARGEST_BYTES = 1 << 20;
-    private static final int DEEPEST = 32;
 
     private final Path file;
     private final Map<String, SettingSpec> specs;
@@ -53,17 +46,11 @@ final class YamlSource {
                 problem("", "", file.toString(), "larger than 1MB; is this the right file?");
                 return;
             }
-            LoadSettings settings = LoadSettings.builder()
-                    .setLabel(file.toString())
-                    .setMaxAliasesForCollections(10)
-                    // Reported here, with both places.
-                    .setAllowDuplicateKeys(true)
-                    .build();
             // Text that was copied from a web page often has a no-break space after a key.
             String text = TextFiles.read(file).replaceAll("(?m)^( *[\\w.]+:)\\u00A0", "$1 ");
-            if (isShallow(new Parse(settings).parseString(text))) {
-                new Compose(settings).composeString(text).ifPresent(root -> mapping("", root));
-            }
+            BoundedYaml.compose(text).ifPresent(root -> mapping("", root));
+        } catch (BoundedYaml.BeyondLimit e) {
+            problem("--config", "", file + ":" + e.line(), String.valueOf(e.getMessage()));
         } catch (NoSuchFileException e) {
             problem("--config", file.toString(), "file", "can't be read: there is no such file");
         } catch (IOException e) {
@@ -82,21 +69,6 @@ final class YamlSource {
 
     private static String reason(IOException e) {
         return e instanceof AccessDeniedException ? "permission denied" : String.valueOf(e.getMessage());
-    }
-
-    /** Composing is recursive, so the depth is checked first. */
-    private boolean isShallow(Iterable<Event> events) {
-        int depth = 0;
-        for (Event event : events) {
-            if (event instanceof CollectionEndEvent) {
-                depth--;
-            } else if (event instanceof CollectionStartEvent && ++depth > DEEPEST) {
-                String message = "is nested more than " + DEEPEST + " levels deep; is this the right file?";
-                problem("--config", "", at(event.getStartMark()), message);
-                return false;
-            }
-        }
-        return true;
     }
 
     private void mapping(String prefix, Node node) {

@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.StringJoiner;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class AdminApi {
     public static final ObjectMapper JSON = new ObjectMapper();
     private static final int PAGE = 1_000;
+    private static final int MOST_THROTTLED_SECONDS = 60;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration REPORT_TIMEOUT = Duration.ofMinutes(10);
@@ -36,6 +38,7 @@ public final class AdminApi {
     private final String authorization;
     private final HttpClient http;
     private final Consumer<String> notes;
+    private @Nullable String onlyTenant;
 
     /**
      * @param authorization value of the header of that name
@@ -53,6 +56,12 @@ public final class AdminApi {
         this.authorization = authorization;
         HttpClient.Builder client = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5));
         this.http = (trust == null ? client : client.sslContext(TrustedPem.context(trust))).build();
+    }
+
+    /** Refuses requests about other tenants. To a key, the server would say that they do not exist. */
+    AdminApi onlyFor(String tenant) {
+        onlyTenant = tenant;
+        return this;
     }
 
     boolean isReady() {
@@ -179,13 +188,39 @@ public final class AdminApi {
     }
 
     private <T> HttpResponse<T> send(HttpRequest request, HttpResponse.BodyHandler<T> handler) {
+        String path = request.uri().getRawPath() + "/";
+        if (onlyTenant != null
+                && path.matches("/v1/tenants/.+")
+                && !path.startsWith(path("tenants", onlyTenant) + "/")) {
+            throw new CliException("the key is that of tenant " + onlyTenant + ", and there is no admin token:"
+                    + " for another tenant, set its key or SLUICE_ADMIN_TOKEN");
+        }
         try {
-            return http.send(request, handler);
+            return sendPaced(request, handler);
         } catch (IOException e) {
             throw new CliException(unreached(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CliException("interrupted");
+        }
+    }
+
+    /** Waits while the tenant is over its rate of operations. The server refuses such a request before it acts. */
+    private <T> HttpResponse<T> sendPaced(HttpRequest request, HttpResponse.BodyHandler<T> handler)
+            throws IOException, InterruptedException {
+        long waitedSeconds = 0;
+        while (true) {
+            HttpResponse<T> response = http.send(request, handler);
+            long seconds = response.headers()
+                    .firstValue("Retry-After")
+                    .filter(text -> text.matches("[1-9]\\d?"))
+                    .map(Long::parseLong)
+                    .orElse(0L);
+            waitedSeconds += seconds;
+            if (response.statusCode() != 429 || seconds == 0 || waitedSeconds > MOST_THROTTLED_SECONDS) {
+                return response;
+            }
+            TimeUnit.SECONDS.sleep(seconds);
         }
     }
 

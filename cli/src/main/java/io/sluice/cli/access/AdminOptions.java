@@ -62,7 +62,7 @@ public final class AdminOptions {
     public String consoleLink() {
         URI address = Addresses.http(address());
         String page = address.resolve("/console/").toString();
-        return Addresses.isLoopback(address) ? page + "#token=" + token(address()) : page;
+        return Addresses.isLoopback(address) && ownTenant() == null ? page + "#token=" + token(address()) : page;
     }
 
     /** Of several hosts in a URL the first that is ready, or else the first. */
@@ -78,8 +78,12 @@ public final class AdminOptions {
         return Addresses.http(chosen).toString();
     }
 
+    /** With the operator's token where there is one, else with the tenant's key. */
     public AdminApi api() {
-        return api(address(), "Bearer " + token(address()));
+        String own = ownTenant();
+        return own == null
+                ? api(address(), "Bearer " + token(address()))
+                : apiFor(own).onlyFor(own);
     }
 
     /** With the tenant's key where one is set, which may see more of the tenant's messages than the operator. */
@@ -91,16 +95,15 @@ public final class AdminOptions {
                 : api(address(), "Basic " + Base64.getEncoder().encodeToString(pair));
     }
 
-    /** With the operator's token where there is one, else with the tenant's key. */
-    public AdminApi apiWithTokenOrKey(String tenant) {
-        try {
-            return api();
-        } catch (CliException noToken) {
-            if (data != null) {
-                throw noToken;
-            }
-            return apiFor(tenant);
-        }
+    /** The tenant whose key {@link #api()} sends; null for an operator. */
+    public @Nullable String ownTenant() {
+        String tenant = findToken(address()) == null ? context.find(Setting.TENANT, null) : null;
+        return tenant != null && context.keyOf(tenant, address()) != null ? tenant : null;
+    }
+
+    /** For lists: the tenant that is named, else the only one that a key may see. Null for all tenants. */
+    public @Nullable String scope(@Nullable String named) {
+        return named == null ? ownTenant() : named;
     }
 
     private AdminApi api(String address, String authorization) {
@@ -123,6 +126,12 @@ public final class AdminOptions {
     public TenantItem queue(List<String> words) {
         Addresses.split(words.get(words.size() - 1));
         return item(words);
+    }
+
+    /** The path of a list that exists for one tenant and for all, by {@link #scope}. */
+    public String listPath(@Nullable String named, String list) {
+        String tenant = scope(named);
+        return tenant == null ? AdminApi.path(list) : AdminApi.path("tenants", tenant, list);
     }
 
     public Printer printer() {
@@ -155,21 +164,33 @@ public final class AdminOptions {
     }
 
     private String token(String address) {
+        String found = findToken(address);
+        if (found == null) {
+            throw new CliException(
+                    "no admin token: set --admin-token or SLUICE_ADMIN_TOKEN, or point --data at the node's data"
+                            + " folder (" + tokenFile(address)
+                            + " cannot be read). A tenant sets SLUICE_URL, or SLUICE_TENANT and"
+                            + " SLUICE_KEY. `sluice context put` saves each");
+        }
+        return found;
+    }
+
+    private Path tokenFile(String address) {
+        String folder = context.find(Setting.DATA, data == null ? null : data.toString(), Setting.SERVER, address);
+        return Path.of(folder == null ? "data" : folder, "admin.token");
+    }
+
+    private @Nullable String findToken(String address) {
         String found = data != null && token == null
                 ? null
                 : context.find(Setting.ADMIN_TOKEN, token, Setting.SERVER, address);
         if (found != null) {
             return found;
         }
-        String folder = context.find(Setting.DATA, data == null ? null : data.toString(), Setting.SERVER, address);
-        Path file = Path.of(folder == null ? "data" : folder, "admin.token");
         try {
-            return TextFiles.read(file).strip();
+            return TextFiles.read(tokenFile(address)).strip();
         } catch (FileSystemException e) {
-            throw new CliException(
-                    "no admin token: set --admin-token or SLUICE_ADMIN_TOKEN, or point --data at the node's data"
-                            + " folder ("
-                            + file + " cannot be read); `sluice context put` saves either");
+            return null;
         } catch (IOException e) {
             throw new CliException("the admin token cannot be read: " + e.getMessage());
         }

@@ -3,6 +3,7 @@ package io.sluice.cli.access;
 import io.sluice.cli.access.Contexts.Setting;
 import io.sluice.cli.terminal.CliException;
 import io.sluice.client.SluiceUrl;
+import io.sluice.config.MisspeltVariables;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -3,6 +3,7 @@ package io.sluice.cli.access;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sluice.cli.terminal.CliException;
+import io.sluice.config.TextFiles;
 import java.io.IOException;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.FileSystems;
@@ -45,7 +46,8 @@ public final class Contexts {
 
     static Contexts load(Path file) {
         try {
-            JsonNode saved = Files.exists(file) ? StrictJson.read(Files.readAllBytes(file)) : null;
+            JsonNode saved =
+                    Files.exists(file) ? StrictJson.document(TextFiles.read(file), AdminApi.JSON.reader()) : null;
             ObjectNode root = saved instanceof ObjectNode object ? object : AdminApi.JSON.createObjectNode();
             return new Contexts(file, root);
         } catch (IOException e) {

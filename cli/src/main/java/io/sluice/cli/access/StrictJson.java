@@ -3,10 +3,13 @@ package io.sluice.cli.access;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sluice.cli.terminal.CliException;
+import io.sluice.config.BoundedYaml;
 import io.sluice.config.TextFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,12 +18,40 @@ import java.nio.file.Path;
 
 /** Reads one JSON value, and refuses input of which a part would be dropped: a second value, or a repeated field. */
 public final class StrictJson {
+    /** In one file: names, single values, lists and objects together. */
+    public static final int MOST_VALUES = 5_000_000;
+
     private StrictJson() {}
 
     public static JsonNode read(byte[] bytes) throws IOException {
+        return read(bytes, AdminApi.JSON.reader());
+    }
+
+    /** The text of a file, within the limits of depth and size. */
+    public static JsonNode document(String text, ObjectReader reader) throws IOException {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        try (JsonParser parser = AdminApi.JSON.createParser(bytes)) {
+            int valueCount = 0;
+            while (parser.nextToken() != null) {
+                if (parser.getParsingContext().getNestingDepth() > BoundedYaml.MOST_LEVELS) {
+                    throw new JsonParseException(
+                            parser,
+                            "it is nested more than " + BoundedYaml.MOST_LEVELS
+                                    + " levels deep; is this the right file?");
+                } else if (!parser.currentToken().isStructEnd() && ++valueCount > MOST_VALUES) {
+                    throw new JsonParseException(parser, "it has more than " + MOST_VALUES + " values: split it");
+                }
+            }
+            return read(bytes, reader);
+        } catch (StreamConstraintsException | NumberFormatException e) {
+            throw new IOException("a name or number in it is too long; is this the right file?", e);
+        }
+    }
+
+    private static JsonNode read(byte[] bytes, ObjectReader reader) throws IOException {
         try (JsonParser parser = AdminApi.JSON.createParser(bytes)) {
             parser.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
-            JsonNode node = AdminApi.JSON.readTree(parser);
+            JsonNode node = reader.readTree(parser);
             if (parser.nextToken() != null) {
                 long at = parser.currentTokenLocation().getByteOffset() + 1;
                 throw new JsonParseException(parser, "a second value begins at byte " + at + ", where one is expected");
@@ -32,7 +63,7 @@ public final class StrictJson {
     /** The object in the file that an option names. */
     public static ObjectNode file(String option, Path file) {
         try {
-            JsonNode node = read(TextFiles.read(file).getBytes(StandardCharsets.UTF_8));
+            JsonNode node = document(TextFiles.read(file), AdminApi.JSON.reader());
             if (node instanceof ObjectNode object) {
                 return object;
             }

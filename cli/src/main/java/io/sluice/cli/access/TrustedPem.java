@@ -6,7 +6,6 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -58,7 +57,7 @@ final class TrustedPem {
         try {
             return TextFiles.read(file).getBytes(StandardCharsets.UTF_8);
         } catch (IOException noText) {
-            return Files.readAllBytes(file);
+            return TextFiles.bytes(file);
         }
     }
 }

@@ -103,6 +103,6 @@ public final class ClusterNodeCommand extends CommandGroup {
             @Mixin AdminOptions admin,
             @Option(names = "--limit", defaultValue = "50", description = "records shown (default: ${DEFAULT-VALUE})")
                     int limit) {
-        admin.printer().print(admin.api().get("/v1/audit?limit=" + limit));
+        admin.printer().print(admin.api().get(admin.listPath(null, "audit") + "?limit=" + limit));
     }
 }

@@ -33,7 +33,7 @@ public final class ApplyCommand implements Runnable {
             names = {"-f", "--file"},
             required = true,
             paramLabel = "PATH",
-            description = "a file, or a folder of files")
+            description = "a file, a folder of files, or - for standard input")
     private List<Path> paths = List.of();
 
     @Option(names = "--dry-run", description = "print the differences, and change nothing")
@@ -53,7 +53,7 @@ public final class ApplyCommand implements Runnable {
 
     @Override
     public void run() {
-        DefinitionFiles files = new DefinitionFiles(paths);
+        DefinitionFiles files = new DefinitionFiles(paths, System.in);
         if (prune && files.tenants.isEmpty()) {
             throw new CliException("--prune would delete every tenant, since the files declare none: check --file");
         }

@@ -40,8 +40,10 @@ public final class ExportCommand implements Runnable {
     @Override
     public void run() {
         AdminApi api = admin.api();
-        ArrayNode documents = tenants.isEmpty() ? api.all("/v1/plans", "plans") : AdminApi.JSON.createArrayNode();
-        for (String name : tenants.isEmpty() ? api.all("/v1/tenants", "tenants").findValuesAsText("tenant") : tenants) {
+        String own = admin.ownTenant();
+        List<String> named = own != null && tenants.isEmpty() ? List.of(own) : tenants;
+        ArrayNode documents = named.isEmpty() ? api.all("/v1/plans", "plans") : AdminApi.JSON.createArrayNode();
+        for (String name : named.isEmpty() ? api.all("/v1/tenants", "tenants").findValuesAsText("tenant") : named) {
             ObjectNode tenant = (ObjectNode) TenantPartsPlanner.fetch(api, name);
             tenant.path("groups")
                     .forEach(group -> GroupRouting.fetch(api, name, group).addTo((ObjectNode) group));

@@ -50,7 +50,7 @@ public final class ImportCommand extends CommandGroup {
             @Option(names = "--dry-run", description = "only list what the file leads to; needs no node")
                     boolean dryRun) {
         RabbitDefinitions definitions = read(file, places == null ? Map.of() : places);
-        Maker maker = dryRun ? null : new Maker(admin.api(), plan);
+        Maker maker = dryRun ? null : new Maker(admin.api(), plan, admin.ownTenant());
         ObjectNode answer = AdminApi.JSON.createObjectNode().put("dryRun", dryRun);
         ArrayNode rows = answer.putArray("definitions");
         try {
@@ -83,8 +83,11 @@ public final class ImportCommand extends CommandGroup {
         private final ObjectNode tenant = AdminApi.JSON.createObjectNode();
         private final Map<String, Set<String>> namesByList = new HashMap<>();
 
-        Maker(AdminApi api, @Nullable String plan) {
+        Maker(AdminApi api, @Nullable String plan, @Nullable String ownTenant) {
             this.api = api;
+            if (ownTenant != null) {
+                namesByList.put(AdminApi.path("tenants"), new HashSet<>(Set.of(ownTenant)));
+            }
             if (plan != null) {
                 tenant.put("plan", plan);
             }

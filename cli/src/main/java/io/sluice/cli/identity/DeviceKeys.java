@@ -6,9 +6,9 @@ import io.sluice.cli.access.AdminApi;
 import io.sluice.cli.access.AdminOptions;
 import io.sluice.cli.terminal.CliException;
 import io.sluice.cli.terminal.Printer;
+import io.sluice.config.TextFiles;
 import io.sluice.protocol.Names;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -55,9 +55,10 @@ final class DeviceKeys {
     private static Set<String> read(Path file) {
         Set<String> names = new LinkedHashSet<>();
         try {
-            Files.readAllLines(file).forEach(line -> names.add(line.strip()));
+            TextFiles.read(file).lines().forEach(line -> names.add(line.strip()));
         } catch (IOException e) {
-            throw CliException.usage("--names: cannot read " + file + ": give a text file with one name a line");
+            throw CliException.usage(
+                    "--names: cannot read " + file + ": give a text file of up to 16MB with one name a line");
         }
         names.remove("");
         for (String name : names) {

@@ -57,7 +57,7 @@ public final class ConnectionCommand extends CommandGroup {
         if (limit < 1 || limit > MOST) {
             throw CliException.usage("--limit: must be 1 to " + MOST + ", is " + limit);
         }
-        String path = tenant == null ? AdminApi.path("connections") : AdminApi.path("tenants", tenant, "connections");
+        String path = admin.listPath(tenant, "connections");
         JsonNode page =
                 admin.api().get(path + "?limit=" + limit + "&find=" + URLEncoder.encode(find, StandardCharsets.UTF_8));
         admin.printer().rows(page, (ArrayNode) page.path("connections"), COLUMNS);

@@ -2,7 +2,6 @@ package io.sluice.cli.monitoring;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import io.sluice.cli.access.AdminApi;
 import io.sluice.cli.access.AdminOptions;
 import io.sluice.cli.terminal.TableColumn;
 import java.net.URLEncoder;
@@ -47,7 +46,7 @@ public final class EventsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        String path = tenant == null ? AdminApi.path("events") : AdminApi.path("tenants", tenant, "events");
+        String path = admin.listPath(tenant, "events");
         JsonNode page =
                 admin.api().get(path + "?limit=" + limit + "&find=" + URLEncoder.encode(find, StandardCharsets.UTF_8));
         admin.printer().rows(page, (ArrayNode) page.path("events"), COLUMNS);

@@ -64,7 +64,8 @@ public final class TopCommand implements Callable<Integer> {
     }
 
     private void show(AdminApi api, PrintWriter out, boolean terminal) {
-        JsonNode now = api.get("/v1/now?limit=" + limit);
+        String own = admin.ownTenant();
+        JsonNode now = api.get(own == null ? "/v1/now?limit=" + limit : AdminApi.path("tenants", own, "now"));
         if (terminal) {
             out.print(CLEAR);
         }
@@ -74,7 +75,16 @@ public final class TopCommand implements Callable<Integer> {
                     + finding.path("detail").asText());
             out.println();
         }
-        admin.printer().rows(now, (ArrayNode) now.path("tenants"), COLUMNS);
+        if (own == null) {
+            admin.printer().rows(now, (ArrayNode) now.path("tenants"), COLUMNS);
+        } else {
+            // A tenant is not told its share of the log.
+            admin.printer()
+                    .rows(
+                            now,
+                            AdminApi.JSON.createArrayNode().add(now.path("tenant")),
+                            COLUMNS.subList(0, COLUMNS.size() - 1));
+        }
     }
 
     private static TableColumn number(String heading, String field) {

@@ -77,8 +77,7 @@ public final class UsageRecordsCommand implements Callable<Integer> {
             throw CliException.usage("give either --csv or --json");
         }
         AdminApi api = tenant == null ? admin.api() : admin.apiFor(tenant);
-        String path =
-                tenant == null ? AdminApi.path("usage-records") : AdminApi.path("tenants", tenant, "usage-records");
+        String path = admin.listPath(tenant, "usage-records");
         String query = "?paged=true" + parameter("to", to) + parameter("step", step) + parameter("by", by)
                 + parameter("format", csv ? "csv" : "json");
         PrintWriter out = spec.commandLine().getOut();

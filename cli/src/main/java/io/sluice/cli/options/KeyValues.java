@@ -67,7 +67,8 @@ public final class KeyValues {
         return JSON.objectNode().put("rate", rate.getAsLong()).put("burst", burst.getAsLong());
     }
 
-    private static Unit unit(String name) {
+    /** Of an option or a limit. */
+    public static Unit unit(String name) {
         return name.contains("bytesPer") ? Unit.BYTES : Unit.ofName(name);
     }
 

@@ -98,9 +98,10 @@ public final class QueueCommand extends CommandGroup {
                     Sort sort) {
         AdminApi api = admin.api();
         List<JsonNode> queues = new ArrayList<>();
-        Iterable<JsonNode> tenants = tenant == null
+        String only = admin.scope(tenant);
+        Iterable<JsonNode> tenants = only == null
                 ? api.all("/v1/tenants", "tenants")
-                : List.of(JsonNodeFactory.instance.objectNode().put("tenant", tenant));
+                : List.of(JsonNodeFactory.instance.objectNode().put("tenant", only));
         for (JsonNode each : tenants) {
             String name = each.path("tenant").asText();
             api.all(AdminApi.path("tenants", name, "queues"), "queues")

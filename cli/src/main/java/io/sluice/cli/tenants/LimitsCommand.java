@@ -27,7 +27,7 @@ public final class LimitsCommand extends CommandGroup {
             mixinStandardHelpOptions = true)
     void get(@Mixin AdminOptions admin, @Parameters(arity = "0..1", paramLabel = "TENANT") @Nullable String tenant) {
         String name = admin.tenant(tenant);
-        JsonNode view = admin.apiWithTokenOrKey(name).get(AdminApi.path("tenants", name));
+        JsonNode view = admin.api().get(AdminApi.path("tenants", name));
         JsonNode limits = view.path("effectiveLimits");
         admin.printer().print(limits);
         if (view.has("limitRules")) {
@@ -72,7 +72,7 @@ public final class LimitsCommand extends CommandGroup {
             mixinStandardHelpOptions = true)
     void rules(@Mixin AdminOptions admin, @Parameters(arity = "0..1", paramLabel = "TENANT") @Nullable String tenant) {
         String name = admin.tenant(tenant);
-        printRules(admin, admin.apiWithTokenOrKey(name).get(AdminApi.path("tenants", name)));
+        printRules(admin, admin.api().get(AdminApi.path("tenants", name)));
     }
 
     @Command(description = "End a temporary limit before its time.", mixinStandardHelpOptions = true)
@@ -101,7 +101,7 @@ public final class LimitsCommand extends CommandGroup {
     }
 
     private static void patchRules(AdminOptions admin, String tenant, ObjectNode body) {
-        JsonNode answer = admin.apiWithTokenOrKey(tenant).patch(AdminApi.path("tenants", tenant, "limit-rules"), body);
+        JsonNode answer = admin.api().patch(AdminApi.path("tenants", tenant, "limit-rules"), body);
         printRules(admin, answer);
         if (answer.path("changes").isEmpty()) {
             admin.say("nothing has changed");

@@ -3,10 +3,14 @@ package io.sluice.cli.definitions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.sluice.cli.access.AdminApi;
 import io.sluice.cli.terminal.CliException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,7 +26,7 @@ class DefinitionFilesTest {
 
     private DefinitionFiles read(String name, String text) throws IOException {
         Files.writeString(folder.resolve(name), text);
-        return new DefinitionFiles(List.of(folder));
+        return new DefinitionFiles(List.of(folder), InputStream.nullInputStream());
     }
 
     @ParameterizedTest
@@ -69,7 +73,7 @@ class DefinitionFilesTest {
     void anEmptyFolderIsRefusedBesideOtherFiles() throws IOException {
         Path file = Files.writeString(folder.resolve("a.yaml"), "tenant: a");
         Path empty = Files.createDirectory(folder.resolve("unmounted"));
-        assertThatThrownBy(() -> new DefinitionFiles(List.of(file, empty)))
+        assertThatThrownBy(() -> new DefinitionFiles(List.of(file, empty), InputStream.nullInputStream()))
                 .isInstanceOf(CliException.class)
                 .hasMessageContaining("unmounted has no .yaml");
     }
@@ -80,7 +84,10 @@ class DefinitionFilesTest {
             value = {
                 "tenant: a;weight: 1;weight: 2|bad.yaml:3",
                 "tenant: a;---;tenant: a|declared again",
-                "tenant: 007|in quotes",
+                "tenant: a;groups:;- bindings:;  - key: #;|begins a comment",
+                "tenant: a;groups: [{queues: [{name: q, ttlMs: 7MB}]}]|queues[q].ttlMs",
+                "tenant: a;weight: 1e999999999|whole number",
+                "tenant: !env A|tag",
                 "name: a|needs `tenant",
                 "tenant: ../a|tenant",
                 ";|declares nothing",
@@ -90,5 +97,45 @@ class DefinitionFilesTest {
         assertThatThrownBy(() -> read("bad.yaml", lines.replace(';', '\n')))
                 .isInstanceOf(CliException.class)
                 .hasMessageContainingAll("bad.yaml", problem);
+    }
+
+    private static JsonNode piped(String text) {
+        return new DefinitionFiles(
+                        List.of(Path.of("-")), new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)))
+                .tenants
+                .get("007")
+                .body();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            protected: yes                                    | "protected":true
+            limits: {storageBytes: 1KB, queues: unlimited}    | "storageBytes":1024,"queues":"unlimited"
+            limits: {publish.bytesPerSecond: 1KB:2KB}         | "rate":1024,"burst":2048
+            limitRules: [{limit: storageBytes, value: 1KB}]   | "value":1024
+            queues: [{name: 7, ttlMs: 7d, maxBytes: 10MB}]    | "name":"7","ttlMs":604800000,"maxBytes":10485760
+            queues: [{priority: On, maxMessages: 1e3}]        | "priority":true,"maxMessages":1000
+            queues: [{deadLetterKey: no, labels: {007: 5}}]   | "deadLetterKey":"no","labels":{"007":"5"}
+            queues: [&a {name: a, ttlMs: 1s}, {<<: *a, name: b}] | "name":"b","ttlMs":1000
+            bindings: [{key: 007}, {key: 1.10}, {key: True}]  | {"key":"007"},{"key":"1.10"},{"key":"True"}
+            policies: [{definition: {message-ttl: 1m}}]       | "message-ttl":60000
+            """)
+    void aValueGetsTheTypeOfItsField(String line, String json) {
+        assertThat(piped("tenant: 007\n" + line).toString()).contains(json);
+    }
+
+    @Test
+    void readsJsonFromStandardInput() {
+        assertThat(piped("{\n\t\"tenant\": \"007\",\n\t\"displayName\": 1.10}")
+                        .get("displayName")
+                        .textValue())
+                .isEqualTo("1.10");
+    }
+
+    @Test
+    void refusesDeepJsonAndALoopOfFolders() throws IOException {
+        assertThatThrownBy(() -> read("a.json", "[".repeat(100_000))).hasMessageContaining("32 levels");
+        Files.createSymbolicLink(folder.resolve("again"), folder);
+        assertThatThrownBy(() -> read("a.json", "{}")).hasMessageContaining("check its links");
     }
 }

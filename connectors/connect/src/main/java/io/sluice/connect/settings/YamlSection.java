@@ -1,5 +1,6 @@
 package io.sluice.connect.settings;
 
+import io.sluice.config.BoundedYaml;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -8,8 +9,6 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
@@ -46,10 +45,10 @@ public final class YamlSection {
 
     public static YamlSection parse(String text, Map<String, String> environment) {
         try {
-            Node root = new Compose(LoadSettings.builder().build())
-                    .composeString(text)
-                    .orElseThrow(() -> new ConnectorProblem("the file is empty"));
+            Node root = BoundedYaml.compose(text).orElseThrow(() -> new ConnectorProblem("the file is empty"));
             return new YamlSection(root, environment);
+        } catch (BoundedYaml.BeyondLimit e) {
+            throw new ConnectorProblem("line " + e.line() + ": the file " + e.getMessage());
         } catch (MarkedYamlEngineException e) {
             throw at(
                     e.getProblemMark(),
