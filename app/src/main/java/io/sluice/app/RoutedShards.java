@@ -17,6 +17,7 @@ import io.sluice.queuegroups.api.QueueGroups;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.queuegroups.api.QueueReports.Report;
+import io.sluice.queuegroups.api.RouteProbe;
 import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -217,6 +218,11 @@ final class RoutedShards implements DataShards {
     @Override
     public Future<RoutingPage> policies(int shard, PolicyQuery query) {
         return ask(router -> router.policies(shard, query));
+    }
+
+    @Override
+    public Future<RouteProbe.Result> route(int shard, RouteProbe probe) {
+        return ask(router -> router.route(shard, probe));
     }
 
     @Override

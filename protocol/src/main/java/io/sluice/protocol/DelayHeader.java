@@ -21,6 +21,11 @@ public final class DelayHeader {
         return QUEUE_PREFIX + exchange;
     }
 
+    /** The inverse of {@link #queueOf}. */
+    public static String exchangeOf(String queue) {
+        return queue.substring(QUEUE_PREFIX.length());
+    }
+
     public static boolean isDelayQueue(String queue) {
         return queue.startsWith(QUEUE_PREFIX);
     }

@@ -52,6 +52,8 @@ public enum FormatFeature {
     /** An operator's rule outlives its group, queue or key. */
     DORMANT_LIMIT_RULES(4),
     POLICIES(4),
+    /** A shard tells where a message would be routed. */
+    ROUTE_PROBES(4),
     /** The exchange types x-delayed-message and x-consistent-hash. */
     PLUG_IN_EXCHANGES(4),
     /** A suspect message is alone for a limited time, and a lost consumer may fail all its messages. */

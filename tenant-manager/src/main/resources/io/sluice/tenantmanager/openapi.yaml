@@ -568,6 +568,17 @@ paths:
             type: string
             maxLength: 145
             pattern: "^[a-z0-9][a-z0-9._-]*/[A-Za-z0-9_-][A-Za-z0-9._-]*$"
+        - name: find
+          in: query
+          description: A part of `group/queue` or `group/alias`, in any case.
+          schema:
+            type: string
+            maxLength: 400
+        - name: local
+          in: query
+          description: Whether local queues are listed too. If not given, they are listed only with `find`.
+          schema:
+            type: boolean
       responses:
         "200":
           $ref: "#/components/responses/AllQueuesPage"
@@ -841,6 +852,8 @@ paths:
         Nothing is counted or changed. Keys, headers and bodies are shown to the tenant's keys that may consume, not to
         the operator. What is read counts as delivered for the rates of the tenant; while that is owed, the next request
         is refused with 429. An answer holds about 1 MB at most, and 64 kB of a body.
+        With `key`, `header` or `text`, the request is one step of a search, and needs a tenant's key. It examines up to
+        250 messages, and returns those that meet all conditions. Go on until `next` is null, also after an empty page.
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Group"
@@ -866,6 +879,24 @@ paths:
           schema:
             type: integer
             minimum: 0
+        - name: key
+          in: query
+          description: Searches for messages with exactly this key.
+          schema:
+            type: string
+            maxLength: 1024
+        - name: header
+          in: query
+          description: Searches for messages with this header, as `NAME` or `NAME=VALUE`.
+          schema:
+            type: string
+            maxLength: 1024
+        - name: text
+          in: query
+          description: Searches keys, headers and whole bodies for this text, in any case.
+          schema:
+            type: string
+            maxLength: 1024
       responses:
         "200":
           $ref: "#/components/responses/MessagePage"
@@ -1227,6 +1258,30 @@ paths:
           $ref: "#/components/responses/RoutingChanged"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/route:
+    post:
+      operationId: findRoute
+      x-permission: tenant
+      x-role: viewer
+      summary: The queues that a message to an exchange would reach; nothing is published
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/RouteProbe"
+      responses:
+        "200":
+          description: The route as it is now. Bounds of queues and permissions of publishers are not checked.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Route"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/tenants/{tenant}/groups/{group}/bindings:
     get:
       operationId: listBindings
@@ -1371,16 +1426,21 @@ paths:
         - $ref: "#/components/parameters/Limit"
         - name: find
           in: query
-          description: A part of `tenant/group/queue`, in any case.
+          description: A part of `tenant/group/queue` or `tenant/group/alias`, in any case.
           schema:
             type: string
-            maxLength: 250
+            maxLength: 400
         - name: sort
           in: query
           description: By name, or by a figure with the largest first.
           schema:
             type: string
             enum: [queue, depth, oldestAgeMs, inPerSecond, outPerSecond, unacked, consumers, bytes, deadLettered]
+        - name: local
+          in: query
+          description: Whether local queues are listed too; true if not given.
+          schema:
+            type: boolean
       responses:
         "200":
           $ref: "#/components/responses/FoundQueues"
@@ -3449,6 +3509,40 @@ components:
           maxLength: 255
         ifUnused:
           type: boolean
+    RouteProbe:
+      type: object
+      additionalProperties: false
+      required: [exchange]
+      properties:
+        exchange:
+          type: string
+          description: Empty for the default exchange.
+          maxLength: 255
+        key:
+          type: string
+          description: The routing key.
+          maxLength: 255
+        headers:
+          type: object
+          additionalProperties:
+            type: string
+    Route:
+      type: object
+      required: [queues, delayedBy]
+      properties:
+        queues:
+          type: array
+          description: By the names that clients gave them.
+          items:
+            type: string
+        delayedBy:
+          type: array
+          description: Exchanges that would hold the message, and route it when it is due.
+          items:
+            type: string
+        refusal:
+          type: string
+          description: Why the message would be rejected; missing if it would not.
     Binding:
       type: object
       additionalProperties: false
@@ -4711,6 +4805,12 @@ components:
                     type: string
                   form:
                     $ref: "#/components/schemas/Form"
+                  alias:
+                    type: string
+                    description: The name that a client gave the queue, if that is not valid in Sluice.
+                  local:
+                    type: boolean
+                    description: True for a local queue, else missing.
                   status:
                     type: string
               - $ref: "#/components/schemas/QueueFigures"
@@ -4719,7 +4819,7 @@ components:
           description: All matches.
         complete:
           type: boolean
-          description: False if only the first 10,000 matches were compared by the figure.
+          description: False if only the first 10,000 matches were compared, or if local queues may be missing.
     AllQueuesPage:
       type: object
       required: [queues, next]
@@ -4736,10 +4836,19 @@ components:
                   queue:
                     type: string
                     description: As `group/queue`.
+                  alias:
+                    type: string
+                    description: The name that a client gave the queue, if that is not valid in Sluice.
+                  local:
+                    type: boolean
+                    description: True for a local queue, else missing.
                   status:
                     type: string
                     enum: [ready, paused, pending, unavailable]
               - $ref: "#/components/schemas/QueueFigures"
+        complete:
+          type: boolean
+          description: False if local queues may be missing, as when a shard does not answer.
         next:
           $ref: "#/components/schemas/NextName"
     ConnectionId:
@@ -5077,6 +5186,15 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/StoredMessage"
+        examined:
+          type: integer
+          description: Of a search, the messages that this step examined.
+        unread:
+          type: integer
+          description: Of these, the compressed ones whose body is damaged or above 4 MiB, and was not searched.
+        waitMs:
+          type: integer
+          description: Of a search, the time until the tenant's rates allow the next step.
         next:
           type: [integer, "null"]
           description: "`after` for the next page; null at the end."

@@ -17,6 +17,7 @@ import io.sluice.queuegroups.api.PolicyQuery;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.queuegroups.api.ReplyOutcome;
+import io.sluice.queuegroups.api.RouteProbe;
 import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -348,6 +349,11 @@ public final class FakeShards implements ShardRouter {
     @Override
     public Future<RoutingPage> policies(int shard, PolicyQuery query) {
         return Future.succeededFuture(new RoutingPage(List.of()));
+    }
+
+    @Override
+    public Future<RouteProbe.Result> route(int shard, RouteProbe probe) {
+        return Future.succeededFuture(new RouteProbe.Result(List.of(), List.of(), "", 0));
     }
 
     @Override

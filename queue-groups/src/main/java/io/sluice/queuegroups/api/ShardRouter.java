@@ -60,6 +60,9 @@ public interface ShardRouter {
      */
     Future<SubscriptionList> subscriptions(int shard, long groupId, long queueId, String after, int most);
 
+    /** Where a message would go. Only from format version 4 on. */
+    Future<RouteProbe.Result> route(int shard, RouteProbe probe);
+
     /** Exchanges or bindings of a group. */
     Future<RoutingPage> routing(int shard, RoutingPage.Wanted wanted);
 

@@ -20,6 +20,7 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
     private static final byte MOVE_STATE = 5;
     private static final byte LOOK = 6;
     private static final byte SUBSCRIPTIONS = 7;
+    private static final byte ROUTE = 11;
     private static final byte ROUTINGS = 12;
     private static final byte POLICIES = 13;
     private static final byte LOCALS = 8;
@@ -37,6 +38,8 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
             stats.queues().forEach(queue -> target.appendLong(queue.groupId()).appendLong(queue.queueId()));
         } else if (ask instanceof ShardAsk.Locals locals) {
             RecordWire.LOCALS_QUERY.write(target.appendByte(LOCALS), locals.query());
+        } else if (ask instanceof ShardAsk.OfRoute route) {
+            RecordWire.ROUTE_PROBE.write(target.appendByte(ROUTE), route.probe());
         } else if (ask instanceof ShardAsk.Routings routings) {
             RecordWire.ROUTING_WANTED.write(target.appendByte(ROUTINGS), routings.wanted());
         } else if (ask instanceof ShardAsk.OfPolicies policies) {
@@ -73,6 +76,7 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
             case DEFINE -> define(source, position + 2);
             case STATS -> new ShardAsk.Stats(queues(source, position + 2));
             case LOCALS -> new ShardAsk.Locals(RecordWire.LOCALS_QUERY.read(source, position + 2));
+            case ROUTE -> new ShardAsk.OfRoute(RecordWire.ROUTE_PROBE.read(source, position + 2));
             case ROUTINGS -> new ShardAsk.Routings(RecordWire.ROUTING_WANTED.read(source, position + 2));
             case POLICIES -> new ShardAsk.OfPolicies(RecordWire.POLICY_QUERY.read(source, position + 2));
             case EXPORTING -> new ShardAsk.Exporting(RecordWire.EXPORT_ASK.read(source, position + 2));

@@ -14,6 +14,7 @@ public final class BusCodecs {
     private static final String MOVE_STATUS = "sluice.move-status";
     private static final String MOVE_PROGRESS = "sluice.move-progress";
     private static final String PEEKED = "sluice.peeked";
+    private static final String ROUTE = "sluice.route";
     private static final String ROUTING = "sluice.routing";
     private static final String LOCALS = "sluice.locals";
     private static final String USAGE = "sluice.usage-page";
@@ -31,6 +32,7 @@ public final class BusCodecs {
         bus.registerCodec(new LocalCodec<>(MOVE_STATUS, RecordWire.MOVE_STATUS));
         bus.registerCodec(new LocalCodec<>(MOVE_PROGRESS, RecordWire.MOVE_PROGRESS));
         bus.registerCodec(new LocalCodec<>(PEEKED, RecordWire.PEEKED));
+        bus.registerCodec(new LocalCodec<>(ROUTE, RecordWire.ROUTE));
         bus.registerCodec(new LocalCodec<>(ROUTING, RecordWire.ROUTING));
         bus.registerCodec(new LocalCodec<>(LOCALS, RecordWire.LOCALS));
         bus.registerCodec(new LocalCodec<>(USAGE, RecordWire.USAGE));
@@ -45,6 +47,7 @@ public final class BusCodecs {
                         EVENTS,
                         ASK,
                         REPORT,
+                        ROUTE,
                         ROUTING,
                         STATS,
                         MOVE_STATUS,
@@ -105,6 +108,11 @@ public final class BusCodecs {
     /** Options for a reply of {@link io.sluice.queuegroups.api.LocalsPage}. */
     public static DeliveryOptions forLocals() {
         return new DeliveryOptions().setCodecName(LOCALS);
+    }
+
+    /** Options for a reply of {@link io.sluice.queuegroups.api.RouteProbe.Result}. */
+    public static DeliveryOptions forRoute() {
+        return new DeliveryOptions().setCodecName(ROUTE);
     }
 
     /** Options for a reply of {@link io.sluice.queuegroups.api.RoutingPage}. */

@@ -16,6 +16,7 @@ import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.PolicyQuery;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports;
+import io.sluice.queuegroups.api.RouteProbe;
 import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -142,6 +143,11 @@ public final class BusRouter implements ShardRouter {
     @Override
     public Future<RoutingPage> policies(int shard, PolicyQuery query) {
         return ask(shard, new ShardAsk.OfPolicies(query), nowMs() + REQUEST_TIMEOUT_MS);
+    }
+
+    @Override
+    public Future<RouteProbe.Result> route(int shard, RouteProbe probe) {
+        return ask(shard, new ShardAsk.OfRoute(probe), nowMs() + REQUEST_TIMEOUT_MS);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.MoveStatus;
 import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.PolicyQuery;
+import io.sluice.queuegroups.api.RouteProbe;
 import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.UsagePage;
 import io.vertx.core.buffer.Buffer;
@@ -22,6 +23,8 @@ final class RecordWire<T> implements LocalCodec.WireForm<T> {
     static final RecordWire<UsagePage> USAGE = new RecordWire<>(UsagePage.class);
     static final RecordWire<MoveStatus> MOVE_STATUS = new RecordWire<>(MoveStatus.class);
     static final RecordWire<MoveProgress> MOVE_PROGRESS = new RecordWire<>(MoveProgress.class);
+    static final RecordWire<RouteProbe> ROUTE_PROBE = new RecordWire<>(RouteProbe.class);
+    static final RecordWire<RouteProbe.Result> ROUTE = new RecordWire<>(RouteProbe.Result.class);
     static final RecordWire<RoutingPage> ROUTING = new RecordWire<>(RoutingPage.class);
     static final RecordWire<RoutingPage.Wanted> ROUTING_WANTED = new RecordWire<>(RoutingPage.Wanted.class);
     static final RecordWire<PolicyQuery> POLICY_QUERY = new RecordWire<>(PolicyQuery.class);

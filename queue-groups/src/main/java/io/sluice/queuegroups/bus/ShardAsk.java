@@ -6,6 +6,7 @@ import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PolicyQuery;
 import io.sluice.queuegroups.api.QueueId;
+import io.sluice.queuegroups.api.RouteProbe;
 import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.UsagePage;
@@ -43,6 +44,9 @@ public sealed interface ShardAsk {
 
     /** The reply is a {@link LocalsPage}. */
     record Locals(LocalsPage.Query query) implements ShardAsk {}
+
+    /** The reply is a {@link RouteProbe.Result}. */
+    record OfRoute(RouteProbe probe) implements ShardAsk {}
 
     /** The reply is that {@link RoutingPage}. */
     record Routings(RoutingPage.Wanted wanted) implements ShardAsk {}

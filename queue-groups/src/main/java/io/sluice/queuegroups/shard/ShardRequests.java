@@ -22,6 +22,7 @@ import io.sluice.queuegroups.bus.BusCodecs;
 import io.sluice.queuegroups.bus.CommandBatch;
 import io.sluice.queuegroups.bus.LoopReport;
 import io.sluice.queuegroups.bus.ShardAsk;
+import io.sluice.queuegroups.machine.RouteProbes;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.machine.entry.ShardEntry;
 import io.sluice.queuegroups.machine.queue.messages.StoredMessage;
@@ -105,21 +106,17 @@ final class ShardRequests {
         } else if (body instanceof ShardAsk.Subscriptions list) {
             subscriptions(list, message);
         } else if (body instanceof ShardAsk.Locals locals) {
-            ask(machine -> machine.locals(locals.query()))
-                    .onSuccess(page -> message.reply(page, BusCodecs.forLocals()))
-                    .onFailure(failure -> fail(message, failure));
+            answer(message, BusCodecs.forLocals(), machine -> machine.locals(locals.query()));
         } else if (body instanceof ShardAsk.Used used) {
             usage(used.query(), message);
         } else if (body instanceof ShardAsk.Look look) {
             peek(look.peek(), message);
+        } else if (body instanceof ShardAsk.OfRoute route) {
+            answer(message, BusCodecs.forRoute(), machine -> RouteProbes.answer(machine, route.probe()));
         } else if (body instanceof ShardAsk.Routings routings) {
-            ask(machine -> machine.routing(routings.wanted()))
-                    .onSuccess(page -> message.reply(page, BusCodecs.forRouting()))
-                    .onFailure(failure -> fail(message, failure));
+            answer(message, BusCodecs.forRouting(), machine -> machine.routing(routings.wanted()));
         } else if (body instanceof ShardAsk.OfPolicies policies) {
-            ask(machine -> machine.policies(policies.query()))
-                    .onSuccess(page -> message.reply(page, BusCodecs.forRouting()))
-                    .onFailure(failure -> fail(message, failure));
+            answer(message, BusCodecs.forRouting(), machine -> machine.policies(policies.query()));
         } else if (body instanceof ShardAsk.Exporting exporting) {
             exports.answer(exporting.step())
                     .onSuccess(part -> message.reply(part, BusCodecs.forExport()))
@@ -129,6 +126,10 @@ final class ShardRequests {
         } else if (body instanceof ShardAsk.MoveState state) {
             moveState(state, message);
         }
+    }
+
+    private void answer(Message<Object> message, DeliveryOptions codec, Function<ShardMachine, Object> question) {
+        ask(question).onSuccess(found -> message.reply(found, codec)).onFailure(failure -> fail(message, failure));
     }
 
     private void define(ShardCommand command, Message<Object> message) {

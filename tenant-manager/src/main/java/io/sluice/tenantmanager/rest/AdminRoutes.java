@@ -26,6 +26,7 @@ import io.sluice.tenantmanager.rest.queues.GroupHandlers;
 import io.sluice.tenantmanager.rest.queues.LocalsHandlers;
 import io.sluice.tenantmanager.rest.queues.MessageHandlers;
 import io.sluice.tenantmanager.rest.queues.RedriveHandlers;
+import io.sluice.tenantmanager.rest.queues.RouteHandler;
 import io.sluice.tenantmanager.rest.queues.RoutingHandlers;
 import io.sluice.tenantmanager.rest.queues.SubscriptionHandlers;
 import io.sluice.tenantmanager.rest.queues.TraceHandlers;
@@ -158,6 +159,7 @@ public final class AdminRoutes {
             TenantManagerEnvironment parts) {
         QueueList queues = new QueueList(state, figures.admission(), parts.shards());
         handlers.put("listAllQueues", queues::list);
+        handlers.put("findRoute", new RouteHandler(state, figures.admission(), parts.shards())::route);
         handlers.put("searchQueues", queues::search);
         NowHandlers now =
                 new NowHandlers(state, figures.samples(), parts.cluster(), new GrowingBacklogs(state, queues));

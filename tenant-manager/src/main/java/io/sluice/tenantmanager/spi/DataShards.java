@@ -13,6 +13,7 @@ import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.PolicyQuery;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports.Report;
+import io.sluice.queuegroups.api.RouteProbe;
 import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -118,6 +119,9 @@ public interface DataShards {
 
     /** Sends a command once. Completes with the refusal of the machine, if there is one. */
     Future<Optional<ShardEvent.Failed>> tell(int shard, ShardCommand command);
+
+    /** Where a message would go. Only from format version 4 on. */
+    Future<RouteProbe.Result> route(int shard, RouteProbe probe);
 
     /** Exchanges or bindings of a group. */
     Future<RoutingPage> routing(int shard, RoutingPage.Wanted wanted);

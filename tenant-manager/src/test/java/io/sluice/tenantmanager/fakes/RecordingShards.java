@@ -29,6 +29,7 @@ import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports.Report;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.RedriveStatus;
+import io.sluice.queuegroups.api.RouteProbe;
 import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -319,6 +320,11 @@ public final class RecordingShards implements DataShards {
     public Future<RoutingPage> policies(int shard, PolicyQuery query) {
         return Future.succeededFuture(RoutingPage.of(Map.of(
                 0L, new RoutingChange.PutPolicy(PolicySpec.of("short", "^p", "all", 0, Map.of("message-ttl", 5))))));
+    }
+
+    @Override
+    public Future<RouteProbe.Result> route(int shard, RouteProbe probe) {
+        return Future.succeededFuture(new RouteProbe.Result(List.of(), List.of(), "", 0));
     }
 
     @Override

@@ -83,6 +83,7 @@ class DescriptionIT {
             "GET " + QUEUES,
             "GET /tenants/acme/queues",
             "POST /tenants/acme/groups/orders/exchanges {'name':'events','type':'topic'}",
+            "POST /tenants/acme/groups/orders/route {'exchange':'events','key':'a','headers':{'b':'c'}}",
             "GET /tenants/acme/groups/orders/exchanges",
             "POST /tenants/acme/groups/orders/policies {'name':'short','pattern':'^p','definition':{'message-ttl':5}}",
             "GET /tenants/acme/groups/orders/policies",

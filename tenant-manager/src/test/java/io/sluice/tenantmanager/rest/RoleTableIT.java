@@ -21,6 +21,8 @@ class RoleTableIT {
     private static String leastRole(String method, String path) {
         if (path.equals("/session")) {
             return "metrics";
+        } else if (path.endsWith("/route")) {
+            return "viewer";
         } else if (path.equals("/encryption")) {
             return method.equals("GET") ? "viewer" : "admin";
         } else if (path.matches("/(operators|imports|tenants/acme/archive|identity|backups/|cluster/|version/).*")) {

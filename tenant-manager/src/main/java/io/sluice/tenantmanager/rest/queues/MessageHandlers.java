@@ -1,17 +1,23 @@
 package io.sluice.tenantmanager.rest.queues;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.InspectedMessage;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.tenantmanager.admission.AdmissionControl;
 import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueueRecord;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.rest.request.LocalQueueWalk;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.QueuePath;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.Views;
 import io.sluice.tenantmanager.spi.DataShards;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -19,8 +25,9 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/** Looks at the messages of a queue. */
+/** Looks at the messages of a defined or local queue, and searches them. */
 public final class MessageHandlers {
     private static final int DEFAULT_MESSAGES = 20;
     private static final long SHARD_TIMEOUT_MS = 10_000;
@@ -41,19 +48,56 @@ public final class MessageHandlers {
     }
 
     public void peek(Request request) {
-        QueuePath at = QueuePath.find(state, request);
-        if (at == null) {
+        TenantRecord tenant = request.tenant(state);
+        GroupRecord group = tenant == null ? null : QueuePath.group(tenant, request);
+        if (tenant == null || group == null) {
             return;
         }
+        Wish wish = new Wish(
+                request.longParameter("after", 0),
+                request.intParameter("limit", DEFAULT_MESSAGES),
+                MessageSearch.of(request));
+        QueueRecord defined = group.queues().get(request.path("queue"));
+        if (wish.search != null && request.caller().isOperator()) {
+            request.refuse(
+                    Problem.forbidden("keys, headers and bodies are the tenant's: search with a key that may consume"));
+        } else if (defined != null) {
+            peek(request, new QueuePath(tenant, group, defined), wish);
+        } else {
+            peekLocal(request, tenant, group, wish);
+        }
+    }
+
+    private record Wish(long after, int limit, @Nullable MessageSearch search) {}
+
+    private void peekLocal(Request request, TenantRecord tenant, GroupRecord group, Wish wish) {
+        String name = request.path("queue");
+        LocalQueueWalk.find(state, shards, group, name)
+                .onFailure(
+                        failure -> request.refuse(Problem.of(request.requester().unanswered(group, failure))))
+                .onSuccess(found -> {
+                    if (found.isEmpty()) {
+                        request.refuse(Problem.notFound("group '" + group.name() + "' has no queue '" + name + "'"));
+                    } else if (found.get().ownerId() != 0 && !request.caller().isOperator()) {
+                        request.refuse(Problem.forbidden(
+                                "the queue is exclusive: only its own connection reads its messages"));
+                    } else {
+                        peek(request, QueuePath.ofLocal(tenant, group, found.get()), wish);
+                    }
+                });
+    }
+
+    private void peek(Request request, QueuePath at, Wish wish) {
         long tenantId = at.tenant().id();
         Peek peek = new Peek(
                 tenantId,
                 at.group().id(),
                 at.queue().id(),
                 Peek.Part.valueOf(request.parameter("state", "ready").toUpperCase(Locale.ROOT)),
-                request.longParameter("after", 0),
-                request.intParameter("limit", DEFAULT_MESSAGES),
-                !request.caller().isOperator());
+                wish.after,
+                wish.search == null ? wish.limit : MessageSearch.STEP_MESSAGES,
+                !request.caller().isOperator(),
+                wish.search != null && state.has(FormatFeature.BROKER_PROTOCOLS));
         if (peek.content() && !busy.add(tenantId)) {
             request.refuse(new Problem(
                     429,
@@ -66,30 +110,44 @@ public final class MessageHandlers {
         }
         shards.peek(at.group().shard(), peek)
                 .timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                .onSuccess(peeked -> request.answer(200, () -> page(peek, peeked))
-                        // Not before: what a client asks for and never reads would fill the node's memory.
-                        .onComplete(read -> pay(peek, peeked.messages())))
-                .onFailure(failure -> {
-                    busy.remove(tenantId);
-                    at.shardFailed(request, failure);
+                .onFailure(failure -> at.shardFailed(request, failure))
+                .compose(read -> answer(request, peek, wish, read))
+                .onComplete(over -> {
+                    if (peek.content()) {
+                        busy.remove(tenantId);
+                    }
                 });
     }
 
-    /** What was read counts as delivered, or looking would be a way around the tenant's rates. */
-    private void pay(Peek peek, List<InspectedMessage> messages) {
-        if (!peek.content()) {
-            return;
-        }
+    /** Completes once the answer is paid for and sent: answers that a client never reads would fill the memory. */
+    private Future<?> answer(Request request, Peek peek, Wish wish, PeekedMessages read) {
+        MessageSearch search = wish.search;
+        return request.offLoop(() -> search == null ? read : search.filter(read, wish.limit))
+                .onFailure(request.ctx()::fail)
+                .compose(shown -> {
+                    long waitMs =
+                            peek.content() ? pay(peek, read.messages(), search == null ? 0 : search.plainBytes()) : 0;
+                    Future<Void> sent = request.answer(
+                            200,
+                            () -> search == null
+                                    ? page(peek, shown)
+                                    : page(peek, shown)
+                                            .put("examined", search.examinedCount())
+                                            .put("unread", search.unreadCount())
+                                            .put("waitMs", waitMs));
+                    return waitMs == 0
+                            ? sent
+                            : Future.join(sent, vertx.timer(waitMs)).mapEmpty();
+                });
+    }
+
+    /** What was read counts as delivered, or looking would be a way around the tenant's rates. Returns the wait. */
+    private long pay(Peek peek, List<InspectedMessage> messages, long moreBytes) {
         long bytes = messages.stream()
                 .mapToLong(message -> message.content().remaining())
                 .sum();
-        Verdict verdict = admission.gate(peek.tenantId()).takeDeliver(messages.size(), bytes);
-        long waitMs = verdict instanceof Verdict.Paced paced ? TimeUnit.NANOSECONDS.toMillis(paced.waitNs()) : 0;
-        if (waitMs == 0) {
-            busy.remove(peek.tenantId());
-        } else {
-            vertx.setTimer(waitMs, paid -> busy.remove(peek.tenantId()));
-        }
+        Verdict verdict = admission.gate(peek.tenantId()).takeDeliver(messages.size(), bytes + moreBytes);
+        return verdict instanceof Verdict.Paced paced ? TimeUnit.NANOSECONDS.toMillis(paced.waitNs()) : 0;
     }
 
     private static JsonObject page(Peek peek, PeekedMessages peeked) {

@@ -9,6 +9,7 @@ import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.tenantmanager.api.Admission;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
+import io.sluice.tenantmanager.rest.request.LocalQueueWalk;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -43,15 +44,8 @@ record ManagedQueues(DataShards shards, Admission admission) {
         if (defined != null) {
             return Future.succeededFuture(RabbitQueue.of(group, defined));
         }
-        // No name lies between this text and the wanted one, since every character of a name is less than '~'.
-        int last = name.length() - 1;
-        String before = name.substring(0, last) + (char) (name.charAt(last) - 1) + '~';
-        return locals(call, group, before, 1)
-                .map(rows -> rows.stream()
-                        .filter(row -> row.name().equals(name))
-                        .findFirst()
-                        .map(row -> RabbitQueue.of(group, row))
-                        .orElseThrow(() -> call.missing("queue")));
+        return call.await(group, LocalQueueWalk.find(call.state(), shards, group, name))
+                .map(found -> found.map(row -> RabbitQueue.of(group, row)).orElseThrow(() -> call.missing("queue")));
     }
 
     private Future<List<LocalsPage.LocalQueueRow>> locals(

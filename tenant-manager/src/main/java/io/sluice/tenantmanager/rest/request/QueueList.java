@@ -1,13 +1,13 @@
 package io.sluice.tenantmanager.rest.request;
 
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports.Report;
 import io.sluice.tenantmanager.admission.AdmissionControl;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.control.state.ControlState;
-import io.sluice.tenantmanager.control.tenants.GroupRecord;
-import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
@@ -21,14 +21,18 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Queues with their figures: those of a tenant a page at a time, or the best matches among all tenants. */
 public final class QueueList {
     private static final int DEFAULT_LIMIT = 100;
     private static final int AT_ONCE = 100;
     private static final int MOST_COMPARED = 10_000;
+    private static final Comparator<QueuePath> BY_NAME = Comparator.comparing(
+                    (QueuePath place) -> place.tenant().name())
+            .thenComparing(place -> place.group().name())
+            .thenComparing(place -> place.queue().name());
     private static final long SHARD_TIMEOUT_MS = 5_000;
 
     private final ControlState state;
@@ -47,50 +51,103 @@ public final class QueueList {
             return;
         }
         int limit = request.intParameter("limit", DEFAULT_LIMIT);
-        List<Place> found =
-                after(tenant, request.parameter("after")).limit(limit + 1L).toList();
-        List<Place> page = found.subList(0, Math.min(limit, found.size()));
-        String next = found.size() > limit ? page.get(limit - 1).address() : null;
-        charge(request.caller(), page.size() - 1);
-        figures(page).onSuccess(figures -> {
-            JsonArray rows = new JsonArray();
-            page.forEach(place -> rows.add(row(place, figures)));
-            request.answer(200, new JsonObject().put("queues", rows).put("next", next));
+        String after = request.parameter("after", "/");
+        Predicate<QueuePath> wanted = matcher(request, false);
+        LocalQueueWalk walk = new LocalQueueWalk(shards, wanted, limit + 1);
+        if (wantsLocal(request, request.parameter("find") != null)) {
+            String[] last = after.split("/", 2);
+            tenant.groups().values().stream()
+                    .filter(group -> group.name().compareTo(last[0]) >= 0)
+                    .forEach(group -> walk.add(tenant, group, group.name().equals(last[0]) ? last[1] : ""));
+        }
+        List<QueuePath> defined = defined(tenant)
+                .filter(place -> isAfter(place, after))
+                .filter(wanted)
+                .limit(limit + 1L)
+                .toList();
+        withLocal(request, defined, walk).onSuccess(found -> {
+            List<QueuePath> page = found.subList(0, Math.min(limit, found.size()));
+            String next = found.size() > limit ? page.get(limit - 1).address() : null;
+            charge(request.caller(), page.size() - 1 + walk.operationCount());
+            figures(page, walk)
+                    .onSuccess(figures -> request.answer(
+                            200,
+                            () -> new JsonObject()
+                                    .put("queues", Views.array(page, place -> row(place, figures)))
+                                    .put("next", next)
+                                    .put("complete", walk.isComplete())));
         });
     }
 
     public void search(Request request) {
-        String find = request.parameter("find", "").toLowerCase(Locale.ROOT);
         String sort = request.parameter("sort", "queue");
-        int limit = request.intParameter("limit", DEFAULT_LIMIT);
-        List<Place> found = state.tenants().values().stream()
-                .flatMap(tenant -> after(tenant, null))
-                .filter(place -> (place.tenant() + "/" + place.address())
-                        .toLowerCase(Locale.ROOT)
-                        .contains(find))
-                .toList();
         boolean byName = sort.equals("queue");
-        List<Place> compared = found.subList(0, Math.min(found.size(), byName ? limit : MOST_COMPARED));
-        figures(compared)
-                .onSuccess(figures -> request.answer(200, () -> {
-                    List<JsonObject> rows = compared.stream()
-                            .map(place -> row(place, figures).put("tenant", place.tenant()))
-                            .sorted(Comparator.comparingDouble(row -> byName ? 0 : -row.getDouble(sort, 0.0)))
-                            .limit(limit)
-                            .toList();
-                    return JsonObject.of(
-                            "queues",
-                            new JsonArray(rows),
-                            "count",
-                            found.size(),
-                            "complete",
-                            byName || compared.size() == found.size());
-                }));
+        int limit = request.intParameter("limit", DEFAULT_LIMIT);
+        Predicate<QueuePath> wanted = matcher(request, true);
+        LocalQueueWalk walk = new LocalQueueWalk(shards, wanted, MOST_COMPARED);
+        if (wantsLocal(request, true)) {
+            state.tenants().values().stream()
+                    .filter(this::mayHaveLocal)
+                    .forEach(tenant -> tenant.groups().values().forEach(group -> walk.add(tenant, group, "")));
+        }
+        List<QueuePath> defined = state.tenants().values().stream()
+                .flatMap(QueueList::defined)
+                .filter(wanted)
+                .toList();
+        withLocal(request, defined, walk).onSuccess(found -> {
+            List<QueuePath> compared = found.subList(0, Math.min(found.size(), byName ? limit : MOST_COMPARED));
+            boolean complete = walk.isComplete()
+                    && found.size() - defined.size() < MOST_COMPARED
+                    && (byName || compared.size() == found.size());
+            figures(compared, walk)
+                    .onSuccess(figures -> request.answer(200, () -> {
+                        List<JsonObject> rows = compared.stream()
+                                .map(place -> row(place, figures)
+                                        .put("tenant", place.tenant().name()))
+                                .sorted(Comparator.comparingDouble(row -> byName ? 0 : -row.getDouble(sort, 0.0)))
+                                .limit(limit)
+                                .toList();
+                        return JsonObject.of(
+                                "queues", new JsonArray(rows), "count", found.size(), "complete", complete);
+                    }));
+        });
+    }
+
+    private boolean wantsLocal(Request request, boolean otherwise) {
+        return state.has(FormatFeature.LOCAL_QUEUES)
+                && (request.parameter("local") == null ? otherwise : request.isTrue("local"));
+    }
+
+    /** Most tenants have none, and their groups need not be asked. */
+    private boolean mayHaveLocal(TenantRecord tenant) {
+        return !state.has(FormatFeature.QUOTAS_ACROSS_SHARDS)
+                || shards.census(tenant.id())
+                        .map(census -> census.counts().localQueues() > 0)
+                        .orElse(true);
+    }
+
+    private static Future<List<QueuePath>> withLocal(Request request, List<QueuePath> defined, LocalQueueWalk walk) {
+        return walk.run()
+                .compose(local -> request.offLoop(() -> Stream.concat(defined.stream(), local.stream())
+                        .sorted(BY_NAME)
+                        .toList()))
+                .onFailure(request.ctx()::fail);
+    }
+
+    /** A queue is found by its name, and by the name that a client gave it. */
+    private static Predicate<QueuePath> matcher(Request request, boolean withTenant) {
+        String find = request.parameter("find", "").toLowerCase(Locale.ROOT);
+        return place -> {
+            String prefix = (withTenant ? place.tenant().name() + "/" : "")
+                    + place.group().name() + "/";
+            return Stream.of(place.queue().name(), place.queue().options().get(QueueOption.ALIAS))
+                    .anyMatch(name -> (prefix + name).toLowerCase(Locale.ROOT).contains(find));
+        };
     }
 
     /** The rows of those among the tenant's first queues whose backlog grows. */
     Future<List<JsonObject>> growing(TenantRecord tenant, int mostCount) {
-        List<Place> places = after(tenant, null).limit(mostCount).toList();
+        List<QueuePath> places = defined(tenant).limit(mostCount).toList();
         return figures(places)
                 .map(figures -> places.stream()
                         .filter(place -> GrowingBacklogs.cause(
@@ -108,8 +165,14 @@ public final class QueueList {
         }
     }
 
+    /** Does not wait a second time for a shard that has not answered. */
+    private Future<Map<Long, Report>> figures(List<QueuePath> page, LocalQueueWalk walk) {
+        return figures(
+                page.stream().filter(place -> !walk.isSilent(place.group())).toList());
+    }
+
     /** Of those that their shards answer for. One that does not answer must not hide the queues of the others. */
-    private Future<Map<Long, Report>> figures(List<Place> page) {
+    private Future<Map<Long, Report>> figures(List<QueuePath> page) {
         Map<Integer, List<QueueId>> byShard = new TreeMap<>();
         page.stream()
                 .filter(place -> place.queue().ready())
@@ -137,10 +200,17 @@ public final class QueueList {
                 });
     }
 
-    private static JsonObject row(Place place, Map<Long, Report> figures) {
+    private static JsonObject row(QueuePath place, Map<Long, Report> figures) {
         JsonObject row = new JsonObject()
                 .put("queue", place.address())
                 .put("form", place.queue().form().label());
+        String alias = place.queue().options().get(QueueOption.ALIAS);
+        if (!alias.isEmpty()) {
+            row.put("alias", alias);
+        }
+        if (LocalQueueIds.isLocal(place.queue().id())) {
+            row.put("local", true);
+        }
         Report stats = figures.get(place.queue().id());
         if (stats == null) {
             return row.put("status", place.queue().ready() ? "unavailable" : "pending");
@@ -149,22 +219,15 @@ public final class QueueList {
         return Views.figures(row.put("status", paused ? "paused" : "ready"), place.queue(), stats);
     }
 
-    private static Stream<Place> after(TenantRecord tenant, @Nullable String address) {
+    private static Stream<QueuePath> defined(TenantRecord tenant) {
         return tenant.groups().values().stream()
-                .flatMap(group -> group.queues().values().stream().map(queue -> new Place(tenant.name(), group, queue)))
-                .filter(place -> address == null || place.isAfter(address));
+                .flatMap(group -> group.queues().values().stream().map(queue -> new QueuePath(tenant, group, queue)));
     }
 
-    private record Place(String tenant, GroupRecord group, QueueRecord queue) {
-        String address() {
-            return group.name() + "/" + queue.name();
-        }
-
-        /** In the order of the list: by group, then by queue. */
-        boolean isAfter(String other) {
-            int slash = other.indexOf('/');
-            int byGroup = group.name().compareTo(other.substring(0, slash));
-            return byGroup > 0 || (byGroup == 0 && queue.name().compareTo(other.substring(slash + 1)) > 0);
-        }
+    /** In the order of the list: by group, then by queue. */
+    private static boolean isAfter(QueuePath place, String address) {
+        int slash = address.indexOf('/');
+        int byGroup = place.group().name().compareTo(address.substring(0, slash));
+        return byGroup > 0 || (byGroup == 0 && place.queue().name().compareTo(address.substring(slash + 1)) > 0);
     }
 }

@@ -1,12 +1,18 @@
 package io.sluice.tenantmanager.rest.request;
 
+import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import java.util.Collections;
 import org.jspecify.annotations.Nullable;
 
-/** The queue that a request's path names. */
+/** A queue with its tenant and group, as a request's path names it. */
 public record QueuePath(TenantRecord tenant, GroupRecord group, QueueRecord queue) {
     /** Answers the request itself, and returns null, where one of them does not exist. */
     public static @Nullable QueuePath find(ControlState state, Request request) {
@@ -22,6 +28,15 @@ public record QueuePath(TenantRecord tenant, GroupRecord group, QueueRecord queu
             return null;
         }
         return new QueuePath(tenant, group, queue);
+    }
+
+    /** For looking at a local queue. Of its options, the record has only form and alias. */
+    public static QueuePath ofLocal(TenantRecord tenant, GroupRecord group, LocalsPage.LocalQueueRow row) {
+        GroupForm form = row.form().equals(GroupForm.TOPIC.label()) ? GroupForm.TOPIC : GroupForm.WORK;
+        QueueOptions options = QueueOptions.DEFAULT.with(QueueOption.FORM, form).with(QueueOption.ALIAS, row.alias());
+        long id = LocalQueueIds.of(group.id(), row.name());
+        return new QueuePath(
+                tenant, group, new QueueRecord(id, row.name(), options, Collections.emptySortedMap(), 0, true));
     }
 
     public static @Nullable GroupRecord group(TenantRecord tenant, Request request) {

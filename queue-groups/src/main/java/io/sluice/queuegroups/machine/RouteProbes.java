@@ -1,0 +1,44 @@
+package io.sluice.queuegroups.machine;
+
+import io.sluice.protocol.DelayHeader;
+import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.Routing;
+import io.sluice.queuegroups.api.RouteProbe;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.exchange.RouteSearch;
+import io.sluice.queuegroups.machine.exchange.RoutingRefusal;
+import io.sluice.queuegroups.machine.group.GroupMachine;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** Answers a {@link RouteProbe} with the search that routes real messages. Changes nothing. */
+public final class RouteProbes {
+    private RouteProbes() {}
+
+    public static RouteProbe.Result answer(ShardMachine machine, RouteProbe probe) {
+        GroupMachine group = machine.groups().find(probe.groupId());
+        if (group == null) {
+            return RouteProbe.Result.refused("the group is being made or moved: try again", 0);
+        }
+        RouteSearch search = RouteSearch.run(
+                group.queues().exchanges(), Routing.to(probe.exchange()), probe.message(), 0, true, false);
+        RoutingRefusal refusal = search.refusal();
+        if (refusal != null) {
+            return RouteProbe.Result.refused(refusal.message(), search.visitCount());
+        }
+        List<String> queues = new ArrayList<>();
+        List<String> delayedBy = new ArrayList<>();
+        for (long id : search.queueIds()) {
+            QueueDefinition queue =
+                    Objects.requireNonNull(group.queues().find(id)).definition();
+            String alias = queue.options().get(QueueOption.ALIAS);
+            if (DelayHeader.isDelayQueue(queue.name())) {
+                delayedBy.add(DelayHeader.exchangeOf(queue.name()));
+            } else {
+                queues.add(alias.isEmpty() ? queue.name() : alias);
+            }
+        }
+        return new RouteProbe.Result(queues, delayedBy, "", search.visitCount());
+    }
+}

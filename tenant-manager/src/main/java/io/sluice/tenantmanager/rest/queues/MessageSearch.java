@@ -1,0 +1,119 @@
+package io.sluice.tenantmanager.rest.queues;
+
+import io.sluice.protocol.MessageFormat;
+import io.sluice.protocol.MessageReader;
+import io.sluice.queuegroups.api.InspectedMessage;
+import io.sluice.queuegroups.api.PeekedMessages;
+import io.sluice.tenantmanager.rest.request.Request;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import net.jpountz.lz4.LZ4Exception;
+import net.jpountz.lz4.LZ4Factory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One step of a search through a queue. The client keeps the place, so a node holds nothing between two steps.
+ *
+ * <p><em>Confined to:</em> one thread at a time.
+ */
+final class MessageSearch {
+    /** Below the burst of the smallest plan. */
+    static final int STEP_MESSAGES = 250;
+    /** Bounds one decompressed body, and ends the step once its bodies together have reached it. */
+    static final int MOST_PLAIN_BYTES = 4 << 20;
+
+    private final String key;
+    private final String header;
+    private final TextFinder text;
+    private int examinedCount;
+    private int unreadCount;
+    private long plainBytes;
+
+    /** An empty condition holds for every message. @param header {@code NAME} or {@code NAME=VALUE} */
+    MessageSearch(String key, String header, String text) {
+        this.key = key;
+        this.header = header;
+        this.text = new TextFinder(text);
+    }
+
+    /** Null if the request has no condition. */
+    static @Nullable MessageSearch of(Request request) {
+        String key = request.parameter("key", "");
+        String header = request.parameter("header", "");
+        String text = request.parameter("text", "");
+        return (key + header + text).isEmpty() ? null : new MessageSearch(key, header, text);
+    }
+
+    /** The first matches, and the place of the next step. */
+    PeekedMessages filter(PeekedMessages read, int mostCount) {
+        List<InspectedMessage> found = new ArrayList<>();
+        for (InspectedMessage message : read.messages()) {
+            examinedCount++;
+            if (matches(message.content())) {
+                found.add(message);
+            }
+            if (examinedCount < read.messages().size()
+                    && (found.size() == mostCount || plainBytes >= MOST_PLAIN_BYTES)) {
+                return new PeekedMessages(found, message.place());
+            }
+        }
+        return new PeekedMessages(found, read.next());
+    }
+
+    private boolean matches(ByteBuffer message) {
+        String ownKey = MessageFormat.key(message, 0);
+        Map<String, String> headers = MessageReader.headers(message, 0);
+        if (!(key.isEmpty() || key.equals(ownKey)) || !(header.isEmpty() || hasHeader(headers))) {
+            return false;
+        }
+        if (text.isIn(ownKey)
+                || headers.entrySet().stream().anyMatch(each -> text.isIn(each.getKey() + "=" + each.getValue()))) {
+            return true;
+        }
+        ByteBuffer body = plainBody(message);
+        unreadCount += body == null ? 1 : 0;
+        return body != null && text.isIn(body);
+    }
+
+    private boolean hasHeader(Map<String, String> headers) {
+        String[] parts = header.split("=", 2);
+        return parts.length == 1 ? headers.containsKey(header) : parts[1].equals(headers.get(parts[0]));
+    }
+
+    /** Null if it is too large or damaged, or if a node of an older format has cut it. */
+    private @Nullable ByteBuffer plainBody(ByteBuffer message) {
+        if (message.limit() < MessageFormat.sizeBytes(message, 0)) {
+            return null;
+        }
+        if ((MessageFormat.flags(message, 0) & MessageFormat.COMPRESSED_LZ4) == 0) {
+            return message.slice(MessageFormat.bodyPosition(message, 0), MessageReader.bodyBytes(message, 0));
+        }
+        int bytes = MessageFormat.uncompressedBytes(message, 0);
+        if (bytes < 0 || bytes > MOST_PLAIN_BYTES) {
+            return null;
+        }
+        plainBytes += bytes;
+        try {
+            return ByteBuffer.wrap(
+                    LZ4Factory.safeInstance().safeDecompressor().decompress(MessageReader.body(message, 0), bytes));
+        } catch (LZ4Exception | IndexOutOfBoundsException damaged) {
+            return null;
+        }
+    }
+
+    int examinedCount() {
+        return examinedCount;
+    }
+
+    /** Messages whose bodies could not be searched. */
+    int unreadCount() {
+        return unreadCount;
+    }
+
+    /** What was decompressed. */
+    long plainBytes() {
+        return plainBytes;
+    }
+}
