@@ -124,7 +124,7 @@ public final class AdminOptions {
 
     /** The same for a queue: {@code GROUP/QUEUE}. */
     public TenantItem queue(List<String> words) {
-        Addresses.split(words.get(words.size() - 1));
+        Addresses.mapped(words.get(words.size() - 1));
         return item(words);
     }
 

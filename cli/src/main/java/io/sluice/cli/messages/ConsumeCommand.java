@@ -129,7 +129,7 @@ public final class ConsumeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Addresses.split(address);
+        address = Addresses.mapped(address);
         checkOptions();
         ProgressLine progress = new ProgressLine(spec.commandLine().getErr());
         try (SluiceClient client = connection.connect(

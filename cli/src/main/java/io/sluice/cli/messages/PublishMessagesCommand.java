@@ -107,6 +107,7 @@ public final class PublishMessagesCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException, IOException {
+        address = Addresses.mapped(address);
         String[] parts = Addresses.split(address);
         if (skip < 0 || ttlMs < 0 || delayMs != null && delayMs < 0) {
             throw new ParameterException(spec.commandLine(), "--skip, --ttl-ms, --delay-ms: must be 0 or more");

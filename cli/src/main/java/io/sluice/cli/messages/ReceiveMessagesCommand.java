@@ -81,7 +81,7 @@ public final class ReceiveMessagesCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Addresses.split(address);
+        address = Addresses.mapped(address);
         long waitMs = Durations.toMs("--wait", wait);
         long leaseMs = Durations.toMs("--lease", lease);
         if (count < 1 || leaseMs < 1 || leaseMs > Integer.MAX_VALUE) {

@@ -49,7 +49,7 @@ public final class ReplyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Addresses.split(address);
+        address = Addresses.mapped(address);
         if (count < 1) {
             throw CliException.usage("--count: must be above 0");
         }

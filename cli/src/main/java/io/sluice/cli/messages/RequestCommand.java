@@ -65,7 +65,7 @@ public final class RequestCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        String[] queue = Addresses.split(address);
+        String[] queue = Addresses.split(Addresses.mapped(address));
         long timeoutMs = Durations.toMs("--timeout", timeout);
         if (count < 1 || timeoutMs < 1) {
             throw CliException.usage("--count and --timeout: must be above 0");

@@ -1,6 +1,7 @@
 package io.sluice.cli.options;
 
 import io.sluice.cli.terminal.CliException;
+import io.sluice.protocol.MappedNames;
 import java.net.URI;
 
 /** Reads addresses: of queues as {@code group/queue}, of servers. */
@@ -14,6 +15,17 @@ public final class Addresses {
             throw CliException.usage("'" + address + "' is no queue address; expected GROUP/QUEUE");
         }
         return parts;
+    }
+
+    /** The valid address of a queue that may be named as a client of another protocol named it. */
+    public static String mapped(String address) {
+        int nameAt = address.indexOf('/') + 1;
+        return String.join(
+                "/",
+                split(
+                        nameAt <= 1 || nameAt == address.length()
+                                ? address
+                                : address.substring(0, nameAt) + MappedNames.queue(address.substring(nameAt))));
     }
 
     /** The address of an admin interface; without a scheme it is http. */

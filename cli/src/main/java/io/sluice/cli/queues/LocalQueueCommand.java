@@ -7,6 +7,7 @@ import io.sluice.cli.options.CommandGroup;
 import io.sluice.cli.options.TenantItem;
 import io.sluice.cli.terminal.CliException;
 import io.sluice.cli.terminal.TableColumn;
+import io.sluice.protocol.MappedNames;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -54,7 +55,13 @@ public final class LocalQueueCommand extends CommandGroup {
         }
         admin.done(
                 admin.api()
-                        .delete(AdminApi.path("tenants", item.tenant(), "groups", parts[0], "local-queues", parts[1])),
+                        .delete(AdminApi.path(
+                                "tenants",
+                                item.tenant(),
+                                "groups",
+                                parts[0],
+                                "local-queues",
+                                MappedNames.queue(parts[1]))),
                 "deleted " + item);
     }
 }

@@ -64,7 +64,12 @@ public final class QueueCommand extends CommandGroup {
             ObjectNode all = body.putObject("labels");
             labels.forEach((name, text) -> all.put(name, text.equals("none") ? null : text));
         }
-        admin.printer().print(admin.api().put(path(admin.queue(queue)) + change.query(), body));
+        TenantItem item = admin.queue(queue);
+        String path = path(item) + change.query();
+        // Only clients make queues with names that need mapping. Here such a name may be a typing error.
+        boolean mayMake = Addresses.mapped(item.name()).equals(item.name());
+        admin.printer()
+                .print(mayMake ? admin.api().put(path, body) : admin.api().patch(path, body));
     }
 
     /** Columns of numbers. */
@@ -95,7 +100,8 @@ public final class QueueCommand extends CommandGroup {
                             paramLabel = "COLUMN",
                             description = "largest first, by one of ${COMPLETION-CANDIDATES}")
                     @Nullable
-                    Sort sort) {
+                    Sort sort,
+            @Mixin QueueFinder finder) {
         AdminApi api = admin.api();
         List<JsonNode> queues = new ArrayList<>();
         String only = admin.scope(tenant);
@@ -104,8 +110,7 @@ public final class QueueCommand extends CommandGroup {
                 : List.of(JsonNodeFactory.instance.objectNode().put("tenant", only));
         for (JsonNode each : tenants) {
             String name = each.path("tenant").asText();
-            api.all(AdminApi.path("tenants", name, "queues"), "queues")
-                    .forEach(queue -> queues.add(((ObjectNode) queue).put("tenant", name)));
+            finder.list(api, name, admin::say).forEach(queue -> queues.add(((ObjectNode) queue).put("tenant", name)));
         }
         if (sort != null) {
             queues.sort(
@@ -118,7 +123,7 @@ public final class QueueCommand extends CommandGroup {
                         rows,
                         List.of(
                                 TableColumn.of("TENANT", "tenant"),
-                                TableColumn.of("QUEUE", "queue"),
+                                new TableColumn("QUEUE", row -> Printer.plain(QueueFinder.givenAddress(row))),
                                 TableColumn.of("DEPTH", "depth"),
                                 TableColumn.of("UNACKED", "unacked"),
                                 TableColumn.of("CONSUMERS", "consumers"),
@@ -127,7 +132,9 @@ public final class QueueCommand extends CommandGroup {
                                 TableColumn.of("DEAD", "deadLettered"),
                                 TableColumn.of("BYTES", "bytes"),
                                 TableColumn.of("STATUS", "status"),
-                                TableColumn.of("FORM", "form")));
+                                new TableColumn(
+                                        "FORM",
+                                        row -> Printer.text(row.path("form")) + (row.has("local") ? ",local" : ""))));
     }
 
     @Command(
@@ -138,8 +145,8 @@ public final class QueueCommand extends CommandGroup {
             @Parameters(index = "0..1", arity = "1..2", paramLabel = QUEUE, hideParamSyntax = true)
                     List<String> queue) {
         String path = path(admin.queue(queue));
-        ObjectNode found = (ObjectNode) admin.api().get(path);
-        if (!found.path("form").asText("work").equals("work")) {
+        ObjectNode found = (ObjectNode) QueueFinder.get(admin, admin.queue(queue), path);
+        if (!found.has("local") && !found.path("form").asText("work").equals("work")) {
             found.set("subscriptionFigures", admin.api().all(path + "/subscriptions", "subscriptions"));
         }
         admin.printer().print(found);
@@ -353,7 +360,7 @@ public final class QueueCommand extends CommandGroup {
     }
 
     private static String path(TenantItem queue, @Nullable String subscription) {
-        String[] parts = Addresses.split(queue.name());
+        String[] parts = Addresses.split(Addresses.mapped(queue.name()));
         return subscription == null
                 ? path(queue)
                 : AdminApi.path(
@@ -372,7 +379,7 @@ public final class QueueCommand extends CommandGroup {
     }
 
     static String path(TenantItem queue) {
-        String[] parts = Addresses.split(queue.name());
+        String[] parts = Addresses.split(Addresses.mapped(queue.name()));
         return AdminApi.path("tenants", queue.tenant(), "groups", parts[0], "queues", parts[1]);
     }
 }

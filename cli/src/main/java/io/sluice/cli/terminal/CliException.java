@@ -37,6 +37,10 @@ public final class CliException extends RuntimeException {
         return status == 503;
     }
 
+    public boolean isBadRequest() {
+        return status == 400;
+    }
+
     public boolean isNotFound() {
         return status == 404;
     }

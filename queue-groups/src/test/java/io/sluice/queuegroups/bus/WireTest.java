@@ -27,6 +27,7 @@ import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.RedriveStatus;
+import io.sluice.queuegroups.api.RouteProbe;
 import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -118,6 +119,14 @@ class WireTest {
                 new Sharing(true, 5),
                 List.of(new ShardEvent.RoutingApplied(1), new ShardEvent.Returned(1, 2, 3, 4)));
         assertThat(roundTrip(new EventWire(), sent)).isEqualTo(sent);
+    }
+
+    @Test
+    void aRouteProbeAndItsResultArriveAsTheyWereSent() {
+        ShardAsk sent = new ShardAsk.OfRoute(new RouteProbe(1, "é", ByteBuffer.wrap(new byte[] {1, 2})));
+        RouteProbe.Result result = new RouteProbe.Result(List.of("a@b"), List.of("later"), "", 3);
+        assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
+        assertThat(roundTrip(RecordWire.ROUTE, result)).isEqualTo(result);
     }
 
     @Test

@@ -24,6 +24,8 @@ final class MessageSearch {
     /** Bounds one decompressed body, and ends the step once its bodies together have reached it. */
     static final int MOST_PLAIN_BYTES = 4 << 20;
 
+    private static final int SHOWN_BODY_BYTES = 64 << 10;
+
     private final String key;
     private final String header;
     private final TextFinder text;
@@ -52,7 +54,7 @@ final class MessageSearch {
         for (InspectedMessage message : read.messages()) {
             examinedCount++;
             if (matches(message.content())) {
-                found.add(message);
+                found.add(cut(message));
             }
             if (examinedCount < read.messages().size()
                     && (found.size() == mostCount || plainBytes >= MOST_PLAIN_BYTES)) {
@@ -60,6 +62,21 @@ final class MessageSearch {
             }
         }
         return new PeekedMessages(found, read.next());
+    }
+
+    /** An answer shows as much of a body as one without a search. */
+    private static InspectedMessage cut(InspectedMessage whole) {
+        ByteBuffer content = whole.content();
+        int end = Math.min(content.limit(), MessageFormat.bodyPosition(content, 0) + SHOWN_BODY_BYTES);
+        return new InspectedMessage(
+                whole.place(),
+                whole.deliveries(),
+                whole.failures(),
+                whole.publishedMs(),
+                whole.expiryMs(),
+                whole.bytes(),
+                whole.deadLetter(),
+                content.slice(0, end));
     }
 
     private boolean matches(ByteBuffer message) {

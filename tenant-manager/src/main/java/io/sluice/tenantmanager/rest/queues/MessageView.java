@@ -11,8 +11,6 @@ import java.nio.ByteBuffer;
 
 /** A stored message as JSON, with the names that the WebSocket protocol has for the fields of a message. */
 final class MessageView {
-    private static final int MOST_BODY_BYTES = 64 << 10;
-
     private MessageView() {}
 
     /** @param placed whether the message can be named by its position */
@@ -57,7 +55,7 @@ final class MessageView {
         JsonObject headers = new JsonObject();
         MessageReader.headers(content, 0).forEach(headers::put);
         json.put("headers", headers);
-        byte[] body = new byte[Math.min(MOST_BODY_BYTES, content.limit() - MessageFormat.bodyPosition(content, 0))];
+        byte[] body = new byte[content.limit() - MessageFormat.bodyPosition(content, 0)];
         content.get(MessageFormat.bodyPosition(content, 0), body);
         if (body.length < MessageReader.bodyBytes(content, 0)) {
             json.put("bodyBytes", MessageReader.bodyBytes(content, 0)).put("cut", true);
