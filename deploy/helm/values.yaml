@@ -32,7 +32,7 @@ settings: {}
 amqp: true
 mqtt: true
 
-# TLS for clients: a secret with tls.crt and tls.key.
+# TLS for clients: a secret with tls.crt and tls.key. Operators then get TLS too, at port 7616.
 clientTls:
   secretName: ""
 
@@ -52,12 +52,22 @@ clusterSecretName: ""
 admin:
   tokenSecretName: ""
 
+# Single sign-on, which `sluice identity put` switches on: see docs/operations/identity.md.
+signOn:
+  # The console's client secret at the provider: a secret with the key clientSecret. Empty for a public client.
+  clientSecretName: ""
+  # The private CA of providers: a secret with the key ca.crt. Empty if Java trusts their certificates.
+  caSecretName: ""
+  # Whether people may use their roles at the clients' port, https://HOST:7611/console/. With false, roles need the
+  # operators' ports. The admin token and the tokens of named operators always need those.
+  atClientPort: true
+
 networkPolicy:
   # Takes effect only where the cluster's network plugin enforces policies.
   enabled: true
   # Who may reach the clients' ports: a list of peers, for example [{namespaceSelector: {}}]. Empty for everybody.
   clients: []
-  # Who may reach the operators' port, metrics included. `kubectl port-forward` always may.
+  # Who may reach the operators' ports, metrics included. `kubectl port-forward` always may.
   operators:
     - podSelector:
         matchLabels:

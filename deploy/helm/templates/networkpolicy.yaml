@@ -29,6 +29,9 @@ spec:
     {{- with .Values.networkPolicy.operators }}
     - ports:
         - {port: 7615}
+        {{- if $.Values.clientTls.secretName }}
+        - {port: 7616}
+        {{- end }}
       from: {{- toYaml . | nindent 8 }}
     {{- end }}
 {{- end }}

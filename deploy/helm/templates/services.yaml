@@ -14,6 +14,9 @@ spec:
     - {name: {{ $scheme }}, port: {{ $port }}, targetPort: {{ $scheme }}}
     {{- end }}
     - {name: admin, port: 7615, targetPort: admin}
+    {{- if $.Values.clientTls.secretName }}
+    - {name: admin-tls, port: 7616, targetPort: admin-tls}
+    {{- end }}
 ---
 # Gives each node a name, also before it is ready: nodes look for each other to become so.
 apiVersion: v1

@@ -1,4 +1,5 @@
 {{- $name := include "sluice.name" . }}
+{{- $signOn := .Values.signOn | default dict }}
 {{- if eq (int .Values.replicas) 2 }}
 {{- fail "replicas: two nodes can't go on without each other; give 1, or 3 and more" }}
 {{- end }}
@@ -102,6 +103,23 @@ spec:
               value: /etc/sluice/clients/tls.crt
             - name: SLUICE_GATEWAY_TLS_KEY
               value: /etc/sluice/clients/tls.key
+            - name: SLUICE_ADMIN_TLS_PORT
+              value: "7616"
+            {{- end }}
+            {{- if $signOn.atClientPort }}
+            - name: SLUICE_ADMIN_SIGN_ON_AT_GATEWAY
+              value: "true"
+            {{- end }}
+            {{- with $signOn.clientSecretName }}
+            - name: SLUICE_ADMIN_CLIENT_SECRET
+              valueFrom:
+                secretKeyRef:
+                  name: {{ . }}
+                  key: clientSecret
+            {{- end }}
+            {{- if $signOn.caSecretName }}
+            - name: SLUICE_ADMIN_PROVIDER_CA
+              value: /etc/sluice/providers/ca.crt
             {{- end }}
             {{- if not (hasKey (.Values.settings | default dict) "SLUICE_NODE_EVENT_LOOPS") }}
             - name: SLUICE_NODE_EVENT_LOOPS
@@ -121,6 +139,9 @@ spec:
             - {name: bus, containerPort: 7613}
             - {name: grid, containerPort: 7614}
             - {name: admin, containerPort: 7615}
+            {{- if $.Values.clientTls.secretName }}
+            - {name: admin-tls, containerPort: 7616}
+            {{- end }}
           # It answers once it has found a majority of the nodes, however long that takes. Probes use the operators'
           # port, which never asks for TLS or a PROXY protocol header.
           startupProbe:
@@ -145,6 +166,9 @@ spec:
             - {name: data, mountPath: /var/lib/sluice}
             - {name: tmp, mountPath: /tmp}
             - {name: cluster-secret, mountPath: /etc/sluice/secret, readOnly: true}
+            {{- if $signOn.caSecretName }}
+            - {name: provider-ca, mountPath: /etc/sluice/providers, readOnly: true}
+            {{- end }}
             {{- if .Values.clientTls.secretName }}
             - {name: client-tls, mountPath: /etc/sluice/clients, readOnly: true}
             {{- end }}
@@ -160,6 +184,10 @@ spec:
         - name: cluster-secret
           # A node refuses one that everybody may read.
           secret: {secretName: {{ include "sluice.clusterSecret" . }}, defaultMode: 0440}
+        {{- with $signOn.caSecretName }}
+        - name: provider-ca
+          secret: {secretName: {{ . }}, items: [{key: ca.crt, path: ca.crt}]}
+        {{- end }}
         {{- with .Values.clientTls.secretName }}
         - name: client-tls
           secret: {secretName: {{ . }}}

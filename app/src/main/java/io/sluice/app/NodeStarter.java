@@ -153,7 +153,7 @@ final class NodeStarter {
                 groups, config.groups(), () -> tenants.clusterMap().usableShards()));
         parts.add("usage records", tenants.recordUsage());
         OperatorRoutes routes = startOperatorRoutes(vertx, tenants, registry);
-        entry.joinGrid(vertx, meters, reports);
+        OperatorListener.start(vertx, config.admin(), routes, certificate);entry.joinGrid(vertx, meters, reports);
         Gateway gateway = startGateway(vertx, groups, tenants, cluster, meters, routes);
         certificate.serve(gateway);
         link.reportDeparturesTo(gateway.departures());
@@ -162,8 +162,7 @@ final class NodeStarter {
         reports.own().serves(endpoints);
         reports.report();
         if (!membership.isAlone()) {
-
-            parts.add("balance", startBalance(vertx, logs, cluster));
+parts.add("balance", startBalance(vertx, logs, cluster));
         }
         parts.add("members", new MemberDriver(vertx, config.node().id(), logs, tenants, groups, placed));
         Path folder = data.path().toAbsolutePath();
@@ -205,7 +204,6 @@ final class NodeStarter {
         OperatorRoutes routes =
                 new OperatorRoutes(vertx, readiness, registry, tenants::admitsOperator, tenants::admits, admin);
         readiness.require("the listeners for clients are not open yet", listening::get);
-        OperatorListener.start(vertx, config.admin(), routes);
         return routes;
     }
 
@@ -325,7 +323,7 @@ final class NodeStarter {
                 new AdminSettings(
                         token.reveal(),
                         config.admin().maxBodyBytes(),
-                        config.admin().clientSecret()),
+                        config.admin().clientSecret(), config.admin().providerCa(), ClusterSecret.isBesideData(config.cluster().secretKey(), config.node().data())),
                 config.node().id(),
                 membership.controlMembers());
         parts.add("tenant manager", tenants);
@@ -345,7 +343,7 @@ final class NodeStarter {
             ReadableMeters meters,
             OperatorRoutes routes)
             throws IOException {
-        HttpRoutes http = config.admin().host().isEmpty() ? routes::all : routes::clients;
+        HttpRoutes http = routes.atGateway(config.admin())::handle;
         AdapterPorts ports = new AdapterPorts(config);
         List<GatewayProtocol> protocols = new Adapters(config, tenants, cluster, clock, meters).protocols(ports);
         Gateway gateway = StartStep.await(

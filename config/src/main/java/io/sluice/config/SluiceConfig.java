@@ -179,7 +179,7 @@ public record SluiceConfig(
             @Setting(
                     value = "all",
                     oneOf = {"all", "dedicated"},
-                    doc = "dedicated: TLS only on amqp.tlsPort and mqtt.tlsPort; all: also on gateway.tcpPort,"
+                    doc = "dedicated: TLS only on the ports named tlsPort; all: also on gateway.tcpPort,"
                             + " gateway.httpPort and format0.port")
             String ports,
 
@@ -225,6 +225,15 @@ public record SluiceConfig(
                     flag = "admin-port",
                     doc = "port of that listener; 0 for any free port")
             int port,
+
+            @Setting(value = "off", pattern = "off|\\d{1,5}", doc = "a second port there, with gateway.tls, usually 7616")
+            String tlsPort,
+
+            @Setting(value = "false", doc = "true lets people of the sign-in provider use their roles at gateway.httpPort" + " although admin.host is set")
+            boolean signOnAtGateway,
+
+            @Setting(value = "", doc = "PEM file with authorities of identity providers, trusted beside Java's")
+            String providerCa,
 
             @Setting(value = "1MB", min = "1KB", max = "64MB", doc = "largest request body")
             int maxBodyBytes,

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager;
 
+import io.sluice.tenantmanager.identity.ProviderTrust;
 import io.sluice.log.api.LogMembers;
 import io.sluice.log.api.ReplicatedLog;
 import io.sluice.metrics.Event.Kind;
@@ -115,7 +116,7 @@ public final class TenantManager implements AutoCloseable {
         control.directory().onRevokedKey(this::revokedKeyUsed);
         control.directory().onChange(admission::changed);
         control.directory().onChange(this::forget);
-        this.providersTimer = parts.vertx().setPeriodic(PROVIDERS_EVERY_MS, id -> maintainProviders());
+        control.directory().providers().trust(settings.providerCa());this.providersTimer = parts.vertx().setPeriodic(PROVIDERS_EVERY_MS, id -> maintainProviders());
     }
 
     /** Not while the log is replayed: its old entries name origins that may be forbidden by now. */
@@ -156,7 +157,7 @@ public final class TenantManager implements AutoCloseable {
     public static TenantManager start(
             TenantManagerEnvironment parts, AdminSettings settings, String node, LogMembers members)
             throws IOException {
-        return new TenantManager(ControlService.open(parts, node, members), parts, settings);
+        ProviderTrust.check(settings.providerCa());return new TenantManager(ControlService.open(parts, node, members), parts, settings);
     }
 
     /** Says which format version this node allows, and lets the operator raise it. Call it before {@link #enter}. */

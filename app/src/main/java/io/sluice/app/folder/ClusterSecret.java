@@ -1,5 +1,7 @@
 package io.sluice.app.folder;
 
+import java.nio.file.LinkOption;
+import io.sluice.tenantmanager.api.AdminSettings;
 import io.sluice.app.start.StartRefused;
 import io.sluice.config.TextFiles;
 import io.sluice.tenantmanager.api.ClusterKeys;
@@ -52,11 +54,17 @@ public final class ClusterSecret {
         }
     }
 
-    /** For a node that encrypts messages. @param configured path, or empty */
+    /** Whether the data folder holds the secret, or a copy that was left there. @param configured path, or empty */
+public static boolean isBesideData(String configured, Path data) throws IOException {
+if (configured.isEmpty() || Path.of(configured).toRealPath().startsWith(data.toRealPath())) { return true; }
+Path left = data.resolve(FILE);
+return Files.isRegularFile(left, LinkOption.NOFOLLOW_LINKS) && Files.isReadable(left) && Files.mismatch(left, Path.of(configured)) < 0;
+}
+
+/** For a node that encrypts messages. @param configured path, or empty */
     public static void warnIfBesideData(String configured, Path data) throws IOException {
-        if (configured.isEmpty() || Path.of(configured).toRealPath().startsWith(data.toRealPath())) {
-            LOG.warn("the cluster's secret is in the data folder, so a copy of that folder can be decrypted:"
-                    + " move the file to another volume, and set cluster.secretKey");
+        if (isBesideData(configured, data)) {
+            LOG.warn(AdminSettings.SECRET_BESIDE_DATA);
         }
     }
 

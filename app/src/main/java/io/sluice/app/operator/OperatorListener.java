@@ -1,5 +1,7 @@
 package io.sluice.app.operator;
 
+import java.util.OptionalInt;
+import io.sluice.app.tls.CertificateWatch;
 import io.sluice.app.start.Endpoints;
 import io.sluice.app.start.StartStep;
 import io.sluice.config.SluiceConfig;
@@ -35,21 +37,23 @@ public final class OperatorListener {
     }
 
     /** Does nothing unless {@code admin.host} is set. */
-    public static void start(Vertx vertx, SluiceConfig.AdminSettings admin, OperatorRoutes routes) throws IOException {
-        if (admin.host().isEmpty()) {
-            return;
-        }
-        OperatorListener listener = new OperatorListener(routes);
-        HttpServer server = vertx.createHttpServer(new HttpServerOptions()
-                        .setHost(admin.host())
-                        .setPort(admin.port())
-                        .setIdleTimeout(IDLE_SECONDS)
-                        .setHttp2ClearTextEnabled(false))
-                .connectionHandler(listener::accept)
-                .requestHandler(listener::serve);
-        StartStep.await("binding admin.host " + admin.host() + ", admin.port " + admin.port(), server.listen());
-        LOG.info("the operator's paths are at http://{}", Endpoints.address(admin.host(), server.actualPort()));
-    }
+    public static void start(Vertx vertx, SluiceConfig.AdminSettings admin, OperatorRoutes routes, CertificateWatch certificate) throws IOException {
+if (admin.host().isEmpty()) { return; }
+HttpServerOptions plain = new HttpServerOptions().setHost(admin.host()).setPort(admin.port()).setIdleTimeout(IDLE_SECONDS).setHttp2ClearTextEnabled(false).setUseAlpn(false);
+new OperatorListener(routes).listen(vertx, plain, "admin.port");
+OptionalInt tlsPort = SluiceConfig.portNumber(admin.tlsPort());
+if (tlsPort.isPresent()) {
+HttpServerOptions tls = new HttpServerOptions(plain).setPort(tlsPort.getAsInt()).setSsl(true).setKeyCertOptions(certificate.current());
+certificate.alsoServe(new OperatorListener(routes).listen(vertx, tls, "admin.tlsPort"));
+}
+}
+
+private HttpServer listen(Vertx vertx, HttpServerOptions options, String setting) throws IOException {
+HttpServer server = vertx.createHttpServer(options).connectionHandler(this::accept).requestHandler(this::serve);
+StartStep.await("binding admin.host " + options.getHost() + ", " + setting + " " + options.getPort(), server.listen());
+LOG.info("the operator's paths are at {}://{}", options.isSsl() ? "https" : "http", Endpoints.address(options.getHost(), server.actualPort()));
+return server;
+}
 
     /** At the limit the oldest stranger goes, so that strangers cannot lock the operator out. */
     private synchronized void accept(HttpConnection connection) {

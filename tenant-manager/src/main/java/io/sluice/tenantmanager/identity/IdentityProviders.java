@@ -35,7 +35,10 @@ public final class IdentityProviders implements AutoCloseable {
         this.tokens = new TokenCheck(issuers, nowMs);
     }
 
-    public TokenCheck tokens() {
+    /** @param authoritiesFile see {@link ProviderTrust} */
+public void trust(String authoritiesFile) { calls.trust(authoritiesFile); }
+
+public TokenCheck tokens() {
         return tokens;
     }
 

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.identity;
 
+import java.util.List;
 import io.sluice.tenantmanager.control.identity.TokenIssuer;
 import java.io.IOException;
 import java.util.Map;
@@ -57,9 +58,8 @@ public final class IssuerCache {
         return issuer.jwks() == null && entry(issuer).asksAgain();
     }
 
-    /** Fetches now, before an issuer is put into force. @param through has the origins that will hold then */
-    public CompletableFuture<IssuerKeys> probe(TokenIssuer issuer, ProviderCalls through) {
-        return load(issuer, through).thenApply(keys -> {
+    /** Fetches now, before an issuer is put into force. @param origins those that will hold then */
+    public CompletableFuture<IssuerKeys> probe(TokenIssuer issuer, List<String> origins) { return load(issuer, calls.withOrigins(origins)).thenApply(keys -> {
             if (issuer.jwks() == null) {
                 entry(issuer).loaded(keys, null);
             }

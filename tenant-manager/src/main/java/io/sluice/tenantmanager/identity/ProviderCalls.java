@@ -1,5 +1,8 @@
 package io.sluice.tenantmanager.identity;
 
+import java.net.UnknownHostException;
+import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.HttpsURLConnection;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -37,9 +40,18 @@ public final class ProviderCalls implements AutoCloseable {
     private final Supplier<List<String>> origins;
     private final Map<String, ExecutorService> lanes = new ConcurrentHashMap<>();
 
-    public ProviderCalls(Supplier<List<String>> origins) {
-        this.origins = origins;
-    }
+    private volatile ProviderTrust trust = new ProviderTrust("");
+
+public ProviderCalls(Supplier<List<String>> origins) { this.origins = origins; }
+
+void trust(String authoritiesFile) { trust = new ProviderTrust(authoritiesFile); }
+
+/** For origins that are not in force yet. */
+ProviderCalls withOrigins(List<String> listed) {
+ProviderCalls other = new ProviderCalls(() -> listed);
+other.trust = trust;
+return other;
+}
 
     /** {@code scheme://host:port}; empty for anything but an HTTPS address or an HTTP address on loopback. */
     public static String originOf(String url) {
@@ -105,7 +117,8 @@ public final class ProviderCalls implements AutoCloseable {
         }
         HttpURLConnection http = (HttpURLConnection) URI.create(url).toURL().openConnection();
         try {
-            http.setInstanceFollowRedirects(false);
+            if (http instanceof HttpsURLConnection https) { https.setSSLSocketFactory(trust.sockets()); }
+http.setInstanceFollowRedirects(false);
             http.setConnectTimeout(TIMEOUT_MS);
             http.setReadTimeout(TIMEOUT_MS);
             http.setRequestProperty("Accept", "application/json, */*");
@@ -116,8 +129,11 @@ public final class ProviderCalls implements AutoCloseable {
                 http.setDoOutput(true);
                 http.getOutputStream().write(form.getBytes(StandardCharsets.UTF_8));
             }
-            return answer(http);
-        } catch (IOException e) {
+            return answer(http); } catch (SSLHandshakeException e) {
+throw new IOException(url + " fails the TLS handshake (" + e.getMessage() + "): if a private CA made its certificate, name that CA in admin.providerCa", e);
+} catch (UnknownHostException e) {
+throw new IOException(url + " cannot be read: the name of its host is not known", e);
+} catch (IOException e) {
             throw new IOException(url + " cannot be read: " + e.getMessage(), e);
         } finally {
             http.disconnect();

@@ -124,7 +124,7 @@ public final class IdentityHandlers {
             return;
         }
         Future.fromCompletionStage(
-                        issuers.probe(issuer, new ProviderCalls(() -> origins)),
+                        issuers.probe(issuer, origins),
                         request.ctx().vertx().getOrCreateContext())
                 .onFailure(failure -> {
                     Throwable cause = failure instanceof CompletionException
