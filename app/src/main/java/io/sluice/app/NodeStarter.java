@@ -153,7 +153,8 @@ final class NodeStarter {
                 groups, config.groups(), () -> tenants.clusterMap().usableShards()));
         parts.add("usage records", tenants.recordUsage());
         OperatorRoutes routes = startOperatorRoutes(vertx, tenants, registry);
-        OperatorListener.start(vertx, config.admin(), routes, certificate);entry.joinGrid(vertx, meters, reports);
+        OperatorListener.start(vertx, config.admin(), routes, certificate);
+        entry.joinGrid(vertx, meters, reports);
         Gateway gateway = startGateway(vertx, groups, tenants, cluster, meters, routes);
         certificate.serve(gateway);
         link.reportDeparturesTo(gateway.departures());
@@ -162,7 +163,7 @@ final class NodeStarter {
         reports.own().serves(endpoints);
         reports.report();
         if (!membership.isAlone()) {
-parts.add("balance", startBalance(vertx, logs, cluster));
+            parts.add("balance", startBalance(vertx, logs, cluster));
         }
         parts.add("members", new MemberDriver(vertx, config.node().id(), logs, tenants, groups, placed));
         Path folder = data.path().toAbsolutePath();
@@ -323,7 +324,10 @@ parts.add("balance", startBalance(vertx, logs, cluster));
                 new AdminSettings(
                         token.reveal(),
                         config.admin().maxBodyBytes(),
-                        config.admin().clientSecret(), config.admin().providerCa(), ClusterSecret.isBesideData(config.cluster().secretKey(), config.node().data())),
+                        config.admin().clientSecret(),
+                        config.admin().providerCa(),
+                        ClusterSecret.isBesideData(
+                                config.cluster().secretKey(), config.node().data())),
                 config.node().id(),
                 membership.controlMembers());
         parts.add("tenant manager", tenants);

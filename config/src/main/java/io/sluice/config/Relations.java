@@ -105,7 +105,8 @@ final class Relations {
             problem(missing, "is missing: TLS needs both gateway.tls.cert and gateway.tls.key, or neither");
         }
         checkReadable("gateway.tls.cert", cert);
-        checkReadable("gateway.tls.key", key);checkReadable("admin.providerCa", config.admin().providerCa());
+        checkReadable("gateway.tls.key", key);
+        checkReadable("admin.providerCa", config.admin().providerCa());
     }
 
     private void checkClusterTls() {
@@ -187,17 +188,22 @@ final class Relations {
         claimOptional(listeners, "mqtt.tlsPort", config.mqtt().tlsPort());
         if (!config.admin().host().isEmpty()) {
             claim(listeners, "admin.port", config.admin().host(), config.admin().port());
-claimOptional(listeners, "admin.tlsPort", config.admin().host(), config.admin().tlsPort());
-} else if (SluiceConfig.portNumber(config.admin().tlsPort()).isPresent()) {
-problem("admin.tlsPort", "needs an address: set admin.host");
-}
+            claimOptional(
+                    listeners,
+                    "admin.tlsPort",
+                    config.admin().host(),
+                    config.admin().tlsPort());
+        } else if (SluiceConfig.portNumber(config.admin().tlsPort()).isPresent()) {
+            problem("admin.tlsPort", "needs an address: set admin.host");
+        }
     }
 
     private void claimOptional(Map<String, String> listeners, String path, String setting) {
-claimOptional(listeners, path, config.gateway().host(), setting);
-}
+        claimOptional(listeners, path, config.gateway().host(), setting);
+    }
 
-private void claimOptional(Map<String, String> listeners, String path, String host, String setting) { SluiceConfig.portNumber(setting).ifPresent(port -> {
+    private void claimOptional(Map<String, String> listeners, String path, String host, String setting) {
+        SluiceConfig.portNumber(setting).ifPresent(port -> {
             if (port > MAX_PORT) {
                 problem(path, "must be 0 to " + MAX_PORT + ", or off");
             }

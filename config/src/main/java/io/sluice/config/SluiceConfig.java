@@ -226,11 +226,18 @@ public record SluiceConfig(
                     doc = "port of that listener; 0 for any free port")
             int port,
 
-            @Setting(value = "off", pattern = "off|\\d{1,5}", doc = "a second port there, with gateway.tls, usually 7616")
+            @Setting(
+                    value = "off",
+                    pattern = "off|\\d{1,5}",
+                    doc = "a second port there, with gateway.tls, usually 7616")
             String tlsPort,
 
-            @Setting(value = "false", doc = "true lets people of the sign-in provider use their roles at gateway.httpPort" + " although admin.host is set")
-            boolean signOnAtGateway,
+            @Setting(
+                    value = "false",
+                    oneOf = {"true", "false"},
+                    doc = "true lets people of the sign-in provider use their roles at gateway.httpPort"
+                            + " although admin.host is set")
+            String signOnAtGateway,
 
             @Setting(value = "", doc = "PEM file with authorities of identity providers, trusted beside Java's")
             String providerCa,

@@ -1,6 +1,5 @@
 package io.sluice.tenantmanager;
 
-import io.sluice.tenantmanager.identity.ProviderTrust;
 import io.sluice.log.api.LogMembers;
 import io.sluice.log.api.ReplicatedLog;
 import io.sluice.metrics.Event.Kind;
@@ -24,6 +23,7 @@ import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.NodeCommand;
 import io.sluice.tenantmanager.control.state.AuditRecord;
 import io.sluice.tenantmanager.identity.IdentityProviders;
+import io.sluice.tenantmanager.identity.ProviderTrust;
 import io.sluice.tenantmanager.lease.LeasedTokenSource;
 import io.sluice.tenantmanager.lists.ConnectionList;
 import io.sluice.tenantmanager.lists.EventList;
@@ -116,7 +116,8 @@ public final class TenantManager implements AutoCloseable {
         control.directory().onRevokedKey(this::revokedKeyUsed);
         control.directory().onChange(admission::changed);
         control.directory().onChange(this::forget);
-        control.directory().providers().trust(settings.providerCa());this.providersTimer = parts.vertx().setPeriodic(PROVIDERS_EVERY_MS, id -> maintainProviders());
+        control.directory().providers().trust(settings.providerCa());
+        this.providersTimer = parts.vertx().setPeriodic(PROVIDERS_EVERY_MS, id -> maintainProviders());
     }
 
     /** Not while the log is replayed: its old entries name origins that may be forbidden by now. */
@@ -157,7 +158,8 @@ public final class TenantManager implements AutoCloseable {
     public static TenantManager start(
             TenantManagerEnvironment parts, AdminSettings settings, String node, LogMembers members)
             throws IOException {
-        ProviderTrust.check(settings.providerCa());return new TenantManager(ControlService.open(parts, node, members), parts, settings);
+        ProviderTrust.check(settings.providerCa());
+        return new TenantManager(ControlService.open(parts, node, members), parts, settings);
     }
 
     /** Says which format version this node allows, and lets the operator raise it. Call it before {@link #enter}. */
@@ -315,8 +317,7 @@ public final class TenantManager implements AutoCloseable {
         AdminRoutes.Figures figures = new AdminRoutes.Figures(
                 admission, samples, transfers, usage, connections, events, traces, versions, heap, backups);
         SignInRoutes signIn = new SignInRoutes(control.directory().providers(), settings.clientSecret());
-        Router router =
-                signIn.addTo(AdminRoutes.create(description, parts, control, figures, beforeBody, maxBodyBytes));
+        Router router = signIn.addTo(AdminRoutes.create(description, parts, control, figures, beforeBody, settings));
         return new ManagementRoutes(control, parts, admission).addTo(router, beforeBody, maxBodyBytes);
     }
 

@@ -1879,6 +1879,8 @@ paths:
                 type: object
                 required: [enabled, clusterKeys]
                 properties:
+                  warnings:
+                    $ref: "#/components/schemas/Warnings"
                   enabled:
                     type: boolean
                   clusterKeys:
@@ -1921,6 +1923,8 @@ paths:
               schema:
                 type: object
                 properties:
+                  warnings:
+                    $ref: "#/components/schemas/Warnings"
                   enabled:
                     type: boolean
                   changes:
@@ -2853,6 +2857,11 @@ components:
         token:
           description: Only in the answer that made it.
           type: string
+    Warnings:
+      description: What the caller should know although the request succeeds, for people.
+      type: array
+      items:
+        type: string
     RevokedClaim:
       description: CLAIM=VALUE
       type: string
@@ -2892,7 +2901,7 @@ components:
               minLength: 1
               maxLength: 256
             audience:
-              description: Of bearer tokens, accepted beside the client id.
+              description: Of bearer tokens, accepted beside the client id. `client_id=A,B` is for tokens without `aud`.
               type: string
               minLength: 1
               maxLength: 256
@@ -2954,6 +2963,7 @@ components:
               minLength: 1
               maxLength: 256
             audience:
+              description: What `aud` must contain. `client_id=A,B` accepts tokens of these clients that have no `aud`.
               type: string
               minLength: 1
               maxLength: 256
@@ -4020,6 +4030,8 @@ components:
       type: object
       required: [changes]
       properties:
+        warnings:
+          $ref: "#/components/schemas/Warnings"
         changes:
           type: array
           items:
@@ -4036,6 +4048,8 @@ components:
       type: object
       required: [dryRun, created, changes]
       properties:
+        warnings:
+          $ref: "#/components/schemas/Warnings"
         dryRun:
           const: true
         created:

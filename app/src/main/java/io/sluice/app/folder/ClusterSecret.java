@@ -1,12 +1,12 @@
 package io.sluice.app.folder;
 
-import java.nio.file.LinkOption;
-import io.sluice.tenantmanager.api.AdminSettings;
 import io.sluice.app.start.StartRefused;
 import io.sluice.config.TextFiles;
+import io.sluice.tenantmanager.api.AdminSettings;
 import io.sluice.tenantmanager.api.ClusterKeys;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
@@ -55,13 +55,17 @@ public final class ClusterSecret {
     }
 
     /** Whether the data folder holds the secret, or a copy that was left there. @param configured path, or empty */
-public static boolean isBesideData(String configured, Path data) throws IOException {
-if (configured.isEmpty() || Path.of(configured).toRealPath().startsWith(data.toRealPath())) { return true; }
-Path left = data.resolve(FILE);
-return Files.isRegularFile(left, LinkOption.NOFOLLOW_LINKS) && Files.isReadable(left) && Files.mismatch(left, Path.of(configured)) < 0;
-}
+    public static boolean isBesideData(String configured, Path data) throws IOException {
+        if (configured.isEmpty() || Path.of(configured).toRealPath().startsWith(data.toRealPath())) {
+            return true;
+        }
+        Path left = data.resolve(FILE);
+        return Files.isRegularFile(left, LinkOption.NOFOLLOW_LINKS)
+                && Files.isReadable(left)
+                && Files.mismatch(left, Path.of(configured)) < 0;
+    }
 
-/** For a node that encrypts messages. @param configured path, or empty */
+    /** For a node that encrypts messages. @param configured path, or empty */
     public static void warnIfBesideData(String configured, Path data) throws IOException {
         if (isBesideData(configured, data)) {
             LOG.warn(AdminSettings.SECRET_BESIDE_DATA);

@@ -1,11 +1,11 @@
 package io.sluice.app.operator;
 
-import java.util.OptionalInt;
-import io.sluice.app.tls.CertificateWatch;
 import io.sluice.app.start.Endpoints;
 import io.sluice.app.start.StartStep;
+import io.sluice.app.tls.CertificateWatch;
 import io.sluice.config.SluiceConfig;
 import io.sluice.gateway.api.HttpIntake;
+import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
@@ -14,6 +14,7 @@ import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,23 +38,39 @@ public final class OperatorListener {
     }
 
     /** Does nothing unless {@code admin.host} is set. */
-    public static void start(Vertx vertx, SluiceConfig.AdminSettings admin, OperatorRoutes routes, CertificateWatch certificate) throws IOException {
-if (admin.host().isEmpty()) { return; }
-HttpServerOptions plain = new HttpServerOptions().setHost(admin.host()).setPort(admin.port()).setIdleTimeout(IDLE_SECONDS).setHttp2ClearTextEnabled(false).setUseAlpn(false);
-new OperatorListener(routes).listen(vertx, plain, "admin.port");
-OptionalInt tlsPort = SluiceConfig.portNumber(admin.tlsPort());
-if (tlsPort.isPresent()) {
-HttpServerOptions tls = new HttpServerOptions(plain).setPort(tlsPort.getAsInt()).setSsl(true).setKeyCertOptions(certificate.current());
-certificate.alsoServe(new OperatorListener(routes).listen(vertx, tls, "admin.tlsPort"));
-}
-}
+    public static void start(
+            Vertx vertx, SluiceConfig.AdminSettings admin, OperatorRoutes routes, CertificateWatch certificate)
+            throws IOException {
+        if (admin.host().isEmpty()) {
+            return;
+        }
+        OperatorListener listener = new OperatorListener(routes);
+        int port = listener.listen(vertx, admin.host(), "admin.port", admin.port(), listener::accept);
+        LOG.info("the operator's paths are at http://{}", Endpoints.address(admin.host(), port));
+        OptionalInt tlsPort = SluiceConfig.portNumber(admin.tlsPort());
+        if (tlsPort.isPresent()) {
+            port = listener.listen(vertx, admin.host(), "admin.tlsPort", tlsPort.getAsInt(), connection -> {
+                // With its own TLS, Vert.x would show no socket before its handshake, and those would have no bound.
+                HttpIntake.secure(connection, certificate.serverEngine());
+                listener.accept(connection);
+            });
+            LOG.info("the operator's paths are also at https://{}", Endpoints.address(admin.host(), port));
+        }
+    }
 
-private HttpServer listen(Vertx vertx, HttpServerOptions options, String setting) throws IOException {
-HttpServer server = vertx.createHttpServer(options).connectionHandler(this::accept).requestHandler(this::serve);
-StartStep.await("binding admin.host " + options.getHost() + ", " + setting + " " + options.getPort(), server.listen());
-LOG.info("the operator's paths are at {}://{}", options.isSsl() ? "https" : "http", Endpoints.address(options.getHost(), server.actualPort()));
-return server;
-}
+    /** Returns the port that was bound. */
+    private int listen(Vertx vertx, String host, String setting, int port, Handler<HttpConnection> accepted)
+            throws IOException {
+        HttpServer server = vertx.createHttpServer(new HttpServerOptions()
+                        .setHost(host)
+                        .setPort(port)
+                        .setIdleTimeout(IDLE_SECONDS)
+                        .setHttp2ClearTextEnabled(false))
+                .connectionHandler(accepted)
+                .requestHandler(this::serve);
+        StartStep.await("binding admin.host " + host + ", " + setting + " " + port, server.listen());
+        return server.actualPort();
+    }
 
     /** At the limit the oldest stranger goes, so that strangers cannot lock the operator out. */
     private synchronized void accept(HttpConnection connection) {

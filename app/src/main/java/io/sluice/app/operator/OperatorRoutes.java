@@ -1,12 +1,10 @@
 package io.sluice.app.operator;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import io.sluice.tenantmanager.api.Credential;
-import io.sluice.config.SluiceConfig;
 import io.sluice.app.start.Readiness;
+import io.sluice.config.SluiceConfig;
 import io.sluice.gateway.api.FailedLogins;
 import io.sluice.metrics.MicrometerMeters;
+import io.sluice.tenantmanager.api.Credential;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
@@ -14,6 +12,8 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -128,26 +128,40 @@ public final class OperatorRoutes {
     }
 
     /** What the clients' HTTP port serves with these settings. */
-public Handler<HttpServerRequest> atGateway(SluiceConfig.AdminSettings settings) {
-if (settings.host().isEmpty()) { return this::all; }
-return request -> {
-if (!showsJwt(request, settings.token())) { clients(request); }
-else if (settings.signOnAtGateway()) { all(request); }
-else {
-boolean unused = leaveBodyUnread(request);
-problem(request, 404, "Not found", "this port takes no roles: open the console at admin.tlsPort or admin.port of admin.host," + " or have admin.signOnAtGateway set");
-}
-};
-}
+    public Handler<HttpServerRequest> atGateway(SluiceConfig.AdminSettings settings) {
+        if (settings.host().isEmpty()) {
+            return this::all;
+        }
+        return request -> {
+            if (!showsJwt(request, settings.token())) {
+                clients(request);
+            } else if (Boolean.parseBoolean(settings.signOnAtGateway())) {
+                all(request);
+            } else {
+                boolean unused = leaveBodyUnread(request);
+                problem(
+                        request,
+                        404,
+                        "Not found",
+                        "this port takes no roles: open the console at admin.tlsPort or admin.port of admin.host,"
+                                + " or have admin.signOnAtGateway set");
+            }
+        };
+    }
 
-/** A configured admin token may look like a JWT. */
-private static boolean showsJwt(HttpServerRequest request, String adminToken) {
-String given = request.getHeader(HttpHeaders.AUTHORIZATION);
-String token = given != null && given.regionMatches(true, 0, "Bearer ", 0, 7) ? given.substring(7).strip() : "";
-return new Credential.Key("", token).isToken() && !MessageDigest.isEqual(token.getBytes(StandardCharsets.UTF_8), adminToken.strip().getBytes(StandardCharsets.UTF_8));
-}
+    /** A configured admin token may look like a JWT. */
+    private static boolean showsJwt(HttpServerRequest request, String adminToken) {
+        String given = request.getHeader(HttpHeaders.AUTHORIZATION);
+        String token = given != null && given.regionMatches(true, 0, "Bearer ", 0, 7)
+                ? given.substring(7).strip()
+                : "";
+        return new Credential.Key("", token).isToken()
+                && !MessageDigest.isEqual(
+                        token.getBytes(StandardCharsets.UTF_8),
+                        adminToken.strip().getBytes(StandardCharsets.UTF_8));
+    }
 
-private void health(HttpServerRequest request) {
+    private void health(HttpServerRequest request) {
         String path = request.path() == null ? "" : request.path();
         switch (path) {
             case "/healthz" -> alive(request);

@@ -8,10 +8,13 @@ import io.sluice.metrics.Meters;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +34,7 @@ public final class CertificateWatch implements AutoCloseable {
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "certificates"));
     private volatile Instant expiry = Instant.EPOCH;
+    private volatile @Nullable SSLContext context;
 
     // Guarded by this.
     private @Nullable Gateway gateway;
@@ -44,6 +48,7 @@ public final class CertificateWatch implements AutoCloseable {
         if (files.enabled()) {
             inUse = GatewayCertificate.read(files);
             expiry = inUse.check(vertx, Instant.now());
+            context = inUse.context(vertx);
             showExpiry(meters, "gateway", () -> expiry);
         }
     }
@@ -65,6 +70,13 @@ public final class CertificateWatch implements AutoCloseable {
         }
     }
 
+    /** For one connection, with the certificate in use. TLS must be on. */
+    public SSLEngine serverEngine() {
+        SSLEngine engine = Objects.requireNonNull(context).createSSLEngine();
+        engine.setUseClientMode(false);
+        return engine;
+    }
+
     /** Loads the files now, and logs the result. Blocks. */
     public void reload() {
         load(true);
@@ -81,6 +93,7 @@ public final class CertificateWatch implements AutoCloseable {
             if (asked || !found.equals(inUse)) {
                 Instant end = found.check(vertx, Instant.now());
                 StartStep.await("loading gateway.tls", serving.useCertificate(found.pem()));
+                context = found.context(vertx);
                 inUse = found;
                 expiry = end;
                 LOG.info("loaded gateway.tls.cert, which expires on {}", end);

@@ -10,6 +10,8 @@ import java.io.UncheckedIOException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509KeyManager;
 
 /** The content of {@code gateway.tls.cert} and {@code gateway.tls.key} at one moment. */
@@ -49,6 +51,16 @@ record GatewayCertificate(Buffer chain, Buffer key) {
         return to;
     }
 
+    SSLContext context(Vertx vertx) throws StartRefused {
+        try {
+            SSLContext tls = SSLContext.getInstance("TLS");
+            tls.init(pem().getKeyManagerFactory(vertx).getKeyManagers(), new TrustManager[0], null);
+            return tls;
+        } catch (Exception e) {
+            throw unusable(e);
+        }
+    }
+
     private X509Certificate certificateOfKey(Vertx vertx) throws StartRefused {
         try {
             // Parsed as the listeners parse it, so that the same formats are accepted.
@@ -64,10 +76,14 @@ record GatewayCertificate(Buffer chain, Buffer key) {
                 }
             }
         } catch (Exception e) {
-            throw refused("gateway.tls.cert and gateway.tls.key can't be used (" + e.getMessage()
-                    + "): give a PEM certificate chain and its unencrypted key");
+            throw unusable(e);
         }
         throw refused("gateway.tls.key is not the key of the first certificate in gateway.tls.cert: give its key");
+    }
+
+    private static StartRefused unusable(Exception e) {
+        return refused("gateway.tls.cert and gateway.tls.key can't be used (" + e.getMessage()
+                + "): give a PEM certificate chain and its unencrypted key");
     }
 
     private static StartRefused refused(String problem) {

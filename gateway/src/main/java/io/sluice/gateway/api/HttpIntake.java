@@ -13,10 +13,13 @@ import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
+import io.sluice.gateway.link.TlsAnswers;
 import io.sluice.vertxaccess.BoundedRequestDecoder;
 import io.sluice.vertxaccess.VertxSockets;
 import io.vertx.core.http.HttpConnection;
+import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +50,13 @@ public final class HttpIntake extends ChannelDuplexHandler {
     /** For the connection handler of an HTTP/1 server. */
     public static void install(HttpConnection connection) {
         install(VertxSockets.handlerContext(connection));
+    }
+
+    /** Puts TLS before a connection from which nothing was read yet. */
+    public static void secure(HttpConnection connection, SSLEngine engine) {
+        VertxSockets.channel(connection).pipeline().addFirst(new SslHandler(engine));
+        TlsAnswers.bound(VertxSockets.channel(connection));
+        connection.exceptionHandler(broken -> abort(connection));
     }
 
     /** Closes at once, whatever is still unsent. */

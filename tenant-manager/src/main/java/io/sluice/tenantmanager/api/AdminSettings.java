@@ -9,8 +9,11 @@ package io.sluice.tenantmanager.api;
  * @param providerCa PEM file with further authorities of identity providers, or empty
  * @param secretBesideData whether this node's data folder holds the cluster's secret
  */
-public record AdminSettings(String token, int maxBodyBytes, String clientSecret, String providerCa, boolean secretBesideData) {
-public static final String SECRET_BESIDE_DATA = "the cluster's secret is in the data folder, so a copy of that folder can be decrypted:" + " move the file to another volume, and set cluster.secretKey";
+public record AdminSettings(
+        String token, int maxBodyBytes, String clientSecret, String providerCa, boolean secretBesideData) {
+    public static final String SECRET_BESIDE_DATA =
+            "the cluster's secret is in the data folder, so a copy of that folder can be decrypted:"
+                    + " move the file to another volume, and set cluster.secretKey";
 
     public AdminSettings(String token, int maxBodyBytes) {
         this(token, maxBodyBytes, "", "", false);

@@ -36,9 +36,11 @@ public final class IdentityProviders implements AutoCloseable {
     }
 
     /** @param authoritiesFile see {@link ProviderTrust} */
-public void trust(String authoritiesFile) { calls.trust(authoritiesFile); }
+    public void trust(String authoritiesFile) {
+        calls.trust(authoritiesFile);
+    }
 
-public TokenCheck tokens() {
+    public TokenCheck tokens() {
         return tokens;
     }
 

@@ -1,8 +1,8 @@
 package io.sluice.tenantmanager.identity;
 
-import java.util.List;
 import io.sluice.tenantmanager.control.identity.TokenIssuer;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -59,7 +59,8 @@ public final class IssuerCache {
     }
 
     /** Fetches now, before an issuer is put into force. @param origins those that will hold then */
-    public CompletableFuture<IssuerKeys> probe(TokenIssuer issuer, List<String> origins) { return load(issuer, calls.withOrigins(origins)).thenApply(keys -> {
+    public CompletableFuture<IssuerKeys> probe(TokenIssuer issuer, List<String> origins) {
+        return load(issuer, calls.withOrigins(origins)).thenApply(keys -> {
             if (issuer.jwks() == null) {
                 entry(issuer).loaded(keys, null);
             }

@@ -1,14 +1,12 @@
 package io.sluice.tenantmanager.identity;
 
-import java.net.UnknownHostException;
-import javax.net.ssl.SSLHandshakeException;
-import javax.net.ssl.HttpsURLConnection;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -24,6 +22,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLHandshakeException;
 
 /**
  * All HTTP requests of a node to identity providers.
@@ -42,16 +42,20 @@ public final class ProviderCalls implements AutoCloseable {
 
     private volatile ProviderTrust trust = new ProviderTrust("");
 
-public ProviderCalls(Supplier<List<String>> origins) { this.origins = origins; }
+    public ProviderCalls(Supplier<List<String>> origins) {
+        this.origins = origins;
+    }
 
-void trust(String authoritiesFile) { trust = new ProviderTrust(authoritiesFile); }
+    void trust(String authoritiesFile) {
+        trust = new ProviderTrust(authoritiesFile);
+    }
 
-/** For origins that are not in force yet. */
-ProviderCalls withOrigins(List<String> listed) {
-ProviderCalls other = new ProviderCalls(() -> listed);
-other.trust = trust;
-return other;
-}
+    /** For origins that are not in force yet. */
+    ProviderCalls withOrigins(List<String> listed) {
+        ProviderCalls other = new ProviderCalls(() -> listed);
+        other.trust = trust;
+        return other;
+    }
 
     /** {@code scheme://host:port}; empty for anything but an HTTPS address or an HTTP address on loopback. */
     public static String originOf(String url) {
@@ -117,8 +121,10 @@ return other;
         }
         HttpURLConnection http = (HttpURLConnection) URI.create(url).toURL().openConnection();
         try {
-            if (http instanceof HttpsURLConnection https) { https.setSSLSocketFactory(trust.sockets()); }
-http.setInstanceFollowRedirects(false);
+            if (http instanceof HttpsURLConnection https) {
+                https.setSSLSocketFactory(trust.sockets());
+            }
+            http.setInstanceFollowRedirects(false);
             http.setConnectTimeout(TIMEOUT_MS);
             http.setReadTimeout(TIMEOUT_MS);
             http.setRequestProperty("Accept", "application/json, */*");
@@ -129,11 +135,15 @@ http.setInstanceFollowRedirects(false);
                 http.setDoOutput(true);
                 http.getOutputStream().write(form.getBytes(StandardCharsets.UTF_8));
             }
-            return answer(http); } catch (SSLHandshakeException e) {
-throw new IOException(url + " fails the TLS handshake (" + e.getMessage() + "): if a private CA made its certificate, name that CA in admin.providerCa", e);
-} catch (UnknownHostException e) {
-throw new IOException(url + " cannot be read: the name of its host is not known", e);
-} catch (IOException e) {
+            return answer(http);
+        } catch (SSLHandshakeException e) {
+            throw new IOException(
+                    url + " fails the TLS handshake (" + e.getMessage()
+                            + "): if a private CA made its certificate, name that CA in admin.providerCa",
+                    e);
+        } catch (UnknownHostException e) {
+            throw new IOException(url + " cannot be read: the name of its host is not known", e);
+        } catch (IOException e) {
             throw new IOException(url + " cannot be read: " + e.getMessage(), e);
         } finally {
             http.disconnect();

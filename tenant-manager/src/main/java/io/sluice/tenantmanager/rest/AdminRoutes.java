@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.rest;
 
 import io.sluice.tenantmanager.admission.AdmissionControl;
+import io.sluice.tenantmanager.api.AdminSettings;
 import io.sluice.tenantmanager.backup.Backups;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.lists.ConnectionList;
@@ -98,7 +99,7 @@ public final class AdminRoutes {
             ControlService control,
             Figures figures,
             List<Handler<RoutingContext>> beforeBody,
-            int maxBodyBytes) {
+            AdminSettings settings) {
         Vertx vertx = parts.vertx();
         DataShards shards = parts.shards();
         ClusterView cluster = parts.cluster();
@@ -132,12 +133,12 @@ public final class AdminRoutes {
         new UsageHandlers(control, figures.usage()).addTo(handlers);
         new IdentityHandlers(control, changes).addTo(handlers);
         new BackupHandlers(control.state(), changes, figures.backups()).addTo(handlers);
-        new EncryptionHandlers(control, changes).addTo(handlers);
+        new EncryptionHandlers(control, changes, settings.secretBesideData()).addTo(handlers);
         Consumer<Request> age = request -> request.age(control.staleMs());
         handlers.replaceAll((operation, handler) -> age.andThen(handler));
-        Failures failures = new Failures(maxBodyBytes, description.json());
+        Failures failures = new Failures(settings.maxBodyBytes(), description.json());
         Router routes = contractRouter(vertx, description.contract(), handlers);
-        return router(vertx, description.text(), routes, failures, beforeBody, maxBodyBytes);
+        return router(vertx, description.text(), routes, failures, beforeBody, settings.maxBodyBytes());
     }
 
     private static void addTenants(Map<String, Consumer<Request>> handlers, TenantHandlers tenants) {

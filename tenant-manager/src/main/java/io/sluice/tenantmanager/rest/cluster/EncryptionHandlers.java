@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.rest.cluster;
 
+import io.sluice.tenantmanager.api.AdminSettings;
 import io.sluice.tenantmanager.control.command.EncryptionCommand;
 import io.sluice.tenantmanager.control.tenants.Encryption;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
@@ -15,19 +16,33 @@ import java.util.function.Consumer;
 public final class EncryptionHandlers {
     private final ControlService control;
     private final ChangeResponder changes;
+    private final boolean secretBesideData;
 
-    public EncryptionHandlers(ControlService control, ChangeResponder changes) {
+    public EncryptionHandlers(ControlService control, ChangeResponder changes, boolean secretBesideData) {
+        this.secretBesideData = secretBesideData;
         this.control = control;
         this.changes = changes;
     }
 
     public void addTo(Map<String, Consumer<Request>> handlers) {
-        handlers.put("getEncryption", request -> request.answer(200, view()));
+        handlers.put("getEncryption", this::get);
         handlers.put("putEncryption", this::put);
+    }
+
+    private void get(Request request) {
+        warnOfSecret(request, control.state().encryption().enabled());
+        request.answer(200, view());
+    }
+
+    private void warnOfSecret(Request request, boolean encrypts) {
+        if (encrypts && secretBesideData) {
+            request.warn(AdminSettings.SECRET_BESIDE_DATA);
+        }
     }
 
     private void put(Request request) {
         boolean enabled = request.body().getBoolean("enabled");
+        warnOfSecret(request, enabled);
         changes.run(
                 request,
                 new EncryptionCommand.SetEncryption(enabled),

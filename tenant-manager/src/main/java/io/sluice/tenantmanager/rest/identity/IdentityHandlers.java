@@ -9,7 +9,6 @@ import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.directory.KeyMaterial;
 import io.sluice.tenantmanager.identity.IssuerCache;
-import io.sluice.tenantmanager.identity.ProviderCalls;
 import io.sluice.tenantmanager.identity.SignedClaims;
 import io.sluice.tenantmanager.rest.access.GrantedKeys;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
@@ -124,8 +123,7 @@ public final class IdentityHandlers {
             return;
         }
         Future.fromCompletionStage(
-                        issuers.probe(issuer, origins),
-                        request.ctx().vertx().getOrCreateContext())
+                        issuers.probe(issuer, origins), request.ctx().vertx().getOrCreateContext())
                 .onFailure(failure -> {
                     Throwable cause = failure instanceof CompletionException
                             ? Objects.requireNonNull(failure.getCause())

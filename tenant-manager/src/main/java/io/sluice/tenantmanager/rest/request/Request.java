@@ -5,6 +5,7 @@ import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.service.Requester;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.util.concurrent.Callable;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A request that passed the schema: its parameters, its body, its answer. */
 public record Request(RoutingContext ctx) {
+    private static final String WARNINGS = "warnings";
+
     public Caller caller() {
         return Caller.of(ctx);
     }
@@ -108,7 +111,16 @@ public record Request(RoutingContext ctx) {
         answer(status, encoded(body));
     }
 
+    /** Adds a sentence to the field {@code warnings} of the answer, also of a dry run. Call it before answering. */
+    public void warn(String warning) {
+        ctx.put(WARNINGS, ctx.get(WARNINGS, new JsonArray()).add(warning));
+    }
+
     private Buffer encoded(JsonObject body) {
+        JsonArray warnings = ctx.get(WARNINGS);
+        if (warnings != null) {
+            body.put(WARNINGS, warnings);
+        }
         if (!caller().isOperator()) {
             Views.hidePlacement(body);
         }
