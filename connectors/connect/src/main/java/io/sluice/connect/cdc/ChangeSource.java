@@ -12,6 +12,7 @@ import io.sluice.connect.settings.ConnectorProblem;
 import io.sluice.connect.settings.YamlSection;
 import io.sluice.protocol.Message;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +47,11 @@ public final class ChangeSource implements TableConnector {
     @Override
     public ConnectorSpec spec() {
         return spec;
+    }
+
+    /** The tables that it captures. */
+    public List<SqlTable> tables(SqlSession database) throws SQLException {
+        return List.of(SqlTable.read(database, spec.table()));
     }
 
     @Override

@@ -26,6 +26,7 @@ public record ConnectorSpec(
         String positions,
         int batchSize,
         int batchBytes) {
+    private static final String MANY_TABLES = "*";
     private static final List<String> COMMON =
             List.of("type", "database", "table", "queue", "positions", "batchSize", "batchBytes");
 
@@ -36,12 +37,27 @@ public record ConnectorSpec(
                 name,
                 settings.text("type"),
                 JdbcDatabase.of(settings.section("database")),
-                settings.text("table"),
+                table(settings),
                 settings.checked("queue", () -> QueueAddress.of(settings.text("queue")))
                         .toString(),
                 sibling(settings, "positions", "positions"),
                 settings.number("batchSize", 1_000, 1_000),
                 settings.number("batchBytes", 512 << 10, 1 << 20));
+    }
+
+    private static String table(YamlSection settings) {
+        if (!settings.names().contains("tables")) {
+            return settings.text("table");
+        }
+        if (settings.names().contains("table")) {
+            throw settings.wrong("table", "give either table or tables");
+        }
+        return MANY_TABLES;
+    }
+
+    /** Whether it has the setting {@code tables}, whose list may change while its position holds. */
+    public boolean hasManyTables() {
+        return table.equals(MANY_TABLES);
     }
 
     /** Reads the name of another queue in the connector's group, and returns its address. */
