@@ -66,6 +66,8 @@ public enum FormatFeature {
     DEFAULT_DEAD_LETTERS(4),
     /** Outages and suspensions do not count as time without use. */
     IDLE_CLOCK(4),
+    /** Messages do not expire while their tenant is suspended, or while an operator holds their expiry. */
+    EXPIRY_HOLDS(4),
     /** A full queue refuses only its own copy, and dead letters wait for each full queue apart. */
     SEPARATE_COPIES(4),
     /** Headers exchanges match the history of a dead letter. */

@@ -21,6 +21,7 @@ import io.sluice.queuegroups.api.command.ForgetUsageCommand;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.ForwardedCommand;
 import io.sluice.queuegroups.api.command.GatewayLostCommand;
+import io.sluice.queuegroups.api.command.HoldExpiryCommand;
 import io.sluice.queuegroups.api.command.HoldGroupCommand;
 import io.sluice.queuegroups.api.command.ImportMessagesCommand;
 import io.sluice.queuegroups.api.command.ImportStateCommand;
@@ -147,6 +148,7 @@ public final class CommandCheck {
             case RELOCATE -> checkRelocate(RelocateCommand.read(in));
             case OUTAGE -> OutageCommand.read(in);
             case SUSPEND_GROUP -> SuspendGroupCommand.read(in);
+            case HOLD_EXPIRY -> HoldExpiryCommand.read(in);
             case FORGET_USAGE -> ForgetUsageCommand.read(in);
             case RAISE_VERSION -> RaiseVersionCommand.read(in);
             case STATE_HASH -> StateHashCommand.read(in);

@@ -5,6 +5,7 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ConsumerAsk;
+import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveStatus;
 import io.sluice.queuegroups.api.OutboxId;
@@ -103,6 +104,10 @@ public final class ShardMachine {
         ShardMachine machine = new ShardMachine(MachineLimits.DEFAULT);
         machine.read(Snapshot.open(snapshot));
         return machine;
+    }
+
+    ShardScope scope() {
+        return scope;
     }
 
     Moves moves() {
@@ -367,6 +372,11 @@ public final class ShardMachine {
         } else {
             visitor.queue(place.tenantId(), place.groupId(), place.queueId(), queue.stats(), queue.heap());
         }
+    }
+
+    public ExpiryPage expiry(ExpiryPage.Query query, long nowMs) {
+        GroupMachine group = groups.find(query.groupId());
+        return group == null ? ExpiryPage.EMPTY : group.expiry().page(query.afterQueueId(), nowMs);
     }
 
     /** Rows for the usage records. */

@@ -5,9 +5,9 @@ import io.sluice.queuegroups.api.CommandType;
 /**
  * Says whether the clients of a group are locked out. While they are, nothing in it ends for lack of use.
  *
- * <p>Layout 4: {@code u8 suspended}.
+ * <p>Layout 4: {@code u8}, whose bit 0 is {@code suspended} and bit 1 {@code stopsExpiry}.
  */
-public record SuspendGroupCommand(boolean suspended) implements Payload {
+public record SuspendGroupCommand(boolean suspended, boolean stopsExpiry) implements Payload {
     @Override
     public CommandType type() {
         return CommandType.SUSPEND_GROUP;
@@ -20,11 +20,12 @@ public record SuspendGroupCommand(boolean suspended) implements Payload {
 
     @Override
     public void write(PayloadWriter out) {
-        out.u8(suspended ? 1 : 0);
+        out.u8((suspended ? 1 : 0) | (stopsExpiry ? 2 : 0));
     }
 
     public static SuspendGroupCommand read(PayloadReader in) {
-        SuspendGroupCommand command = new SuspendGroupCommand(in.u8() != 0);
+        int bits = in.u8();
+        SuspendGroupCommand command = new SuspendGroupCommand((bits & 1) != 0, (bits & 2) != 0);
         in.end();
         return command;
     }

@@ -18,6 +18,7 @@ import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.DelayedRuns;
+import io.sluice.queuegroups.machine.store.ExpiryPause;
 import io.sluice.queuegroups.machine.store.LaneSource;
 import io.sluice.queuegroups.machine.store.PriorityLevels;
 import io.sluice.queuegroups.machine.store.Run;
@@ -40,6 +41,8 @@ public record QueueDefinition(
         Ttl ttl,
         boolean orderedLate,
         boolean recent) {
+    private static final int RECENT = 1;
+    private static final int PAUSED = 2;
 
     public QueueDefinition(long controlIndex, long queueId, long deadLetterQueueId, String name, QueueOptions options) {
         this(
@@ -57,6 +60,7 @@ public record QueueDefinition(
     public QueueDefinition after(QueueDefinition before, ShardScope shard) {
         Ttl old = before.ttl;
         return withFormerTtl(old.formerMs() == Ttl.UNCHANGED && old.ms() != ttl.ms() ? old.ms() : old.formerMs())
+                .withPause(old.pause())
                 .withOrderedLate(shard.has(FormatFeature.UNKNOWN_KEY_ORDER)
                         && orderByKey()
                         && (before.orderedLate || !before.orderByKey()));
@@ -72,6 +76,11 @@ public record QueueDefinition(
                 new Ttl(ttl.ms(), formerMs),
                 orderedLate,
                 recent);
+    }
+
+    public QueueDefinition withPause(ExpiryPause pause) {
+        return new QueueDefinition(
+                controlIndex, queueId, deadLetterQueueId, name, options, ttl.with(pause), orderedLate, recent);
     }
 
     private QueueDefinition withOrderedLate(boolean late) {
@@ -398,7 +407,11 @@ public record QueueDefinition(
                 && options.get(QueueOption.TTL_RULE).equals("least");
         // An own TTL without end must not be taken for none.
         return run.ordered(orderByKey())
-                .timed(nowMs, ownTtlMs > 0 ? Math.min(capped ? ttl.endMs(nowMs) : ownMs, Run.NEVER - 1) : Run.NEVER);
+                .timed(
+                        nowMs,
+                        ownTtlMs > 0
+                                ? Math.min(capped ? ttl.unpaused().endMs(nowMs) : ownMs, Run.NEVER - 1)
+                                : Run.NEVER);
     }
 
     public void write(StateWriter out) {
@@ -414,7 +427,11 @@ public record QueueDefinition(
             out.bool(orderedLate);
         }
         if (out.has(FormatFeature.SEPARATE_COPIES)) {
-            out.bool(recent);
+            boolean paused = !ttl.pause().equals(ExpiryPause.NONE);
+            out.u8((recent ? RECENT : 0) | (paused ? PAUSED : 0));
+            if (paused) {
+                ttl.pause().write(out);
+            }
         }
     }
 
@@ -426,7 +443,9 @@ public record QueueDefinition(
                 in.string(),
                 QueueOptions.ofBytes(in.bytes(in.count())));
         read = in.has(FormatFeature.LIVE_OPTIONS) ? read.withFormerTtl(in.zigzag()) : read;
-        return read.withOrderedLate(in.has(FormatFeature.UNKNOWN_KEY_ORDER) && in.bool())
-                .withRecent(in.has(FormatFeature.SEPARATE_COPIES) && in.bool());
+        read = read.withOrderedLate(in.has(FormatFeature.UNKNOWN_KEY_ORDER) && in.bool());
+        int bits = in.has(FormatFeature.SEPARATE_COPIES) ? in.u8() : 0;
+        read = read.withRecent((bits & RECENT) != 0);
+        return (bits & PAUSED) == 0 ? read : read.withPause(ExpiryPause.read(in));
     }
 }

@@ -8,6 +8,7 @@ import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.command.CloseProducerCommand;
 import io.sluice.queuegroups.api.command.DeleteGroupCommand;
 import io.sluice.queuegroups.api.command.ForwardedCommand;
+import io.sluice.queuegroups.api.command.HoldExpiryCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.SuspendGroupCommand;
 import io.sluice.queuegroups.machine.context.Changes;
@@ -15,6 +16,7 @@ import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.entry.CommandReader;
 import io.sluice.queuegroups.machine.entry.MessageArea;
+import io.sluice.queuegroups.machine.queue.ExpiryHolds;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.state.Check;
@@ -23,6 +25,7 @@ import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.Chunk;
+import io.sluice.queuegroups.machine.store.ExpiryPause;
 import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
@@ -154,6 +157,10 @@ public final class GroupMachine {
         return queues;
     }
 
+    public ExpiryHolds expiry() {
+        return new ExpiryHolds(context, queues);
+    }
+
     public Consumers consumers() {
         return consumers;
     }
@@ -241,6 +248,7 @@ public final class GroupMachine {
             case RESTORE_COUNTERS -> restore().counters(command);
             case RESTORE_PRODUCER -> lastEpoch = Math.max(lastEpoch, restore().producer(command));
             case SUSPEND_GROUP -> suspend(command);
+            case HOLD_EXPIRY -> expiry().apply(HoldExpiryCommand.read(command.payload()));
             case DELETE_GROUP -> delete(command);
             case FORWARD -> queueCommands.forward(command, area, firstOrdinal);
             case FORWARDED -> queues.outboxes().forwarded(ForwardedCommand.read(command.payload()), releases);
@@ -306,7 +314,9 @@ public final class GroupMachine {
     }
 
     private void suspend(CommandReader command) {
-        context.idle().suspend(SuspendGroupCommand.read(command.payload()).suspended());
+        SuspendGroupCommand suspend = SuspendGroupCommand.read(command.payload());
+        context.idle().suspend(suspend.suspended());
+        expiry().setAll(ExpiryPause.Reason.SUSPENDED, suspend.stopsExpiry());
         startIdleClock();
     }
 

@@ -167,7 +167,7 @@ public final class Groups {
         for (GroupMachine group : groups.readOnly()) {
             boolean wanted = isSuspended.test(group.tenantId());
             if (wanted != group.context().idle().isSuspended() && !group.deleted() && group.quarantinedIndex() == 0) {
-                commands.add(new SuspendGroupCommand(wanted).forGroup(group.tenantId(), group.groupId()));
+                commands.add(new SuspendGroupCommand(wanted, wanted).forGroup(group.tenantId(), group.groupId()));
             }
         }
         return commands;

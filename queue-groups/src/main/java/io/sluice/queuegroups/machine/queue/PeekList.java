@@ -32,7 +32,7 @@ final class PeekList {
 
     PeekList(DeadLetters deadLetters, Ttl ttl, long after, int most) {
         this.deadLetters = deadLetters;
-        this.ttl = ttl;
+        this.ttl = ttl.unpaused();
         this.after = after;
         this.most = most;
     }

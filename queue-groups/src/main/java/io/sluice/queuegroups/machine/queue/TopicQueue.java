@@ -93,7 +93,7 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
         this.context = context;
         this.totals = new QueueTotals(context, definition);
         this.deadLetters = deadLetters;
-        this.retainedMessages = definition.hasRetained() ? new RetainedMessages(context) : null;
+        this.retainedMessages = definition.hasRetained() ? new RetainedMessages(context, totals) : null;
         this.shared = cursors == null ? new SharedRuns(context.ledger()) : cursors.leased;
         this.lines = new TopicLines(new TopicLine.Shared(context, totals, positions, this::readersOf));
         this.subscriptions = new TopicSubscriptions(

@@ -81,7 +81,7 @@ public record Chunk(
 
     /** The earliest expiry of a run, if those of version 1 keep theirs. */
     public long firstExpiryMs(Ttl ttl) {
-        return Math.min(minExpiryMs, ttl.endMs(minTtlFromMs));
+        return Math.min(ttl.ownEndMs(minExpiryMs), ttl.endMs(minTtlFromMs));
     }
 
     /** About what it takes in memory. */

@@ -137,7 +137,7 @@ public final class LaneSource implements ReadyRuns {
 
     @Override
     public long firstExpiryMs(Ttl ttl) {
-        return Math.min(minExpiryMs, ttl.endMs(minTtlFromMs));
+        return Math.min(ttl.ownEndMs(minExpiryMs), ttl.endMs(minTtlFromMs));
     }
 
     public int laneCount() {

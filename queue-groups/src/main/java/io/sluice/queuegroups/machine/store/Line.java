@@ -292,7 +292,7 @@ public final class Line {
      * @return how many these were, which may be none; -1 where no such part is left
      */
     public long expireSome(Ttl ttl, long nowMs, Supplier<List<LineReader>> readers) {
-        if (minExpiryMs > nowMs) {
+        if (ttl.ownEndMs(minExpiryMs) > nowMs) {
             return -1;
         }
         long before = added;

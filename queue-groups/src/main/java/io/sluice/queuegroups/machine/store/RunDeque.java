@@ -67,7 +67,7 @@ public final class RunDeque implements ReadyRuns {
 
     @Override
     public long firstExpiryMs(Ttl ttl) {
-        return Math.min(minExpiryMs, ttl.endMs(minTtlFromMs));
+        return Math.min(ttl.ownEndMs(minExpiryMs), ttl.endMs(minTtlFromMs));
     }
 
     @Override

@@ -9,14 +9,37 @@ package io.sluice.queuegroups.machine.store;
  * @param ms 0 for no limit
  * @param formerMs the TTL before its first change under version 2 or later; {@link #UNCHANGED} until then
  */
-public record Ttl(long ms, long formerMs) {
+public record Ttl(long ms, long formerMs, ExpiryPause pause) {
 
     public static final long UNCHANGED = -1;
+
+    public Ttl(long ms, long formerMs) {
+        this(ms, formerMs, ExpiryPause.NONE);
+    }
+
+    public Ttl with(ExpiryPause other) {
+        return new Ttl(ms, formerMs, other);
+    }
+
+    /** By the original times of the messages. */
+    public Ttl unpaused() {
+        return with(ExpiryPause.NONE);
+    }
+
+    /** When messages with this expiry of their own end. It is a deadline, which past lockouts do not move. */
+    public long ownEndMs(long expiryMs) {
+        return pause.isInForce() ? Run.NEVER : expiryMs;
+    }
+
+    /** For a run that leaves the delayed ones. It does so early if it expires first, and no pause may deliver it then. */
+    public boolean expiredInDelay(Run run, long nowMs) {
+        return pause.isInForce() ? run.expiryMs() <= run.readyMs() : expired(run, nowMs);
+    }
 
     /** Machine time from which on the messages are expired; {@link Run#NEVER} for never. */
     public long expiryMs(Run run) {
         Run known = convert(run);
-        return known.followsQueue() ? endMs(known.readyMs()) : known.expiryMs();
+        return known.followsQueue() ? endMs(known.readyMs()) : ownEndMs(known.expiryMs());
     }
 
     public boolean expired(Run run, long nowMs) {
@@ -25,7 +48,7 @@ public record Ttl(long ms, long formerMs) {
 
     /** The end of a life that begins then. */
     public long endMs(long fromMs) {
-        return ms == 0 || ms >= Run.NEVER - fromMs ? Run.NEVER : fromMs + ms;
+        return ms == 0 || ms >= Run.NEVER - fromMs || pause.isInForce() ? Run.NEVER : pause.extend(fromMs, fromMs + ms);
     }
 
     /** Whether {@link #convert} changes the run. */

@@ -138,7 +138,11 @@ class CommandLayoutsTest {
     }
 
     static Stream<Payload> ofLockouts() {
-        return Stream.of(new OutageCommand(1), new SuspendGroupCommand(true));
+        return Stream.of(
+                new OutageCommand(1),
+                new SuspendGroupCommand(true, false),
+                new SuspendGroupCommand(true, true),
+                new HoldExpiryCommand(5, true));
     }
 
     static Stream<Payload> ofConsumers() {

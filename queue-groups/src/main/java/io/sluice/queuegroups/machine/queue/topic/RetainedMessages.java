@@ -7,6 +7,7 @@ import io.sluice.protocol.KeySyntax;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.Retain;
 import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.context.QueueTotals;
 import io.sluice.queuegroups.machine.queue.keyed.RetainedScan;
 import io.sluice.queuegroups.machine.queue.keyed.StateUpdate;
 import io.sluice.queuegroups.machine.queue.messages.NewRun;
@@ -40,13 +41,15 @@ public final class RetainedMessages {
     private static final int INDEX_BYTES = 160;
 
     private final GroupContext context;
+    private final QueueTotals totals;
     /** In order, so that a filter reads only the keys with its prefix. */
     private final TreeMap<ByteBuffer, StateRow> byKey = new TreeMap<>();
 
     private StateTable table;
     private DueTimes expiries = new DueTimes();
 
-    public RetainedMessages(GroupContext context) {
+    public RetainedMessages(GroupContext context, QueueTotals totals) {
+        this.totals = totals;
         this.context = context;
         this.table = new StateTable(context.ledger());
     }
@@ -190,6 +193,9 @@ public final class RetainedMessages {
     }
 
     public void tick(WorkBudget budget) {
+        if (nextDueMs() > context.nowMs()) {
+            return;
+        }
         for (long number : expiries.dueBy(context.nowMs(), WorkBudget.MOST_VISITS)) {
             if (budget.take(1)) {
                 remove(table.get((int) number));
@@ -198,7 +204,12 @@ public final class RetainedMessages {
     }
 
     public long nextDueMs() {
-        return expiries.nextMs();
+        return totals.definition().ttl().ownEndMs(expiries.nextMs());
+    }
+
+    /** Counts those whose own TTL is over by then, up to {@code most}. */
+    public int countExpiring(long byMs, int most) {
+        return expiries.dueBy(byMs, most).size();
     }
 
     /** Deletes all. Every scan must end too. */

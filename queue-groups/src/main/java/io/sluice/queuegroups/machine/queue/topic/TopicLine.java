@@ -364,7 +364,7 @@ public final class TopicLine {
 
     private void ripen() {
         Run run = delayed.pollDue(context.nowMs(), definition().ttl());
-        if (run != null && totals.expired(run, context.nowMs())) {
+        if (run != null && definition().ttl().expiredInDelay(run, context.nowMs())) {
             totals.dropped(run.count(), DropReason.EXPIRED);
         } else if (run != null) {
             // Each line gives it another position, so the pool could not share it.

@@ -155,7 +155,7 @@ public final class QueueLog {
     /** Takes one step with the delayed runs, and lines up one that is due. */
     public void ripen() {
         Run run = delayed.pollDue(context.nowMs(), ttl());
-        if (run != null && totals.expired(run, context.nowMs())) {
+        if (run != null && ttl().expiredInDelay(run, context.nowMs())) {
             totals.drop(run, DropReason.EXPIRED);
         } else if (run != null) {
             line(run);

@@ -1,0 +1,33 @@
+package io.sluice.queuegroups.api.command;
+
+import io.sluice.queuegroups.api.CommandType;
+
+/**
+ * Holds the expiry of messages, or lets their original times count again.
+ *
+ * <p>Layout 4: {@code u64 queueId, u8 held}.
+ *
+ * @param queueId 0 for all queues of the group that have messages which can expire
+ */
+public record HoldExpiryCommand(long queueId, boolean held) implements Payload {
+    @Override
+    public CommandType type() {
+        return CommandType.HOLD_EXPIRY;
+    }
+
+    @Override
+    public int layout() {
+        return 4;
+    }
+
+    @Override
+    public void write(PayloadWriter out) {
+        out.i64(queueId).u8(held ? 1 : 0);
+    }
+
+    public static HoldExpiryCommand read(PayloadReader in) {
+        HoldExpiryCommand command = new HoldExpiryCommand(in.i64(), in.u8() != 0);
+        in.end();
+        return command;
+    }
+}
