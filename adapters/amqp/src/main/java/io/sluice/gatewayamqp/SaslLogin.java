@@ -56,7 +56,9 @@ final class SaslLogin {
 
     private Login login(@Nullable ProtonBuffer response) {
         String text = response == null ? "" : response.toString(StandardCharsets.UTF_8);
-        String[] parts = EXTERNAL.equals(mechanism) ? new String[] {"", text, ""} : text.split("\0", -1);
+        String[] parts = EXTERNAL.equals(mechanism)
+                ? new String[] {"", Credential.Key.externalUser(text), ""}
+                : text.split("\0", -1);
         if (parts.length != 3 || !(PLAIN.equals(mechanism) || EXTERNAL.equals(mechanism))) {
             throw new AmqpFault(AmqpFault.NOT_ALLOWED, "log in with SASL PLAIN");
         }

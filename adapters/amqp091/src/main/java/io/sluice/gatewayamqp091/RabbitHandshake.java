@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes and reads the methods with which a connection begins, and keeps what was negotiated. */
 final class RabbitHandshake {
-    static final int MIN_FRAME_BYTES = 4096;
+    private static final int MIN_FRAME_BYTES = 4096;
     static final int MAX_FRAME_BYTES = 128 * 1024;
 
     private static final int MAX_CHANNELS = 2047;
@@ -91,7 +91,7 @@ final class RabbitHandshake {
                         Objects.toString(table.get("LOGIN"), ""), Objects.toString(table.get("PASSWORD"), ""));
             }
             case "EXTERNAL" -> {
-                return new Credential.Key(response.toString(UTF_8), "");
+                return new Credential.Key(Credential.Key.externalUser(response.toString(UTF_8)), "");
             }
             default ->
                 throw ReplyCode.COMMAND_INVALID.because(

@@ -2,6 +2,7 @@ package io.sluice.gatewayamqp091;
 
 import io.netty.buffer.ByteBuf;
 import io.sluice.gateway.spi.FrameOutput;
+import io.sluice.gateway.spi.Wire;
 import io.sluice.gatewayamqp091.codec.FieldWriter;
 import io.sluice.gatewayamqp091.codec.FrameLayout;
 import io.sluice.gatewayamqp091.codec.MethodId;
@@ -14,7 +15,7 @@ final class RabbitWriter {
     static final Consumer<FieldWriter> NO_FIELDS = fields -> {};
 
     private final FrameOutput output;
-    private int maxFrameBytes = RabbitHandshake.MIN_FRAME_BYTES;
+    private int maxFrameBytes = Wire.MAX_BYTES_BEFORE_LOGIN;
     private boolean closing;
 
     RabbitWriter(FrameOutput output) {

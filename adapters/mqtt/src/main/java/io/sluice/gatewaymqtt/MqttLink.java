@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One connection of a client: logs it in, claims its session, and passes packets on to that. */
 final class MqttLink implements AdapterClient, FrameInput.Framing {
+    /** A small limit of messages must leave room for other packets. */
+    private static final int LEAST_PACKET_BYTES = 4096;
+
     /** How long the last publishes of a client that has gone may wait for their outcomes. */
     private static final int DRAIN_MS = 30_000;
 
@@ -191,8 +194,7 @@ final class MqttLink implements AdapterClient, FrameInput.Framing {
     }
 
     private void accept(ConnectRequest asked, boolean sessionPresent) {
-        maxPacketBytes =
-                Math.max(Wire.MAX_BYTES_BEFORE_LOGIN, connection.maxMessageBytes() - MqttMessages.OVERHEAD_BYTES);
+        maxPacketBytes = Math.max(LEAST_PACKET_BYTES, connection.maxMessageBytes() - MqttMessages.OVERHEAD_BYTES);
         MqttProperties properties = new MqttProperties();
         PacketProperties.set(properties, MqttProperties.RECEIVE_MAXIMUM, InboundMessages.RECEIVE_MAXIMUM);
         PacketProperties.set(properties, MqttProperties.TOPIC_ALIAS_MAXIMUM, InboundMessages.MOST_ALIASES);

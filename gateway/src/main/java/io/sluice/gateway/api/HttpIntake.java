@@ -15,10 +15,11 @@ import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
-import io.sluice.gateway.link.TlsAnswers;
 import io.sluice.vertxaccess.BoundedRequestDecoder;
 import io.sluice.vertxaccess.VertxSockets;
 import io.vertx.core.http.HttpConnection;
+import java.util.Map;
+import java.util.function.IntConsumer;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
@@ -30,12 +31,14 @@ import org.jspecify.annotations.Nullable;
  * and closes a client that pipelines many requests. <em>Confined to:</em> the channel's event loop.
  */
 public final class HttpIntake extends ChannelDuplexHandler {
-    /** Longest head of an HTTP request. */
-    public static final int MAX_HEAD_BYTES = 8192;
+    /** Longest head of an HTTP request. It has room for the largest JWT as a password. */
+    public static final int MAX_HEAD_BYTES = 36 * 1024;
     /** Of the requests behind the one that is served. Decoded, a line takes about 200 bytes however short it is. */
     private static final int MOST_WAITING_LINES = 128;
     /** What a request takes beside its headers. */
     private static final int REQUEST_LINES = 4;
+    /** A longer header counts as several lines. */
+    private static final int LINE_BYTES = 1024;
 
     private final ChannelHandlerContext vertx;
     private @Nullable ByteBuf gathered;
@@ -49,7 +52,12 @@ public final class HttpIntake extends ChannelDuplexHandler {
 
     /** For the connection handler of an HTTP/1 server. */
     public static void install(HttpConnection connection) {
-        install(VertxSockets.handlerContext(connection));
+        install(connection, bytes -> {});
+    }
+
+    /** @param headBytes told the size of each head while it arrives */
+    public static void install(HttpConnection connection, IntConsumer headBytes) {
+        install(VertxSockets.handlerContext(connection), headBytes);
     }
 
     /** Puts TLS before a connection from which nothing was read yet. */
@@ -64,10 +72,10 @@ public final class HttpIntake extends ChannelDuplexHandler {
         Channels.abort(VertxSockets.channel(connection));
     }
 
-    static void install(ChannelHandlerContext vertx) {
+    static void install(ChannelHandlerContext vertx, IntConsumer headBytes) {
         HttpIntake intake = new HttpIntake(vertx);
         String decoder = vertx.pipeline().context(HttpRequestDecoder.class).name();
-        vertx.pipeline().replace(decoder, decoder, new BoundedRequestDecoder(MAX_HEAD_BYTES, intake::abort));
+        vertx.pipeline().replace(decoder, decoder, new BoundedRequestDecoder(MAX_HEAD_BYTES, headBytes, intake::abort));
         vertx.pipeline().addBefore(vertx.name(), "intake", intake);
     }
 
@@ -92,6 +100,9 @@ public final class HttpIntake extends ChannelDuplexHandler {
     private boolean admits(HttpRequest request) {
         if (++unansweredCount > 1) {
             waitingLines += REQUEST_LINES + request.headers().size();
+            for (Map.Entry<String, String> header : request.headers()) {
+                waitingLines += (header.getKey().length() + header.getValue().length()) / LINE_BYTES;
+            }
         }
         // Vert.x answers requests for a WebSocket at once, also while earlier answers are unread.
         boolean pilesUp = !vertx.channel().isWritable() && request.headers().contains(HttpHeaderNames.UPGRADE);

@@ -40,6 +40,10 @@ public final class AcceptedSocket {
     private static final int SOCKET_BYTES = 2_000;
     private static final int TLS_BYTES = 6_000;
     private static final int HTTP_BYTES = 2_000;
+    /** What any socket may hold of a login, or of the head of an HTTP request. */
+    private static final int SMALL_LOGIN_BYTES = 8 * 1024;
+    /** The decoder keeps a buffer of up to twice the longest header, and the request has the header itself. */
+    private static final long HEAD_COPIES = 3;
 
     private final EventExecutor timer;
     private final long firstMs;
@@ -48,7 +52,8 @@ public final class AcceptedSocket {
     private volatile long deadlineNs;
     private volatile boolean awaitsSetup;
     private volatile String host;
-    private volatile boolean charged;
+    private volatile @Nullable HeapCharge httpHeap;
+    private volatile int largeBytes;
 
     /**
      * Tells a socket's handlers that it is about to be closed.
@@ -161,6 +166,28 @@ public final class AcceptedSocket {
         }
     }
 
+    /** So much of a login or of an HTTP head has arrived. Call it on the socket's event loop. */
+    public void holds(int bytes) {
+        int before = largeBytes;
+        if (bytes <= Math.max(SMALL_LOGIN_BYTES, before)) {
+            return;
+        }
+        largeBytes = bytes;
+        SocketLimits.Entry own = entry;
+        if (own != null) {
+            own.holds(bytes);
+        }
+        HeapCharge heap = httpHeap;
+        Channel open = channel;
+        if (heap != null && open != null) {
+            heap.add(HEAD_COPIES * (bytes - before));
+            // It was admitted as a small one. On a new socket, the request is served once.
+            if (before == 0 && !heap.hasRoomFor(0)) {
+                Channels.abort(open);
+            }
+        }
+    }
+
     /** The head of an HTTP request arrived. */
     public void requested() {
         allow(REQUEST_MS);
@@ -199,12 +226,13 @@ public final class AcceptedSocket {
      */
     public boolean chargeHttp(HeapAccount account, long tenantId) {
         Channel open = channel;
-        if (charged || open == null) {
+        if (httpHeap != null || open == null) {
             return true;
         }
-        charged = true;
+
         HeapCharge heap = new AccountedHeap(account, tenantId, HeapUse.CLIENTS);
-        heap.add(heapBytes() + HTTP_BYTES);
+        httpHeap = heap;
+        heap.add(heapBytes() + HTTP_BYTES + HEAD_COPIES * largeBytes);
         open.closeFuture().addListener(closed -> heap.close());
         return heap.hasRoomFor(0);
     }

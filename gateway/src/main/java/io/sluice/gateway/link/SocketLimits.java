@@ -4,7 +4,9 @@ import io.sluice.config.FreeShare;
 import io.sluice.metrics.Meters.Counter;
 import it.unimi.dsi.fastutil.longs.Long2IntOpenHashMap;
 import it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +44,12 @@ public final class SocketLimits {
      */
     private static final int MOST_CLOSING = 128;
 
+    /** For each socket that the node may have: a sixteenth of the heap that it has for one. */
+    private static final long LARGE_LOGIN_BYTES = 4 * 1024;
+
+    private static final long LEAST_LARGE_LOGIN_BYTES = 1 << 20;
+
+    private final LargeLogins<Entry> large;
     private final int maxSockets;
     private final int maxSessions;
     private final int maxWaitingPerNetwork;
@@ -63,6 +71,7 @@ public final class SocketLimits {
         this.maxSessions = maxSockets - Math.min(MOST_FREE, Math.min(maxSockets - 1, 1 + maxSockets / FREE_SHARE));
         this.maxWaitingPerNetwork = maxWaitingPerNetwork;
         this.displaced = displaced;
+        this.large = new LargeLogins<>(Math.max(LEAST_LARGE_LOGIN_BYTES, maxSockets * LARGE_LOGIN_BYTES));
     }
 
     /**
@@ -155,6 +164,7 @@ public final class SocketLimits {
         private void stopWaiting() {
             if (waits) {
                 waits = false;
+                large.remove(this);
                 waiting.remove(this);
                 LinkedHashSet<Entry> own = byNetwork.get(network);
                 own.remove(this);
@@ -190,6 +200,21 @@ public final class SocketLimits {
                 }
             }
             giveWay(oldest);
+        }
+
+        /** It holds a large login of this size. Others give way if all of those take too much. */
+        void holds(int bytes) {
+            List<Entry> excess = new ArrayList<>();
+            synchronized (SocketLimits.this) {
+                if (waits) {
+                    large.put(this, network, bytes);
+                }
+                for (Entry oldest = large.excess(); oldest != null; oldest = large.excess()) {
+                    oldest.stopWaiting();
+                    excess.add(oldest);
+                }
+            }
+            excess.forEach(SocketLimits.this::giveWay);
         }
 
         /** It did something: others go first now. */

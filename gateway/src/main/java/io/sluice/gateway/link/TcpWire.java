@@ -31,6 +31,8 @@ public final class TcpWire implements Wire {
     private final Outflow outflow;
     private @Nullable WireReceiver receiver;
     private int stopCount;
+    private boolean loggedIn;
+    private int loginBytes;
 
     public TcpWire(NetSocket socket, ConnectionMemory memory, LongSupplier nowNs, GatewaySettings settings) {
         this.socket = socket;
@@ -72,7 +74,12 @@ public final class TcpWire implements Wire {
         WireReceiver open = receiver;
         try {
             if (open != null && bytes.isReadable()) {
+                int count = bytes.readableBytes();
                 Guard.serve(this, () -> open.read(bytes));
+                if (!loggedIn) {
+                    loginBytes += count;
+                    accepted.holds(loginBytes);
+                }
             }
         } finally {
             bytes.release();
@@ -96,7 +103,8 @@ public final class TcpWire implements Wire {
 
     @Override
     public boolean login(long tenantId, int weight) {
-        return accepted.login(tenantId, weight);
+        loggedIn = accepted.login(tenantId, weight);
+        return loggedIn;
     }
 
     @Override

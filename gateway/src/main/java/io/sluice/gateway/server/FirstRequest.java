@@ -45,6 +45,9 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
 
     private static final ByteBuf END_OF_HEAD =
             Unpooled.unreleasableBuffer(Unpooled.copiedBuffer("\r\n\r\n", StandardCharsets.US_ASCII));
+    /** Enough for a login with a key. */
+    static final int KEY_LOGIN_BYTES = 4096;
+
     private static final int LENGTH_BYTES = 4;
 
     /** Of all clients that have hung up and wait for their turn. Nobody is charged for them yet. */
@@ -98,9 +101,12 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
         ByteBuf bytes = (ByteBuf) message;
         int known = gathered.readableBytes();
         try {
-            gathered = Unpooled.buffer(known + bytes.readableBytes())
-                    .writeBytes(gathered, 0, known)
-                    .writeBytes(bytes);
+            if (gathered.writableBytes() < bytes.readableBytes()) {
+                // With spare room, or a request that trickles in would be copied for each byte.
+                gathered = Unpooled.buffer(known + known / 8 + bytes.readableBytes())
+                        .writeBytes(gathered, 0, known);
+            }
+            gathered.writeBytes(bytes);
         } finally {
             bytes.release();
         }
@@ -108,6 +114,8 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
             state = State.WAITING;
             context.channel().config().setAutoRead(false);
             awaitSetup(context.channel());
+        } else if (state == State.GATHERING) {
+            AcceptedSocket.of(context.channel()).holds(gathered.readableBytes());
         }
     }
 
@@ -116,6 +124,9 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
         Credential.Key key = keyIn(gathered);
         long tenantId = key == null ? 0 : directory.tenantOf(key);
         socket.awaitsSetup(tenantId);
+        if (tenantId == 0) {
+            socket.holds(gathered.readableBytes());
+        }
         // A client of MQTT may publish and hang up without waiting for an answer.
         boolean mayHangUp =
                 gathered.getByte(0) == MqttGreeting.FIRST_BYTE && key != null && (tenantId != 0 || key.isToken());
@@ -207,7 +218,7 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
 
     private void keepAfterHangUp(Channel channel) {
         hungUp = true;
-        int bytes = Math.max(0, gathered.readableBytes() - Wire.MAX_BYTES_BEFORE_LOGIN);
+        int bytes = Math.max(0, gathered.readableBytes() - KEY_LOGIN_BYTES);
         channel.closeFuture().addListener(closed -> members.keptBytes.addAndGet(-bytes));
         if (members.keptBytes.addAndGet(bytes) > MOST_KEPT_BYTES && bytes > 0) {
             Channels.abort(channel);

@@ -81,7 +81,8 @@ public final class GatewayLoop extends VerticleBase {
 
     private Future<?> listenToHttp(Loop own, Protocols open) {
         HttpServer server = vertx.createHttpServer(ListenerOptions.http(node.settings(), open.subprotocols()));
-        server.connectionHandler(HttpIntake::install);
+        server.connectionHandler(connection ->
+                HttpIntake.install(connection, AcceptedSocket.of(VertxSockets.channel(connection))::holds));
         server.webSocketHandshakeHandler(handshake -> handshake(handshake, open));
         server.webSocketHandler(socket -> accept(socket, own, open));
         server.requestHandler(request -> serveWhenWritable(request, own, open));

@@ -17,7 +17,7 @@ final class MqttGreeting {
 
     /** Whether the packet is whole, or too large for a client that has not logged in. */
     static boolean isComplete(ByteBuf bytes) {
-        if (bytes.readableBytes() < 3) {
+        if (bytes.readableBytes() < 3 || bytes.readableBytes() == 3 && bytes.getByte(1) < 0) {
             return false;
         }
         ByteBuf in = bytes.duplicate().skipBytes(1);
@@ -25,10 +25,12 @@ final class MqttGreeting {
         return length > Wire.MAX_BYTES_BEFORE_LOGIN || length <= in.readableBytes();
     }
 
-    /** Reads two bytes at most: a length that has more is too large anyway. */
+    /** Reads three bytes at most: a length that has more is too large anyway. */
     private static int length(ByteBuf in) {
         int first = in.readByte();
-        return first >= 0 ? first : (first & 0x7F) | in.readUnsignedByte() << 7;
+        int second = first < 0 ? in.readByte() : 0;
+        int third = second < 0 ? in.readUnsignedByte() : 0;
+        return (first & 0x7F) | (second & 0x7F) << 7 | third << 14;
     }
 
     /** Null if the packet has none, or ends before them. */

@@ -3,7 +3,6 @@ package io.sluice.gateway.server;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.sluice.gateway.spi.Wire;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.Directory;
 import java.io.IOException;
@@ -22,7 +21,7 @@ final class StormFilter {
 
     private static final long SECOND_NS = 1_000_000_000;
 
-    private final ByteBuffer scratch = ByteBuffer.allocateDirect(Wire.MAX_BYTES_BEFORE_LOGIN);
+    private final ByteBuffer scratch = ByteBuffer.allocateDirect(FirstRequest.KEY_LOGIN_BYTES);
     private final Reader reader;
     private final Directory directory;
     private final LongSupplier nowNs;

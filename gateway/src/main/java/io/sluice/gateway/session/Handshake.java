@@ -93,7 +93,7 @@ final class Handshake {
         }
         AuthResult.Granted granted = (AuthResult.Granted) auth;
         Principal principal = granted.principal();
-        if (admit(principal.tenantId(), link) instanceof Verdict.Refused no) {
+        if (admit(principal.tenantId(), link, granted.heapBytes()) instanceof Verdict.Refused no) {
             return refused(Refusal.of(no));
         }
         if (!link.peer().login(principal.tenantId(), loop.weight(principal.tenantId()))) {
@@ -118,6 +118,7 @@ final class Handshake {
                 loop.tokens().find(shown, principal),
                 ResumeTokens.origin(shown),
                 connected(login, ticket));
+        opened.heap().clients.add(granted.heapBytes());
         return new Result(opened, null);
     }
 
@@ -140,6 +141,12 @@ final class Handshake {
                     "it has another key, subject or permissions than this connection: connect again with it",
                     0);
         }
+        long moreBytes = granted.heapBytes() - current.granted().heapBytes();
+        String full = moreBytes > 0 ? current.heap().clients.refusal(moreBytes) : null;
+        if (full != null) {
+            return new Verdict.Refused(ErrorCode.QUOTA_EXCEEDED, "", full, 0);
+        }
+        current.heap().clients.add(moreBytes);
         whenRenewed.accept(current.with(granted));
         return Verdict.ADMITTED;
     }
@@ -150,13 +157,15 @@ final class Handshake {
                 login.keySeed(), login.principal().label(), external == null ? List.of() : external.permissions());
     }
 
-    private Verdict admit(long tenantId, ClientLink link) {
+    private Verdict admit(long tenantId, ClientLink link, long loginBytes) {
         if (link.isInternal()) {
             return loop.admission().gate(tenantId).enter();
         }
         String full = link.onlySettles()
                 ? null
-                : loop.admission().heap().refusal(tenantId, HeapUse.CLIENTS, SessionHeap.connectionBytes(link));
+                : loop.admission()
+                        .heap()
+                        .refusal(tenantId, HeapUse.CLIENTS, SessionHeap.connectionBytes(link) + loginBytes);
         return full == null
                 ? loop.admission().gate(tenantId).connect()
                 : new Verdict.Refused(ErrorCode.QUOTA_EXCEEDED, "", full, 0);

@@ -10,8 +10,8 @@ import io.vertx.core.Future;
  * <p><em>Confined to:</em> the connection's event loop.
  */
 public interface Wire extends Peer {
-    /** What a client may send until it has logged in, on any protocol. */
-    int MAX_BYTES_BEFORE_LOGIN = 4096;
+    /** What a client may send until it has logged in, on any protocol. A JWT with 200 groups takes 12 kB and more. */
+    int MAX_BYTES_BEFORE_LOGIN = 32 * 1024;
 
     /** What a client is told that sends more. */
     String TOO_MUCH_BEFORE_LOGIN = "more than " + MAX_BYTES_BEFORE_LOGIN + " bytes came before a valid CONNECT";

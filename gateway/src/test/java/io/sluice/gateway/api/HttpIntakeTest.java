@@ -26,7 +26,7 @@ final class HttpIntakeTest {
             new EmbeddedChannel(new HttpRequestDecoder(), new ChannelInboundHandlerAdapter());
 
     HttpIntakeTest() {
-        HttpIntake.install(channel.pipeline().lastContext());
+        HttpIntake.install(channel.pipeline().lastContext(), bytes -> {});
     }
 
     private ByteBuf send(String text) {

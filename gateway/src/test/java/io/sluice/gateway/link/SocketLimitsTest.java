@@ -38,6 +38,19 @@ final class SocketLimitsTest {
     }
 
     @Test
+    void largeLoginsShareABudgetAndTheNetworkWithTheMostGivesWay() {
+        Socket honest = new Socket(HONEST);
+        honest.entry.holds(100_000);
+        List<Socket> crowd = open(HOSTILE, 12);
+        crowd.forEach(socket -> socket.entry.holds(100_000));
+        assertThat(closed).isEqualTo(crowd.subList(0, 3));
+
+        assertThat(honest.entry.login(1, 1)).isTrue();
+        new Socket(HOSTILE).entry.holds(100_000);
+        assertThat(closed).hasSize(3);
+    }
+
+    @Test
     void floodOfOneNetworkDisplacesItselfOnly() {
         Socket honest = new Socket(HONEST);
         open(HOSTILE, 10_000);

@@ -85,8 +85,8 @@ final class BeforeLoginIT {
     }
 
     @Test
-    void httpHeadersBeyondEightKilobytesAreRefused() throws Exception {
-        String answer = untilClosed(http("GET /v1/x HTTP/1.1\r\nX-A: " + "a".repeat(9000) + "\r\n\r\n"));
+    void httpHeadersBeyondTheirLimitAreRefused() throws Exception {
+        String answer = untilClosed(http("GET /v1/x HTTP/1.1\r\nX-A: " + "a".repeat(37_000) + "\r\n\r\n"));
         assertThat(answer).startsWith("HTTP/1.1 431");
     }
 
@@ -120,7 +120,7 @@ final class BeforeLoginIT {
             } catch (SocketException closedAlready) {
                 // Most of it was not read.
             }
-            assertThat(untilClosed(socket)).as(protocol).contains("4096 bytes");
+            assertThat(untilClosed(socket)).as(protocol).contains("32768 bytes");
         }
     }
 
@@ -146,13 +146,40 @@ final class BeforeLoginIT {
         byte[] head = {0, 1, 0, 0, 3};
         try (SocketClient stranger = SocketClient.to(node.gateway.tcpPort()).sendBytes(head);
                 SocketClient member = SocketClient.to(node.gateway.tcpPort()).send(TestClient.connect("acme"))) {
-            assertThat(stranger.next(Failure.class).message()).contains("allowed are 1 to 4096");
+            assertThat(stranger.next(Failure.class).message()).contains("allowed are 1 to 32768");
             stranger.awaitEnd();
             member.next(Connected.class);
             member.send(new OpenProducer(1, false, "orders", ""));
             int handle = member.next(ProducerOpened.class).handle();
             member.send(TestClient.publish(handle, 1, "paid", TestClient.body(60_000)));
             member.next(io.sluice.protocol.frame.Confirm.class);
+        }
+    }
+
+    /** The node has room for all of these sockets, but not for their logins. */
+    @Test
+    void unfinishedLargeHeadsDisplaceTheOldestOfThemAndNoSmallOne() throws Exception {
+        String begun = "GET /v1/x HTTP/1.1\r\nHost: x\r\nConnection: close\r\n";
+        List<Socket> crowd = new ArrayList<>();
+        try (Socket small = http(begun);
+                Socket first = http("GET /v1/x HTTP/1.1\r\nHost: x\r\n\r\n")) {
+            assertThat(first.getInputStream().read()).isEqualTo('H');
+            String large = begun + "X-A: " + "a".repeat(36_000);
+            first.getOutputStream().write((large.replace("close", "keep-alive") + "\r\n\r\n").getBytes(US_ASCII));
+            String answers = "";
+            while (!answers.contains("HTTP/1.1")) {
+                answers += (char) first.getInputStream().readNBytes(1)[0];
+            }
+            for (int i = 0; i < 32; i++) {
+                crowd.add(http(large));
+            }
+            untilClosed(first);
+            small.getOutputStream().write("\r\n".getBytes(US_ASCII));
+            assertThat(untilClosed(small)).contains("routes /v1/x");
+        } finally {
+            for (Socket socket : crowd) {
+                socket.close();
+            }
         }
     }
 

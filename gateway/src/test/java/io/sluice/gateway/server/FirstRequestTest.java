@@ -90,7 +90,7 @@ final class FirstRequestTest {
 
     /** Vert.x and the protocols say what is wrong. */
     @ParameterizedTest
-    @ValueSource(strings = {"\0\0\u0010\1", "\u0016\3\1", "{\"op\"", "AMQP\0"})
+    @ValueSource(strings = {"\0\1\0\0", "\u0016\3\1", "{\"op\"", "AMQP\0"})
     void otherBytesArePassedOnAtOnce(String bytes) {
         send(accepted(), bytes);
         assertThat(setUp).hasSize(1);

@@ -131,10 +131,10 @@ final class ConnectionTest {
     void clientThatSendsOnAndOnBeforeConnectIsClosed() {
         Client client = harness.client();
         for (int i = 0; i < 10 && client.link.frames().isEmpty(); i++) {
-            client.connection.received(1000);
+            client.connection.received(8000);
             client.connection.accept(new Heartbeat());
         }
-        assertThat(failure(client).message()).contains("4096 bytes");
+        assertThat(failure(client).message()).contains("32768 bytes");
     }
 
     @Test

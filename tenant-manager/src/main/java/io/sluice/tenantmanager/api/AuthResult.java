@@ -21,6 +21,11 @@ public sealed interface AuthResult {
             this(principal, secretId, keySeed, null);
         }
 
+        /** What a connection holds for this login beyond what it holds for a key. */
+        public long heapBytes() {
+            return external == null ? 0 : external.heapBytes();
+        }
+
         @Override
         public String toString() {
             return "Granted[" + principal + "]";
@@ -39,5 +44,8 @@ public sealed interface AuthResult {
         /** Why it is not valid any more, or null. Cheap enough to ask every second. */
         @Nullable
         String ended();
+
+        /** What it holds of the token or certificate. */
+        long heapBytes();
     }
 }

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.api;
 
+import io.sluice.protocol.Names;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.function.Supplier;
@@ -18,6 +19,14 @@ public sealed interface Credential {
     record Key(String tenant, String secret) implements Credential {
         /** For client libraries that refuse an empty password. */
         private static final String NO_SECRET = "certificate";
+
+        /**
+         * The user that a response of SASL EXTERNAL names: {@code TENANT} or {@code TENANT/APPLICATION}. Empty for
+         * anything else, since clients send fillers or their subject there.
+         */
+        public static String externalUser(String response) {
+            return Names.isValid(response.split("/", 2)[0]) ? response : "";
+        }
 
         /** A JWT begins with a JSON object in base64, and no key does. */
         public boolean isToken() {

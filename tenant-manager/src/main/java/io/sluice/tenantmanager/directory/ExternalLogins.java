@@ -60,7 +60,7 @@ final class ExternalLogins {
                 SignedClaims signed = providers.person(token).signed();
                 return grant(tenant, signed, () -> matchPerson(tenant, signed));
             } catch (LoginRefused asPerson) {
-                throw own.isUntrustedToken() ? asPerson : own;
+                throw own.or(asPerson);
             }
         }
     }
@@ -72,9 +72,7 @@ final class ExternalLogins {
         SignedClaims signed = providers.certificates(trustOf(tenant)).verify(shown.chain(), nowMs.getAsLong());
         return grant(tenant, signed, () -> {
             ClientTrust trust = trustOf(tenant);
-            if (!providers.certificates(trust).authorities().contains(signed.signer())) {
-                throw new LoginRefused(CertificateCheck.UNTRUSTED);
-            }
+            providers.certificates(trust).requireAuthority(signed, nowMs.getAsLong());
             return matchRule(trust, ClientTrust.CERTIFICATE, signed, signed.name("cn", "uri", "dns", "serial"));
         });
     }
@@ -103,9 +101,12 @@ final class ExternalLogins {
         signed.requireCurrent(nowMs.getAsLong(), trust.revoked());
         for (ClientTrust.Rule rule : trust.rules()) {
             if (rule.by().equals(by)
-                    && signed.values(rule.claim()).stream().anyMatch(new Glob(rule.value())::matches)) {
+                    && signed.verified(rule.claim()).stream().anyMatch(new Glob(rule.value())::matches)) {
                 return new Match(RULE_PREFIX + rule.name(), subject, rule.permissions());
             }
+        }
+        for (ClientTrust.Rule rule : trust.rules()) {
+            signed.requireVerified(rule.claim());
         }
         throw new LoginRefused("no rule of the tenant matches the claims of " + subject + ": add one to its logins");
     }
@@ -132,8 +133,7 @@ final class ExternalLogins {
         }
         Principal principal = new Principal(
                 tenant.id(), name, match.keyName(), CompiledPermissions.of(match.permissions()), match.subject());
-        return new AuthResult.Granted(
-                principal, 0, seed(principal), new Standing(name, signed.expiresMs(), match, decision));
+        return new AuthResult.Granted(principal, 0, seed(principal), new Standing(name, signed, match, decision));
     }
 
     private String seed(Principal principal) {
@@ -144,14 +144,15 @@ final class ExternalLogins {
     /** Decides again only when something changed that the decision rests on. */
     private final class Standing implements AuthResult.External {
         private final String tenant;
-        private final long expiresMs;
+        private final SignedClaims signed;
         private final Match match;
         private final Decision decision;
         private List<Object> grounds = List.of();
+        private long expiresMs;
 
-        Standing(String tenant, long expiresMs, Match match, Decision decision) {
+        Standing(String tenant, SignedClaims signed, Match match, Decision decision) {
             this.tenant = tenant;
-            this.expiresMs = expiresMs;
+            this.signed = signed;
             this.match = match;
             this.decision = decision;
         }
@@ -164,16 +165,25 @@ final class ExternalLogins {
         @Override
         public @Nullable String ended() {
             List<Object> now = groundsNow();
+            if (nowMs.getAsLong() < expiresMs && now.equals(grounds)) {
+                return null;
+            }
             try {
-                boolean unchanged = nowMs.getAsLong() < expiresMs && now.equals(grounds);
-                if (!unchanged && !decision.decide().equals(match)) {
+                if (!decision.decide().equals(match)) {
                     return "the permissions of this login were changed: connect again";
                 }
             } catch (LoginRefused refused) {
                 return refused.getMessage();
             }
+            long authorityEndsMs = providers.certificates(trustOf(tenant)).trustEndsMs(signed.signer());
+            expiresMs = authorityEndsMs == 0 ? signed.expiresMs() : Math.min(authorityEndsMs, signed.expiresMs());
             grounds = now;
             return null;
+        }
+
+        @Override
+        public long heapBytes() {
+            return signed.heapBytes();
         }
 
         private List<Object> groundsNow() {

@@ -23,6 +23,10 @@ public final class SigningSecrets {
         this.current = keys.ids().get(0) + ":";
     }
 
+    ClusterKeys keys() {
+        return keys;
+    }
+
     public String seal(long tenantId, String accessKeyId, String secret) {
         byte[] plain = (accessKeyId + ":" + secret).getBytes(StandardCharsets.US_ASCII);
         return current + Base64.getEncoder().encodeToString(keys.seal(PURPOSE, tenantId, plain));

@@ -68,7 +68,7 @@ public final class TenantDirectory implements Directory {
         this.nowMs = nowMs;
         this.state = state;
         this.secrets = secrets;
-        this.providers = new IdentityProviders(state, nowMs);
+        this.providers = new IdentityProviders(state, secrets.keys(), nowMs);
         this.external = new ExternalLogins(state, providers, nowMs);
     }
 

@@ -3,6 +3,7 @@ package io.sluice.tenantmanager.identity;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.security.PublicKey;
 import java.security.cert.CertPathValidator;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
@@ -11,6 +12,7 @@ import java.security.cert.PKIXParameters;
 import java.security.cert.TrustAnchor;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAPublicKey;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.HashMap;
@@ -22,12 +24,12 @@ import java.util.stream.Collectors;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
+import javax.security.auth.x500.X500Principal;
 
 /** Verifies client certificates against the authorities of one tenant. Calls no host. Immutable. */
 public record CertificateCheck(List<X509Certificate> authorities) {
     /** The same for a tenant that does not exist. */
-    public static final String UNTRUSTED =
-            "the certificate is not valid now, or not from an authority that the tenant trusts";
+    public static final String UNTRUSTED = "the certificate is not from an authority that the tenant trusts";
 
     private static final int MOST_IN_CHAIN = 4;
     private static final int MOST_AUTHORITIES = 8;
@@ -55,7 +57,7 @@ public record CertificateCheck(List<X509Certificate> authorities) {
 
     private static boolean hasUsableKey(X509Certificate certificate) {
         return certificate.getPublicKey() instanceof RSAPublicKey rsa
-                ? IssuerKeys.isUsable(rsa.getModulus(), rsa.getPublicExponent())
+                ? KeySet.isUsable(rsa.getModulus(), rsa.getPublicExponent())
                 : !certificate.getPublicKey().getAlgorithm().equals("DSA");
     }
 
@@ -64,24 +66,29 @@ public record CertificateCheck(List<X509Certificate> authorities) {
         return subject(certificate).getOrDefault("o", List.of("")).get(0);
     }
 
-    /** @param chain the client's own first; the TLS handshake has proved that the client has its key */
+    /**
+     * The caller goes on with {@link #requireAuthority}.
+     *
+     * @param chain the client's own first; the TLS handshake has proved that the client has its key
+     */
     public SignedClaims verify(List<X509Certificate> chain, long nowMs) throws LoginRefused {
         List<X509Certificate> path = new ArrayList<>(chain.subList(0, 1));
-        chain.stream()
-                .skip(1)
-                .takeWhile(issuer -> !authorities.contains(issuer))
-                .forEach(path::add);
+        chain.stream().skip(1).takeWhile(issuer -> !endsPath(issuer, nowMs)).forEach(path::add);
         if (path.size() > MOST_IN_CHAIN || !path.stream().allMatch(CertificateCheck::hasUsableKey)) {
-            throw new LoginRefused(UNTRUSTED);
+            throw new LoginRefused("a chain may have " + MOST_IN_CHAIN
+                    + " certificates below the authority, with keys of EC, EdDSA, or RSA of 2048 to 4096 bits");
+        }
+        for (X509Certificate each : path) {
+            requireValid(each, nowMs);
         }
         try {
-            X509Certificate authority = authorityOf(path, nowMs);
+            Authority authority = authorityOf(path, nowMs);
             List<String> uses = chain.get(0).getExtendedKeyUsage();
             if (uses != null && !uses.contains(CLIENT_USE)) {
                 throw new LoginRefused(
                         "the certificate is not for clients: it needs the extended key usage clientAuth");
             }
-            path.add(authority);
+
             long expiresMs = path.stream()
                     .mapToLong(each -> each.getNotAfter().getTime())
                     .min()
@@ -92,15 +99,61 @@ public record CertificateCheck(List<X509Certificate> authorities) {
         }
     }
 
-    private X509Certificate authorityOf(List<X509Certificate> path, long nowMs) throws GeneralSecurityException {
-        PKIXParameters rules = new PKIXParameters(
-                authorities.stream().map(each -> new TrustAnchor(each, null)).collect(Collectors.toSet()));
+    /** An authority is its name and its key, so it stays the same when its certificate is renewed. */
+    private record Authority(X500Principal name, PublicKey key) {
+        static Authority of(X509Certificate certificate) {
+            return new Authority(certificate.getSubjectX500Principal(), certificate.getPublicKey());
+        }
+    }
+
+    /** When the last listed certificate of this signer of claims expires; 0 if none is listed. */
+    public long trustEndsMs(Object signer) {
+        return authorities.stream()
+                .filter(each -> Authority.of(each).equals(signer))
+                .mapToLong(each -> each.getNotAfter().getTime())
+                .max()
+                .orElse(0);
+    }
+
+    /** Checks that the authority behind verified claims is still listed and valid. */
+    public void requireAuthority(SignedClaims signed, long nowMs) throws LoginRefused {
+        long endsMs = trustEndsMs(signed.signer());
+        if (endsMs <= nowMs) {
+            throw new LoginRefused(
+                    endsMs == 0
+                            ? UNTRUSTED
+                            : "the certificate's authority expired at " + Instant.ofEpochMilli(endsMs)
+                                    + ": put its renewed certificate into the tenant's logins");
+        }
+    }
+
+    /** Clients go on sending the certificate that an authority had before its renewal. */
+    private boolean endsPath(X509Certificate issuer, long nowMs) {
+        return authorities.contains(issuer) || trustEndsMs(Authority.of(issuer)) > nowMs;
+    }
+
+    private static void requireValid(X509Certificate certificate, long nowMs) throws LoginRefused {
+        Instant from = certificate.getNotBefore().toInstant();
+        Instant to = certificate.getNotAfter().toInstant();
+        if (nowMs < from.toEpochMilli() || nowMs > to.toEpochMilli()) {
+            throw new LoginRefused("the certificate " + LoginRefused.quotable(certificate.getSubjectX500Principal())
+                    + (nowMs < from.toEpochMilli()
+                            ? " is not valid before " + from + ": check the clocks"
+                            : " expired at " + to + ": get a new one"));
+        }
+    }
+
+    private Authority authorityOf(List<X509Certificate> path, long nowMs) throws GeneralSecurityException {
+        PKIXParameters rules = new PKIXParameters(authorities.stream()
+                .map(each -> new TrustAnchor(each.getSubjectX500Principal(), each.getPublicKey(), null))
+                .collect(Collectors.toSet()));
         // Revocation lists are at addresses that the certificate chooses.
         rules.setRevocationEnabled(false);
         rules.setDate(new Date(nowMs));
         var result = (PKIXCertPathValidatorResult) CertPathValidator.getInstance("PKIX")
                 .validate(CertificateFactory.getInstance("X.509").generateCertPath(path), rules);
-        return result.getTrustAnchor().getTrustedCert();
+        return new Authority(
+                result.getTrustAnchor().getCA(), result.getTrustAnchor().getCAPublicKey());
     }
 
     private static Map<String, List<String>> claims(X509Certificate certificate) throws CertificateException {

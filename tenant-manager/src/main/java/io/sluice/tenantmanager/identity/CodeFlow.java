@@ -2,12 +2,16 @@ package io.sluice.tenantmanager.identity;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.control.identity.SignInProvider;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -20,11 +24,13 @@ import java.util.stream.Collectors;
 public final class CodeFlow {
     private final ProviderCalls calls;
     private final IssuerCache issuers;
+    private final SealedSignIns signIns;
     private final String clientSecret;
     private final SecureRandom random = new SecureRandom();
 
     /** @param clientSecret empty for a public client */
-    public CodeFlow(ProviderCalls calls, IssuerCache issuers, String clientSecret) {
+    CodeFlow(ProviderCalls calls, IssuerCache issuers, SealedSignIns signIns, String clientSecret) {
+        this.signIns = signIns;
         this.calls = calls;
         this.issuers = issuers;
         this.clientSecret = clientSecret;
@@ -58,26 +64,101 @@ public final class CodeFlow {
         return new Start(url + (url.contains("?") ? "&" : "?") + query, state, verifier);
     }
 
-    /** Completes with the ID token, which is not verified yet. */
+    /** Completes with the person's token. Fails with {@link LoginRefused}, or with why the provider is unavailable. */
     public CompletableFuture<String> redeem(SignInProvider provider, String redirect, String code, String verifier) {
-        String form = form(Map.of(
-                "grant_type",
-                "authorization_code",
-                "client_id",
-                provider.clientId(),
-                "redirect_uri",
-                redirect,
-                "code",
-                code,
-                "code_verifier",
-                verifier));
-        byte[] pair = (encoded(provider.clientId()) + ":" + encoded(clientSecret)).getBytes(StandardCharsets.UTF_8);
-        String authorization =
-                clientSecret.isEmpty() ? "" : "Basic " + Base64.getEncoder().encodeToString(pair);
-        return calls.inLane(
-                "sign-in",
-                () -> calls.call(discovered(provider).tokenUrl(), form, authorization)
-                        .getString("id_token", ""));
+        Map<String, String> grant = Map.of(
+                "grant_type", "authorization_code", "redirect_uri", redirect, "code", code, "code_verifier", verifier);
+        return calls.inLane("sign-in", () -> {
+            JsonObject issued = requestTokens(provider, grant);
+            if (!(issued.getValue("id_token") instanceof String token)) {
+                throw new LoginRefused(
+                        "the provider's answer has no ID token (id_token): have it allow this client the scope openid");
+            }
+            SignedClaims signed = verify(token, provider);
+            if (!signed.values("nonce").contains(challenge(verifier))) {
+                throw new LoginRefused(
+                        signed.values("nonce").isEmpty()
+                                ? "the ID token has no claim nonce: have the provider return the one that it is sent"
+                                : "the token belongs to another sign-in: sign in again");
+            }
+            return issued.getValue("access_token") instanceof String access && needsUserInfo(provider, signed)
+                    ? signIns.seal(token, userInfo(provider, signed, access))
+                    : token;
+        });
+    }
+
+    /** The client names itself in one way only: Okta refuses a {@code client_id} beside HTTP Basic. */
+    private JsonObject requestTokens(SignInProvider provider, Map<String, String> grant)
+            throws IOException, LoginRefused {
+        IssuerKeys.Discovered endpoints = discovered(provider);
+        Map<String, String> fields = new HashMap<>(grant);
+        String authorization = "";
+        if (clientSecret.isEmpty()) {
+            fields.put("client_id", provider.clientId());
+        } else if (endpoints.secretInForm()) {
+            fields.putAll(Map.of("client_id", provider.clientId(), "client_secret", clientSecret));
+        } else {
+            String pair = encoded(provider.clientId()) + ":" + encoded(clientSecret);
+            authorization = "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8));
+        }
+        try {
+            return calls.call(endpoints.tokenUrl(), form(fields), authorization);
+        } catch (ProviderCalls.Rejected rejected) {
+            String said = String.valueOf(rejected.getMessage());
+            throw new LoginRefused(
+                    "the provider gave no token (" + (clientSecret.isEmpty() ? said : said.replace(clientSecret, "***"))
+                            + "): " + remedy(rejected.error));
+        }
+    }
+
+    private String remedy(String error) {
+        return switch (error) {
+            case "invalid_grant" -> "sign in again";
+            case "invalid_client" ->
+                "have an admin check signIn.clientId and admin.clientSecret"
+                        + (clientSecret.isEmpty() ? ", which this node lacks" : "");
+            default -> "have an admin check how the client is registered at the provider";
+        };
+    }
+
+    /** A code can be redeemed only once, so this waits for a new signing key. */
+    private SignedClaims verify(String token, SignInProvider provider) throws IOException, LoginRefused {
+        try {
+            return signIns.verify(token, provider.tokens());
+        } catch (LoginRefused refused) {
+            if (refused.result().code() != ErrorCode.UNAVAILABLE) {
+                throw refused;
+            }
+            issuers.fetchNow(provider.tokens());
+            return signIns.verify(token, provider.tokens());
+        }
+    }
+
+    /** In the code flow, Okta's ID token may lack the groups, and whether the address is verified. */
+    private boolean needsUserInfo(SignInProvider provider, SignedClaims signed) throws LoginRefused {
+        String claim = provider.groupsClaim();
+        boolean thin = !signed.claims().containsKey(claim)
+                || claim.equals("email") && signed.values("email_verified").isEmpty();
+        return thin
+                && !SignedInPerson.hasTooManyGroups(signed, claim)
+                && calls.allows(discovered(provider).userInfoUrl());
+    }
+
+    private Map<String, List<String>> userInfo(SignInProvider provider, SignedClaims signed, String accessToken)
+            throws IOException, LoginRefused {
+        JsonObject answer = calls.call(discovered(provider).userInfoUrl(), "", "Bearer " + accessToken);
+        Map<String, List<String>> claims = new HashMap<>(TokenCheck.flattened(answer.getMap()));
+        if (!signed.values("sub").equals(claims.get("sub"))) {
+            throw new LoginRefused("the provider's UserInfo is about another person than its ID token: sign in again");
+        }
+        claims.keySet()
+                .retainAll(List.of(
+                        provider.groupsClaim(),
+                        provider.groupsClaim() + "_verified",
+                        provider.nameClaim(),
+                        "email",
+                        "email_verified"));
+        return claims;
     }
 
     /** Also the nonce, which ties an ID token to the browser that has the verifier. */
@@ -89,14 +170,17 @@ public final class CodeFlow {
         }
     }
 
-    private IssuerKeys discovered(SignInProvider provider) throws LoginRefused {
+    private IssuerKeys.Discovered discovered(SignInProvider provider) throws LoginRefused {
         IssuerKeys known = issuers.keys(provider.tokens());
-        if (known == null || ProviderCalls.originOf(known.authorizeUrl()).isEmpty()) {
+        if (known == null) {
+            throw issuers.unavailable(provider.tokens());
+        }
+        if (ProviderCalls.originOf(known.discovered().authorizeUrl()).isEmpty()) {
             throw new LoginRefused(
                     ErrorCode.UNAVAILABLE,
-                    provider.issuer() + " has not told this node where people sign in: try again, or use a token");
+                    provider.issuer() + " names no authorization_endpoint with HTTPS: use a token");
         }
-        return known;
+        return known.discovered();
     }
 
     private String randomText() {

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.identity;
 
+import io.sluice.tenantmanager.api.ClusterKeys;
 import io.sluice.tenantmanager.control.identity.ClientTrust;
 import io.sluice.tenantmanager.control.identity.SignInProvider;
 import io.sluice.tenantmanager.control.state.ControlState;
@@ -23,16 +24,18 @@ public final class IdentityProviders implements AutoCloseable {
     private final ProviderCalls calls;
     private final IssuerCache issuers;
     private final TokenCheck tokens;
+    private final SealedSignIns signIns;
     private final Map<String, CertificateCheck> byPem = new ConcurrentHashMap<>();
     private volatile long maintainedMs;
     private volatile long maintainedIndex;
 
-    public IdentityProviders(ControlState state, LongSupplier nowMs) {
+    public IdentityProviders(ControlState state, ClusterKeys keys, LongSupplier nowMs) {
         this.state = state;
         this.nowMs = nowMs;
         this.calls = new ProviderCalls(() -> state.identities().providers().origins());
         this.issuers = new IssuerCache(calls, nowMs);
         this.tokens = new TokenCheck(issuers, nowMs);
+        this.signIns = new SealedSignIns(keys, tokens);
     }
 
     /** @param authoritiesFile see {@link ProviderTrust} */
@@ -49,7 +52,7 @@ public final class IdentityProviders implements AutoCloseable {
     }
 
     public CodeFlow codeFlow(String clientSecret) {
-        return new CodeFlow(calls, issuers, clientSecret);
+        return new CodeFlow(calls, issuers, signIns, clientSecret);
     }
 
     public @Nullable SignInProvider signIn() {
@@ -60,9 +63,10 @@ public final class IdentityProviders implements AutoCloseable {
     public SignedInPerson person(String token) throws LoginRefused {
         SignInProvider provider = signIn();
         if (provider == null) {
-            throw LoginRefused.untrustedToken();
+            throw LoginRefused.untrustedToken(
+                    "no provider for sign-in is set; a tenant's client sends its token as the password");
         }
-        return SignedInPerson.of(tokens.verify(token, provider.tokens()), provider, nowMs.getAsLong());
+        return SignedInPerson.of(signIns.verify(token, provider.tokens()), provider, nowMs.getAsLong());
     }
 
     /** Without authorities where the tenant has none that this Java can read. */

@@ -1,7 +1,9 @@
 package io.sluice.tenantmanager.identity;
 
+import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.control.identity.TokenIssuer;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,13 +20,15 @@ import org.slf4j.LoggerFactory;
  * The keys of all issuers, fetched ahead so that no login waits for a provider.
  *
  * <p><em>Invariants:</em> keys stay while their provider fails, and go when its origin is no longer listed. Safe for
- * any thread; never blocks.
+ * any thread; only {@link #fetchNow} blocks.
  */
 public final class IssuerCache {
     private static final Logger LOG = LoggerFactory.getLogger(IssuerCache.class);
     private static final long REFRESH_MS = 300_000;
     /** Between two fetches, after a failure or for tokens with an unknown key. */
     private static final long PAUSE_MS = 10_000;
+
+    private static final int MOST_UNKNOWN_KEYS = 32;
 
     private final ProviderCalls calls;
     private final LongSupplier nowMs;
@@ -53,9 +57,24 @@ public final class IssuerCache {
         return entry.keys;
     }
 
-    /** A token names an unknown key. Returns whether the provider is being asked for it. */
-    boolean asksAgain(TokenIssuer issuer) {
-        return issuer.jwks() == null && entry(issuer).asksAgain();
+    /** A token names an unknown key. Returns whether the provider may still turn out to have it. */
+    boolean asksAgain(TokenIssuer issuer, String keyId) {
+        return issuer.jwks() == null && entry(issuer).asksAgain(keyId.hashCode());
+    }
+
+    /** For a login that needs what this node has not fetched. */
+    LoginRefused unavailable(TokenIssuer issuer) {
+        String problem = entry(issuer).problem;
+        return new LoginRefused(
+                ErrorCode.UNAVAILABLE,
+                problem == null
+                        ? "this node has not fetched the issuer's current keys yet: try again"
+                        : "this node could not fetch the issuer's keys (" + problem + "): try again");
+    }
+
+    /** Blocks. Only for a token that the provider itself has just handed to this node. */
+    void fetchNow(TokenIssuer issuer) throws IOException {
+        entry(issuer).loaded(IssuerKeys.load(issuer, calls), null);
     }
 
     /** Fetches now, before an issuer is put into force. @param origins those that will hold then */
@@ -96,7 +115,11 @@ public final class IssuerCache {
         private volatile long loadedMs;
         private long askedMs;
         private boolean fetching;
-        private boolean failing;
+        private long fetchCount;
+        /** Why the last fetch failed. */
+        private volatile @Nullable String problem;
+        /** By the hash of an unknown key's id, how many fetches had begun when it was first shown. */
+        private final Map<Integer, Long> unknown = new HashMap<>();
 
         Entry(TokenIssuer issuer) {
             this.issuer = issuer;
@@ -112,34 +135,44 @@ public final class IssuerCache {
         }
 
         synchronized void fetchIfDue() {
-            if (nowMs.getAsLong() - loadedMs >= (failing ? PAUSE_MS : REFRESH_MS)) {
+            if (nowMs.getAsLong() - loadedMs >= (problem != null ? PAUSE_MS : REFRESH_MS)) {
                 fetch();
             }
         }
 
-        synchronized boolean asksAgain() {
+        synchronized boolean asksAgain(int key) {
+            if (unknown.size() >= MOST_UNKNOWN_KEYS) {
+                unknown.clear();
+            }
+            long shownAt = unknown.computeIfAbsent(key, first -> fetchCount);
             boolean due = nowMs.getAsLong() - askedMs >= PAUSE_MS;
             if (due) {
                 askedMs = nowMs.getAsLong();
                 fetch();
             }
-            return due || fetching;
+            return due || fetching || problem != null || shownAt == fetchCount;
         }
 
         private void fetch() {
             if (!fetching) {
                 fetching = true;
+                fetchCount++;
                 var unused = load(issuer, calls).whenComplete(this::loaded);
             }
         }
 
         synchronized void loaded(@Nullable IssuerKeys fetched, @Nullable Throwable failure) {
-            if (failure == null) {
+            if (fetched != null) {
+                if (issuer.jwks() == null && !fetched.equals(keys)) {
+                    fetched.keys()
+                            .skipped()
+                            .forEach(key -> LOG.info("{}: {}", IssuerKeys.firstUrl(issuer), key.sentence()));
+                }
                 keys = fetched;
-            } else if (!failing) {
+            } else if (failure != null && problem == null) {
                 LOG.warn("the keys at {} could not be fetched: {}", IssuerKeys.firstUrl(issuer), failure.getMessage());
             }
-            failing = failure != null;
+            problem = failure == null ? null : String.valueOf(failure.getMessage());
             fetching = false;
             loadedMs = nowMs.getAsLong();
         }

@@ -3,6 +3,7 @@ package io.sluice.tenantmanager.identity;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -75,9 +76,13 @@ public final class ProviderCalls implements AutoCloseable {
     }
 
     boolean allows(String url) {
+        return isListed(url, origins.get());
+    }
+
+    public static boolean isListed(String url, List<String> origins) {
         String origin = originOf(url);
         return !origin.isEmpty()
-                && origins.get().stream().map(ProviderCalls::originOf).anyMatch(origin::equals);
+                && origins.stream().map(ProviderCalls::originOf).anyMatch(origin::equals);
     }
 
     /** Runs a task that blocks. Each lane has its own threads, so a provider that hangs delays no other. */
@@ -135,7 +140,9 @@ public final class ProviderCalls implements AutoCloseable {
                 http.setDoOutput(true);
                 http.getOutputStream().write(form.getBytes(StandardCharsets.UTF_8));
             }
-            return answer(http);
+            return answer(http, !form.isEmpty());
+        } catch (Rejected e) {
+            throw e;
         } catch (SSLHandshakeException e) {
             throw new IOException(
                     url + " fails the TLS handshake (" + e.getMessage()
@@ -154,14 +161,45 @@ public final class ProviderCalls implements AutoCloseable {
         return new IOException("nodes may not call " + url + ": an admin has to list its origin (sluice identity put)");
     }
 
-    /** An error shows nothing of the body: a tenant may have chosen the path. */
-    private static JsonObject answer(HttpURLConnection http) throws IOException {
-        if (http.getResponseCode() != HttpURLConnection.HTTP_OK) {
-            throw new IOException("it answers with the status " + http.getResponseCode());
+    /** The token endpoint works, and refuses the request (RFC 6749, section 5.2). */
+    static final class Rejected extends IOException {
+        private static final long serialVersionUID = 1;
+
+        /** The standard's code for the cause, or empty. */
+        final String error;
+
+        private Rejected(int status, JsonObject body) {
+            super(LoginRefused.quotable(("status " + status + " " + body.getValue("error", "") + " "
+                            + body.getValue("error_description", ""))
+                    .strip()));
+            this.error = String.valueOf(body.getValue("error", ""));
         }
-        byte[] body = http.getInputStream().readNBytes(MOST_BYTES + 1);
-        if (body.length > MOST_BYTES) {
-            throw new IOException("its answer has more than " + MOST_BYTES + " bytes");
+    }
+
+    /** Only an error of the token endpoint shows its body: a tenant may have chosen any other path. */
+    private static JsonObject answer(HttpURLConnection http, boolean ofTokens) throws IOException {
+        int status = http.getResponseCode();
+        if (ofTokens && status >= HttpURLConnection.HTTP_BAD_REQUEST && status <= HttpURLConnection.HTTP_FORBIDDEN) {
+            throw new Rejected(status, errorBody(http));
+        }
+        if (status != HttpURLConnection.HTTP_OK) {
+            throw new IOException("it answers with the status " + status);
+        }
+        return json(http.getInputStream(), ofTokens ? 2 * MOST_BYTES : MOST_BYTES);
+    }
+
+    private static JsonObject errorBody(HttpURLConnection http) {
+        try {
+            return json(Objects.requireNonNullElseGet(http.getErrorStream(), InputStream::nullInputStream), MOST_BYTES);
+        } catch (IOException noJson) {
+            return new JsonObject();
+        }
+    }
+
+    private static JsonObject json(InputStream in, int mostBytes) throws IOException {
+        byte[] body = in.readNBytes(mostBytes + 1);
+        if (body.length > mostBytes) {
+            throw new IOException("its answer has more than " + mostBytes + " bytes");
         }
         try {
             return new JsonObject(Buffer.buffer(body));

@@ -16,19 +16,32 @@ public record SignedInPerson(String name, List<SignInProvider.Grant> grants, Sig
         signed.requireAudience(Stream.concat(Stream.of(provider.clientId()), Stream.ofNullable(provider.audience()))
                 .toList());
         signed.requireCurrent(nowMs, provider.revoked());
-        Set<String> groups = Set.copyOf(signed.values(provider.groupsClaim()));
+        Set<String> groups = Set.copyOf(signed.verified(provider.groupsClaim()));
         List<SignInProvider.Grant> grants = provider.grants().stream()
                 .filter(grant -> groups.contains(grant.group()))
                 .toList();
-        // Anybody can put an unverified address into their profile.
-        boolean unverified = provider.nameClaim().equals("email")
-                && signed.values("email_verified").contains("false");
-        String name = unverified ? signed.name("sub") : signed.name(provider.nameClaim(), "sub");
+        String name = signed.name(provider.nameClaim(), "sub");
         if (grants.isEmpty()) {
-            throw new LoginRefused("no group in the claim " + provider.groupsClaim() + " of " + name
-                    + " has a grant: ask an admin for one");
+            signed.requireVerified(provider.groupsClaim());
+            throw new LoginRefused(whyNoGrant(signed, provider.groupsClaim(), name));
         }
         return new SignedInPerson(name, grants, signed);
+    }
+
+    private static String whyNoGrant(SignedClaims signed, String claim, String name) {
+        if (signed.claims().containsKey(claim)) {
+            return "no group in the claim " + claim + " of " + name + " has a grant: ask an admin for one";
+        }
+        return "the token of " + name + " has no claim " + claim
+                + (hasTooManyGroups(signed, claim)
+                        ? ", since the person is in too many groups: have the provider send only those of this application"
+                        : ": have the provider send it, or have an admin check signIn.scope and signIn.groupsClaim");
+    }
+
+    /** Beyond 200 groups, Entra ID sends a reference in their place. */
+    static boolean hasTooManyGroups(SignedClaims signed, String claim) {
+        return signed.claims().containsKey("_claim_names." + claim)
+                || signed.claims().containsKey("has" + claim);
     }
 
     /** The highest one. */

@@ -5,17 +5,16 @@ import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.ECDSAVerifier;
 import com.nimbusds.jose.crypto.RSASSAVerifier;
 import com.nimbusds.jose.jwk.JWK;
-import com.nimbusds.jose.jwk.JWKMatcher;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
-import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.control.identity.TokenIssuer;
 import java.text.ParseException;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -24,14 +23,17 @@ import org.jspecify.annotations.Nullable;
 public final class TokenCheck {
 
     private static final long CLOCK_SKEW_MS = 60_000;
-    private static final int MOST_TOKEN_CHARS = 8_192;
-    private static final int MOST_KEYS_TRIED = 2;
+    /** In base64 again, as HTTP Basic has it, such a token still fits into the head of a request. */
+    private static final int MOST_TOKEN_CHARS = 24 * 1024;
+    /** No rule can name a longer claim. */
+    private static final int MOST_CLAIM_NAME_CHARS = 256;
+
     private static final int MOST_REMEMBERED = 512;
     private static final int MOST_DEPTH = 4;
 
     private final IssuerCache issuers;
     private final LongSupplier nowMs;
-    /** Which key signed a token. Callers of the admin interface show the same token with each request. */
+    /** Which key signed a token, by its hash. Callers over HTTP show the same token with each request. */
     private final Map<String, JWK> verified = new ConcurrentHashMap<>();
 
     public TokenCheck(IssuerCache issuers, LongSupplier nowMs) {
@@ -41,19 +43,36 @@ public final class TokenCheck {
 
     /** Checks issuer, signature and start; the caller checks audience and expiry. */
     public SignedClaims verify(String token, @Nullable TokenIssuer issuer) throws LoginRefused {
-        if (issuer == null || token.length() > MOST_TOKEN_CHARS) {
+        requireSize(token);
+        if (SealedSignIns.isSealed(token)) {
             throw LoginRefused.untrustedToken();
         }
         try {
             SignedJWT jwt = SignedJWT.parse(token);
             JWTClaimsSet claims = jwt.getJWTClaimsSet();
-            if (!issuer.issuer().equals(claims.getIssuer())) {
+            if (!KeySet.supports(jwt.getHeader().getAlgorithm())) {
+                throw LoginRefused.unusableToken("its algorithm is "
+                        + LoginRefused.quotable(jwt.getHeader().getAlgorithm())
+                        + "; have the provider sign with RSA or ECDSA");
+            }
+            if (issuer == null) {
                 throw LoginRefused.untrustedToken();
+            }
+            if (!issuer.issuer().equals(claims.getIssuer())) {
+                throw LoginRefused.untrustedToken("its issuer is " + LoginRefused.quotable(claims.getIssuer())
+                        + "; get one from " + issuer.issuer());
             }
             return signed(claims, signer(token, jwt, issuer));
         } catch (ParseException | JOSEException | RuntimeException malformed) {
             // The parser also throws unchecked exceptions, for example for a header that is null.
-            throw LoginRefused.untrustedToken();
+            throw LoginRefused.unusableToken("it is malformed, unsigned or encrypted; send a whole, signed JWT");
+        }
+    }
+
+    static void requireSize(String token) throws LoginRefused {
+        if (token.length() > MOST_TOKEN_CHARS) {
+            throw new LoginRefused("the token is too large: it has " + token.length() + " characters, and may have "
+                    + MOST_TOKEN_CHARS + "; have the provider send fewer groups");
         }
     }
 
@@ -61,41 +80,45 @@ public final class TokenCheck {
     public boolean vouchesFor(SignedClaims signed, TokenIssuer issuer) {
         IssuerKeys known = issuers.keys(issuer);
         return known != null
-                && known.keys().contains(signed.signer())
+                && known.keys().usable().contains(signed.signer())
                 && signed.values("iss").contains(issuer.issuer());
     }
 
     private JWK signer(String token, SignedJWT jwt, TokenIssuer issuer) throws LoginRefused, JOSEException {
         IssuerKeys known = issuers.keys(issuer);
-        List<JWK> candidates = known == null ? List.of() : candidates(jwt.getHeader(), known);
+        if (known == null) {
+            throw issuers.unavailable(issuer);
+        }
+        String hash = CodeFlow.challenge(token);
+        List<JWK> candidates = known.keys().candidates(jwt.getHeader());
         for (JWK key : candidates) {
-            if (key.equals(verified.get(token))
+            if (key.equals(verified.get(hash))
                     || jwt.verify(
                             key instanceof RSAKey rsa ? new RSASSAVerifier(rsa) : new ECDSAVerifier(key.toECKey()))) {
                 if (verified.size() >= MOST_REMEMBERED) {
                     verified.clear();
                 }
-                verified.put(token, key);
+                verified.put(hash, key);
                 return key;
             }
         }
-        // A fetch may have ended since the keys were read.
-        if (known == null
-                || candidates.isEmpty() && (issuers.asksAgain(issuer) || !known.equals(issuers.keys(issuer)))) {
-            throw new LoginRefused(
-                    ErrorCode.UNAVAILABLE, "this node has not fetched the token's key from its issuer yet: try again");
-        }
-        throw LoginRefused.untrustedToken();
+        throw candidates.isEmpty()
+                ? withoutKey(jwt.getHeader(), known, issuer)
+                : LoginRefused.untrustedToken("its signature is wrong; get a new token");
     }
 
-    private static List<JWK> candidates(JWSHeader header, IssuerKeys known) {
-        JWKMatcher matcher = JWKMatcher.forJWSHeader(header);
-        return matcher == null
-                ? List.of()
-                : known.keys().stream()
-                        .filter(matcher::matches)
-                        .limit(MOST_KEYS_TRIED)
-                        .toList();
+    private LoginRefused withoutKey(JWSHeader header, IssuerKeys known, TokenIssuer issuer) {
+        String id = LoginRefused.quotable(Objects.requireNonNullElse(header.getKeyID(), ""));
+        for (KeySet.Skipped key : known.keys().skipped()) {
+            if (key.id().equals(id)) {
+                return LoginRefused.unusableToken(key.sentence() + "; have the provider sign with another key");
+            }
+        }
+        // A fetch may have ended since the keys were read.
+        return issuers.asksAgain(issuer, id) || !known.equals(issuers.keys(issuer))
+                ? issuers.unavailable(issuer)
+                : LoginRefused.untrustedToken(
+                        "the issuer has no key '" + id + "' for " + header.getAlgorithm() + "; get a new token");
     }
 
     private SignedClaims signed(JWTClaimsSet claims, JWK signer) throws LoginRefused {
@@ -106,12 +129,21 @@ public final class TokenCheck {
         if (start != null && start.getTime() > nowMs.getAsLong() + CLOCK_SKEW_MS) {
             throw new LoginRefused("the token is not valid before " + start.toInstant() + ": check the clocks");
         }
+        return new SignedClaims(
+                flattened(claims.getClaims()), claims.getExpirationTime().getTime(), signer);
+    }
+
+    /** The values of each claim as texts. The names of nested claims have dots. */
+    static Map<String, List<String>> flattened(Map<String, Object> claims) {
         Map<String, List<String>> texts = new HashMap<>();
-        claims.getClaims().forEach((name, value) -> flatten(name, value, 1, texts));
-        return new SignedClaims(Map.copyOf(texts), claims.getExpirationTime().getTime(), signer);
+        claims.forEach((name, value) -> flatten(name, value, 1, texts));
+        return Map.copyOf(texts);
     }
 
     private static void flatten(String name, @Nullable Object value, int depth, Map<String, List<String>> into) {
+        if (name.length() > MOST_CLAIM_NAME_CHARS) {
+            return;
+        }
         if (value instanceof Map<?, ?> fields && depth < MOST_DEPTH) {
             fields.forEach((field, inner) -> flatten(name + "." + field, inner, depth + 1, into));
         } else if (value instanceof List<?> items) {

@@ -26,6 +26,7 @@ import io.vertx.junit5.VertxTest;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -45,6 +46,7 @@ class IdentityIT {
 
     private final List<String> called = new CopyOnWriteArrayList<>();
     private volatile ECKey key;
+    private volatile boolean down;
     private AdminServer server;
     private HttpServer provider;
     private String issuer;
@@ -70,6 +72,7 @@ class IdentityIT {
 
     private void provide(HttpServerRequest request) {
         called.add(request.path());
+        request.response().setStatusCode(down ? 502 : 200);
         switch (request.path()) {
             case "/keys" -> request.response().end(new JWKSet(key).toString());
             case "/moved" ->
@@ -218,6 +221,121 @@ class IdentityIT {
         server.delete("/tenants/acme");
         server.put("/tenants/acme", "{}");
         assertThat(List.of(member, basic(token(key)))).noneMatch(server.manager::admits);
+    }
+
+    @Test
+    void anUnverifiedAddressMatchesNoGrantAndNoRule() throws Exception {
+        String ann = "shop-ann@example.com";
+        for (String claim : List.of("email", "upn")) {
+            signInWith(",'groupsClaim':'" + claim + "'", ann);
+            server.put(LOGINS, logins("").replace("'sub'", "'" + claim + "'"));
+            for (Object no : List.of(false, "False")) {
+                String token = token(key, "email", ann, "upn", ann, "email_verified", no);
+                refused(session("Bearer " + token), 401, "not verified");
+                refused(session(basic(token)), 401, "not verified");
+            }
+            for (Object yes : Arrays.asList(true, "true", null)) {
+                String token = token(key, "email", ann, "upn", ann, "email_verified", yes);
+                assertThat(List.of("Bearer " + token, basic(token))).allMatch(server.manager::admits);
+            }
+        }
+    }
+
+    @Test
+    void aTokenWithoutAudienceNeedsItsClientListed() throws Exception {
+        listProvider("");
+        server.put(LOGINS, logins(""));
+        String cognito = basic(token(key, "aud", null, "client_id", "sluice"));
+        refused(session(cognito), 401, "set the audience to client_id=sluice");
+        server.put(LOGINS, logins("").replace("'sluice'", "'client_id=web,sluice'"));
+        assertThat(session(cognito).status()).isEqualTo(200);
+        refused(session(basic(token(key, "aud", null, "client_id", "other"))), 401, "no claim aud");
+        refused(session(basic(token(key, "aud", "mail", "client_id", "web"))), 401, "audience");
+    }
+
+    @Test
+    void unusableKeysAreSkippedAndNamed() throws Exception {
+        JsonObject good = new JsonObject(key.toPublicJWK().toJSONString());
+        List<Object> keys = List.of(good.copy().put("kid", "odd").put("crv", "BP-256"), 7, good);
+        Answer saved = server.put(
+                LOGINS,
+                logins(",'jwks':" + Json.encode(JsonObject.of("keys", keys).encode())));
+        assertThat(saved.json().getJsonArray("warnings").encode()).contains("'odd' is skipped", "'#2' is skipped");
+        assertThat(session(basic(token(key))).status()).isEqualTo(200);
+        refused(session(basic(token(newKey("odd")))), 401, "'odd' is skipped");
+    }
+
+    @Test
+    void aNewKeyIsUnavailableWhileItsFetchFails() throws Exception {
+        listProvider("");
+        server.put(LOGINS, logins(""));
+        down = true;
+        String fresh = basic(token(newKey("second")));
+        Answer answer;
+        do {
+            answer = session(fresh);
+            assertThat(answer.status()).isEqualTo(503);
+        } while (!answer.json().encode().contains("status 502"));
+        assertThat(session(fresh).status()).isEqualTo(503);
+        assertThat(session(basic(token(key))).status()).isEqualTo(200);
+    }
+
+    @Test
+    void aKeyIsRefusedForGoodOnlyAfterAFetchThatLookedForIt() throws Exception {
+        signInWith("", "platform");
+        String unknown = "Bearer " + token(newKey("unknown"));
+        Answer answer;
+        do {
+            answer = session(unknown);
+        } while (answer.status() == 503);
+        refused(answer, 401, "has no key 'unknown'");
+        assertThat(session("Bearer " + token(newKey("next"))).status()).isEqualTo(503);
+    }
+
+    @Test
+    void aPersonLearnsTheCauseOfARefusal() throws Exception {
+        signInWith("", "platform");
+        refused(session("Bearer " + token(key, "iss", "other")), 401, "its issuer is other");
+        refused(session("Bearer " + token(newKey("first"))), 401, "signature is wrong");
+        refused(session("Bearer eyJhbGciOiJIUzI1NiJ9.e30.AA"), 401, "algorithm is HS256");
+        refused(session("Bearer " + token(key)), 401, "has no claim groups");
+        refused(session("Bearer " + token(key, "_claim_names", Map.of("groups", "src1"))), 401, "too many groups");
+        refused(session("Bearer extended.1.AAAA"), 401, "damaged");
+        assertThat(server.manager
+                        .directory()
+                        .authenticate(new Credential.Key("acme", token(key, "a", "a".repeat(20_000)))))
+                .asString()
+                .contains("too large");
+    }
+
+    @Test
+    void aLoginCountsTheHeapOfItsClaims() throws Exception {
+        listProvider("");
+        server.put(LOGINS, logins(""));
+        assertThat(logIn(token(key, "groups", Collections.nCopies(200, "g".repeat(36))))
+                        .heapBytes())
+                .isBetween(16_000L, 20_000L);
+    }
+
+    @Test
+    void aPutNamesThoseThatItReadmits() throws Exception {
+        signInWith(",'revoked':['sub=eve','sub=joe']", "platform");
+        JsonObject next = server.get("/identity").json();
+        next.getJsonObject("signIn").put("revoked", List.of("sub=joe"));
+        for (String path : List.of("/identity?dryRun=true", "/identity")) {
+            assertThat(server.put(path, next.encode())
+                            .json()
+                            .getJsonArray("warnings")
+                            .encode())
+                    .contains("readmits sub=eve:");
+        }
+        assertThat(server.put("/identity", next.encode()).json().containsKey("warnings"))
+                .isFalse();
+    }
+
+    private void signInWith(String more, String admins) throws Exception {
+        listProvider(",'signIn':{'issuer':'" + issuer + "','clientId':'sluice'" + more + ",'grants':[{'group':'"
+                + admins + "','role':'admin'}]}");
     }
 
     private void listProvider(String more) throws Exception {

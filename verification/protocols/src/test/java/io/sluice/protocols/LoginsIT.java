@@ -11,9 +11,11 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.DefaultSaslConfig;
+import com.rabbitmq.client.LongString;
 import com.rabbitmq.client.impl.AMQChannel;
 import com.rabbitmq.client.impl.AMQConnection;
 import com.rabbitmq.client.impl.AMQImpl;
+import com.rabbitmq.client.impl.ExternalMechanism;
 import com.rabbitmq.client.impl.LongStringHelper;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
@@ -132,6 +134,51 @@ final class LoginsIT {
                 new TenantAuthority(account.name()).certificate("app"))) {
             assertThatThrownBy(() -> external(account, wrong)).isInstanceOf(AuthenticationFailureException.class);
         }
+    }
+
+    @Test
+    void aRenewedAuthorityKeepsItsClientsUntilItExpires(Account account) throws Exception {
+        TenantAuthority authority = TenantAuthority.of(account);
+        X509Bundle certificate = authority.certificate("app");
+        Connection kept = external(account, certificate);
+        Connection witness = external(account, authority.certificate("app-2"));
+        String both = authority.renewed(Instant.now().minusSeconds(600))
+                + authority.renewed(Instant.now().plusSeconds(3_600));
+        JsonObject logins = new JsonObject(authority.logins()).put("revoked", List.of("cn=app-2"));
+
+        account.admin("PUT", "/logins", logins.put("ca", both).encode());
+
+        assertThat(endOf(witness)).contains("revoked");
+        for (int i = 0; i < 8; i++) {
+            external(account, certificate).close();
+        }
+        sendsAndReceives(kept);
+        account.admin(
+                "PUT",
+                "/logins",
+                logins.put("ca", authority.renewed(Instant.now().plusSeconds(3)))
+                        .encode());
+        assertThat(endOf(kept)).contains("authority expired");
+    }
+
+    @Test
+    void externalTakesFillersButNotTheNameOfAnotherTenant(Account account) throws Exception {
+        ConnectionFactory factory = rabbit(account, "", 0);
+        factory.setPort(account.port("amqps"));
+        factory.useSslProtocol(
+                TenantAuthority.showing(TenantAuthority.of(account).certificate("app")));
+        factory.setSaslConfig(offered -> new ExternalMechanism() {
+            @Override
+            public LongString handleChallenge(LongString challenge, String user, String password) {
+                return LongStringHelper.asLongString(user);
+            }
+        });
+        for (String response : List.of("\0", "\0*\0*", ".", "=", "CN=app", account.name() + "/shop")) {
+            factory.setUsername(response);
+            factory.newConnection().close();
+        }
+        factory.setUsername("other");
+        assertThatThrownBy(factory::newConnection).isInstanceOf(AuthenticationFailureException.class);
     }
 
     @Test

@@ -14,6 +14,8 @@ import io.netty.pkitesting.X509Bundle;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
 /** Issues the JWTs and client certificates of one tenant. */
@@ -52,14 +54,32 @@ final class TenantAuthority {
                 .encode();
     }
 
+    /** Another certificate for the authority's name and key, as PEM. */
+    String renewed(Instant end) throws Exception {
+        return new CertificateBuilder()
+                .ecp256()
+                .keyPair(ca.getKeyPair())
+                .subject("CN=devices")
+                .notAfter(end)
+                .setIsCertificateAuthority(true)
+                .buildSelfSigned()
+                .getCertificatePEM();
+    }
+
     private static JsonObject rule(String by, String claim) {
         List<String> all = List.of("publish:*/*", "consume:*/*", "manage:*/*");
         return JsonObject.of("name", by, "by", by, "claim", claim, "value", "app*", "permissions", all);
     }
 
+    /** With 200 groups, so that each protocol is tried with a token of 19 kB. */
     String token(String subject, long validSeconds) throws Exception {
         long end = Instant.now().getEpochSecond() + validSeconds;
         JsonObject claims = JsonObject.of("iss", "tests", "aud", tenant, "sub", subject, "exp", end);
+        claims.put(
+                "groups",
+                Stream.generate(() -> "CN=" + UUID.randomUUID() + ",OU=Groups,DC=example,DC=com")
+                        .limit(200)
+                        .toList());
         JWSObject token = new JWSObject(new JWSHeader(JWSAlgorithm.ES256), new Payload(claims.encode()));
         token.sign(new ECDSASigner(key));
         return token.serialize();

@@ -9,6 +9,8 @@ import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.directory.KeyMaterial;
 import io.sluice.tenantmanager.identity.IssuerCache;
+import io.sluice.tenantmanager.identity.KeySet;
+import io.sluice.tenantmanager.identity.ProviderCalls;
 import io.sluice.tenantmanager.identity.SignedClaims;
 import io.sluice.tenantmanager.rest.access.GrantedKeys;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
@@ -20,6 +22,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +61,10 @@ public final class IdentityHandlers {
     private void putProviders(Request request) {
         Identities.Providers providers = bodies.providers(request.body());
         Identities.Providers before = state.identities().providers();
+        if (before.signIn() != null && providers.signIn() != null) {
+            warnOfReadmitted(
+                    request, before.signIn().revoked(), providers.signIn().revoked());
+        }
         TokenIssuer issuer = issuerOf(providers);
         boolean known =
                 Objects.equals(issuer, issuerOf(before)) && providers.origins().containsAll(before.origins());
@@ -87,6 +94,9 @@ public final class IdentityHandlers {
                     trust,
                     !request.body().containsKey("revoked"),
                     material.make().hash());
+            if (!command.keepsRevoked()) {
+                warnOfReadmitted(request, before.revoked(), trust.revoked());
+            }
             TokenIssuer fresh = Objects.equals(trust.jwt(), before.jwt()) ? null : trust.jwt();
             probeAndRun(request, fresh, state.identities().providers().origins(), "jwt", command);
         }
@@ -131,13 +141,34 @@ public final class IdentityHandlers {
                     request.refuse(Problem.invalid(field, String.valueOf(cause.getMessage())));
                 })
                 .onSuccess(found -> {
-                    if (found.keys().isEmpty()) {
+                    List<String> skipped = found.keys().skipped().stream()
+                            .map(KeySet.Skipped::sentence)
+                            .toList();
+                    if (found.keys().usable().isEmpty()) {
                         request.refuse(Problem.invalid(
-                                field, "the issuer needs a signing key of EC, or of RSA with 2048 to 4096 bits"));
-                    } else {
-                        run(request, command);
+                                field,
+                                "the issuer needs a signing key of EC, or of RSA with 2048 to 4096 bits"
+                                        + (skipped.isEmpty() ? "" : ": " + String.join("; ", skipped))));
+                        return;
                     }
+                    skipped.forEach(request::warn);
+                    String tokenUrl = found.discovered().tokenUrl();
+                    if (command instanceof IdentityCommand.PutProviders
+                            && !tokenUrl.isEmpty()
+                            && !ProviderCalls.isListed(tokenUrl, origins)) {
+                        request.warn(
+                                "nobody can sign in to the console until the origin of " + tokenUrl + " is listed");
+                    }
+                    run(request, command);
                 });
+    }
+
+    private static void warnOfReadmitted(Request request, Set<String> revokedBefore, Set<String> revoked) {
+        List<String> lifted =
+                revokedBefore.stream().filter(claim -> !revoked.contains(claim)).toList();
+        if (!lifted.isEmpty()) {
+            request.warn("this readmits " + String.join(", ", lifted) + ": to keep them out, list them under revoked");
+        }
     }
 
     private void run(Request request, ControlCommand command) {

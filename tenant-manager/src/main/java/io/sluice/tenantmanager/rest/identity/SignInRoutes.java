@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.rest.identity;
 
+import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.control.identity.OperatorRole;
 import io.sluice.tenantmanager.control.identity.SignInProvider;
 import io.sluice.tenantmanager.identity.CodeFlow;
@@ -57,11 +58,14 @@ public final class SignInRoutes {
             Future.fromCompletionStage(
                             flow.redeem(provider, redirect, code, verifier),
                             ctx.vertx().getOrCreateContext())
-                    .onSuccess(token -> finish(ctx, token, verifier))
+                    .onSuccess(token -> finish(ctx, token))
                     .onFailure(failure -> refuse(
                             ctx,
-                            new LoginRefused("the provider gave no token (" + failure.getMessage()
-                                    + "): sign in again, or have an admin check the client's id and secret")));
+                            failure instanceof LoginRefused refused
+                                    ? refused
+                                    : new LoginRefused(
+                                            ErrorCode.UNAVAILABLE,
+                                            "the call to the provider failed: " + failure.getMessage())));
         } else {
             start(ctx, provider, redirect);
         }
@@ -84,12 +88,9 @@ public final class SignInRoutes {
         }
     }
 
-    private void finish(RoutingContext ctx, String token, String verifier) {
+    private void finish(RoutingContext ctx, String token) {
         try {
             SignedInPerson person = providers.person(token);
-            if (!person.signed().values("nonce").contains(CodeFlow.challenge(verifier))) {
-                throw new LoginRefused("the token belongs to another sign-in: sign in again");
-            }
             answer(
                     ctx,
                     JsonObject.of(

@@ -289,7 +289,7 @@ final class MqttPacketsIT {
                 .isEqualTo(1);
         assertThat(connect(login("").protocolVersion(MqttVersion.MQTT_3_1_1)).connackCode())
                 .isEqualTo(2);
-        assertThat(connect(withWill(login("a"), "t", "x".repeat(5000))).connackCode())
+        assertThat(connect(withWill(login("a"), "t", "x".repeat(33_000))).connackCode())
                 .isEqualTo(0x95);
         assertThat(connect("").connack.properties().getProperty(MqttProperties.ASSIGNED_CLIENT_IDENTIFIER))
                 .isNotNull();

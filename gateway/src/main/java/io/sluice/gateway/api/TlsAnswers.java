@@ -1,11 +1,10 @@
-package io.sluice.gateway.link;
+package io.sluice.gateway.api;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.ssl.SslHandler;
-import io.sluice.gateway.api.Channels;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -1,0 +1,58 @@
+package io.sluice.gateway.link;
+
+import it.unimi.dsi.fastutil.longs.Long2LongOpenHashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The memory that sockets without a session share for large logins. No tenant can be charged for it yet.
+ *
+ * <p><em>Confined to:</em> the lock of its {@link SocketLimits}.
+ */
+final class LargeLogins<S> {
+    private final long budgetBytes;
+    private final Map<S, Held> bySocket = new LinkedHashMap<>();
+    private final Long2LongOpenHashMap byNetwork = new Long2LongOpenHashMap();
+    private long usedBytes;
+
+    private record Held(long network, int bytes) {}
+
+    LargeLogins(long budgetBytes) {
+        this.budgetBytes = budgetBytes;
+    }
+
+    /** A socket that grows keeps its place in the order. */
+    void put(S socket, long network, int bytes) {
+        release(bySocket.put(socket, new Held(network, bytes)));
+        byNetwork.addTo(network, bytes);
+        usedBytes += bytes;
+    }
+
+    void remove(S socket) {
+        release(bySocket.remove(socket));
+    }
+
+    private void release(@Nullable Held held) {
+        if (held != null) {
+            usedBytes -= held.bytes;
+            if (byNetwork.addTo(held.network, -held.bytes) == held.bytes) {
+                byNetwork.remove(held.network);
+            }
+        }
+    }
+
+    /** Null within the budget. Beyond it, the oldest socket of a network that holds at least the average. */
+    @Nullable
+    S excess() {
+        if (usedBytes <= budgetBytes) {
+            return null;
+        }
+        long averageBytes = usedBytes / byNetwork.size();
+        return bySocket.entrySet().stream()
+                .filter(each -> byNetwork.get(each.getValue().network) >= averageBytes)
+                .findFirst()
+                .orElseThrow()
+                .getKey();
+    }
+}
