@@ -56,7 +56,7 @@ paths:
           in: query
           description: >-
             Settings, limits, options and labels that the body leaves out return to their defaults; `paused` and
-            `defaultSubscription` stay. No group, queue or key is deleted.
+            `defaultSubscription` stay, and so does what a client declared. No group, queue or key is deleted.
           schema:
             type: boolean
       requestBody:
@@ -147,6 +147,48 @@ paths:
       responses:
         "200":
           $ref: "#/components/responses/Definition"
+        default:
+          $ref: "#/components/responses/Problem"
+    put:
+      operationId: putDefinition
+      x-permission: tenant
+      summary: Make the groups, queues and keys that the body names equal to it; nothing is deleted
+      description: >-
+        As `putTenant` with `exact=true`, for a tenant's key. It needs `manage:GROUP/*` for each group, and
+        `manage:keys` if a key is new or changes. Settings and limits stay, and the body may only repeat them.
+        It must have no `limitRules`.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/Force"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/TenantPut"
+      responses:
+        "200":
+          $ref: "#/components/responses/TenantAnswer"
+        "202":
+          $ref: "#/components/responses/TenantChanged"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/metrics:
+    get:
+      operationId: getTenantMetrics
+      x-permission: tenant
+      x-role: metrics
+      summary: The figures of the tenant and its queues in the whole cluster, for Prometheus
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+      responses:
+        "200":
+          description: Series in the text format of Prometheus
+          content:
+            text/plain:
+              schema:
+                type: string
         default:
           $ref: "#/components/responses/Problem"
   /v1/tenants/{tenant}/protection:

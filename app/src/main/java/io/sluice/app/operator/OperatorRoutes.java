@@ -191,7 +191,12 @@ public final class OperatorRoutes {
     private void metrics(HttpServerRequest request) {
         if (!isFromOperator(request)) {
             request.response().putHeader("WWW-Authenticate", "Bearer");
-            problem(request, 401, "Unauthenticated", "/metrics needs Authorization: Bearer <admin token>");
+            problem(
+                    request,
+                    401,
+                    "Unauthenticated",
+                    "/metrics needs Authorization: Bearer <admin token>;"
+                            + " a tenant's key reads /v1/tenants/TENANT/metrics");
             return;
         }
         // A scrape reads thousands of series: not on a loop that serves messages.

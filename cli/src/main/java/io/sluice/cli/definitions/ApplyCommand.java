@@ -10,6 +10,7 @@ import io.sluice.cli.terminal.CliException;
 import io.sluice.cli.terminal.Printer;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,20 +49,31 @@ public final class ApplyCommand implements Runnable {
     @Option(names = "--force", description = "change the form of a queue even if that drops messages")
     private boolean force;
 
+    @Option(names = "--keep-messages", description = "refuse any change that drops messages, also with --force")
+    private boolean keepMessages;
+
+    @Option(names = "--confine", description = "leave the tenants alone that no file declares, also with --prune")
+    private boolean confine;
+
     @Spec
     private CommandSpec spec;
 
     @Override
     public void run() {
         DefinitionFiles files = new DefinitionFiles(paths, System.in);
-        if (prune && files.tenants.isEmpty()) {
+        if (prune && !confine && files.tenants.isEmpty()) {
             throw new CliException("--prune would delete every tenant, since the files declare none: check --file");
         }
-        List<Step> steps = new ApplyPlanner(admin.api(), prune).plan(files);
+        DroppingRequests requests = new DroppingRequests(admin.api(), keepMessages);
+        List<Step> steps = new ApplyPlanner(requests, prune, admin.ownTenant() != null).plan(files, confine);
+        if (keepMessages) {
+            refuseDrops(steps);
+        }
         for (Step step : steps) {
             if (!dryRun && !yes && step.deletedWhole() != null) {
                 throw new CliException("no file declares " + step.deletedWhole()
-                        + ": --dry-run lists all that --prune deletes," + " and --yes allows it (nothing was changed)");
+                        + ": --dry-run lists all that --prune deletes, and --yes allows it"
+                        + (confine ? "" : "; --confine spares other tenants") + " (nothing was changed)");
             }
             if (!dryRun && !force && step.preview().path("needsForce").asBoolean()) {
                 throw new CliException(
@@ -74,6 +86,28 @@ public final class ApplyCommand implements Runnable {
                 .mapToInt(step -> step.preview().path("changes").size())
                 .sum();
         admin.say(count == 0 ? "nothing to change" : (dryRun ? "changes to make: " : "changes made: ") + count);
+    }
+
+    /** A dry run fails too, so that it can guard a review. */
+    private void refuseDrops(List<Step> steps) {
+        List<String> drops = new ArrayList<>();
+        for (Step step : steps) {
+            for (JsonNode each : step.preview().path("consequences")) {
+                if (each.path("drops").asBoolean()) {
+                    drops.add(
+                            step.name() + ": " + Printer.plain(each.path("what").asText()));
+                }
+            }
+        }
+        if (drops.isEmpty()) {
+            return;
+        }
+        if (dryRun) {
+            steps.forEach(step -> print(step, AdminApi.JSON.missingNode()));
+        }
+        String more = drops.size() == 1 ? "" : ", and " + (drops.size() - 1) + " more that --dry-run marks with !";
+        throw new CliException("the changes drop messages (" + drops.get(0) + more
+                + "): correct the files, or leave out --keep-messages (nothing was changed)");
     }
 
     private JsonNode send(Step step) {
@@ -96,20 +130,27 @@ public final class ApplyCommand implements Runnable {
     /** At once: a secret is shown only now, and a later step may fail. */
     private void print(Step step, JsonNode answer) {
         ObjectNode line = AdminApi.JSON.createObjectNode().put(step.kind(), step.name());
-        line.setAll(step.preview().<ObjectNode>deepCopy().retain("changes", "consequences"));
+        line.setAll(step.preview().<ObjectNode>deepCopy().retain("changes", "consequences", "hints"));
         ArrayNode keys = line.putArray("keys");
         for (JsonNode key : answer.has("signing") ? List.of(answer) : answer.path("keys")) {
             if (key.has("key")) {
                 keys.add(key);
             }
         }
-        if (answer.has("warning")) {
-            line.set("warning", answer.path("warning"));
+        for (String field : List.of("warning", "consequences")) {
+            if (answer.has(field)) {
+                line.set(field, answer.path(field));
+            }
         }
+
         if (admin.printsJson()) {
             admin.printer().print(line);
-            return;
+        } else {
+            printText(step, line);
         }
+    }
+
+    private void printText(Step step, JsonNode line) {
         for (JsonNode change : line.path("changes")) {
             String what = change.path("what").asText();
             switch (change.path("op").asText()) {
@@ -123,12 +164,15 @@ public final class ApplyCommand implements Runnable {
                                     + change.path("to").asText());
             }
         }
-        line.path("consequences")
-                .forEach(each -> print(
-                        each.path("drops").asBoolean() ? '!' : ' ',
-                        step,
-                        each.path("what").asText()));
-        for (JsonNode key : keys) {
+        for (JsonNode each : line.path("consequences")) {
+            boolean drops = each.path("drops").asBoolean();
+            String wayBack = drops && each.has("wayBack")
+                    ? "; way back: " + each.path("wayBack").asText()
+                    : "";
+            print(drops ? '!' : ' ', step, each.path("what").asText() + wayBack);
+        }
+        line.path("hints").forEach(hint -> print(' ', step, hint.asText()));
+        for (JsonNode key : line.path("keys")) {
             String id = key.has("signing")
                     ? ", access key id " + key.at("/signing/accessKeyId").asText()
                     : "";

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 /** Works out the requests that make a cluster equal to its files. It sends only dry runs. */
 final class ApplyPlanner {
     private final AdminApi api;
+    private final DroppingRequests requests;
+    private final UndeleteHints hints;
     private final boolean prune;
+    private final boolean byKey;
     private final List<Step> steps = new ArrayList<>();
     private final Set<String> changedPlans = new HashSet<>();
 
@@ -42,17 +45,24 @@ final class ApplyPlanner {
         }
     }
 
-    ApplyPlanner(AdminApi api, boolean prune) {
-        this.api = api;
+    /** @param byKey whether a tenant's key sends the requests */
+    ApplyPlanner(DroppingRequests requests, boolean prune, boolean byKey) {
+        this.api = requests.api();
+        this.requests = requests;
+        this.hints = new UndeleteHints(api);
         this.prune = prune;
+        this.byKey = byKey;
     }
 
-    /** Call it once. */
-    List<Step> plan(DefinitionFiles files) {
-        Set<String> existing = new TreeSet<>(api.all("/v1/tenants", "tenants").findValuesAsText("tenant"));
+    /** Call it once. @param confined whether tenants that no file declares stay */
+    List<Step> plan(DefinitionFiles files, boolean confined) {
+        Set<String> existing = new TreeSet<>(
+                byKey
+                        ? files.tenants.keySet()
+                        : api.all("/v1/tenants", "tenants").findValuesAsText("tenant"));
         files.plans.values().forEach(plan -> at(plan, () -> putPlan(plan)));
         files.tenants.values().forEach(tenant -> at(tenant, () -> putTenant(tenant, existing.remove(tenant.name()))));
-        if (prune) {
+        if (prune && !confined) {
             existing.forEach(this::deleteTenant);
         }
         return steps;
@@ -68,7 +78,7 @@ final class ApplyPlanner {
 
     private void putPlan(Document plan) {
         String path = AdminApi.path("plans", plan.name()) + "?replace=true";
-        JsonNode preview = api.put(path + "&dryRun=true", plan.body());
+        JsonNode preview = api.put(with(path, "dryRun=true"), plan.body());
         if (!preview.path("changes").isEmpty()) {
             changedPlans.add(plan.name());
             steps.add(new Step("plan", plan.name(), preview, () -> api.put(path, plan.body())));
@@ -78,34 +88,50 @@ final class ApplyPlanner {
     private void putTenant(Document tenant, boolean exists) {
         String name = tenant.name();
         JsonNode before = exists ? TenantPartsPlanner.fetch(api, name) : AdminApi.JSON.missingNode();
-        if (!before.equals(tenant.body())) {
-            putDefinition(tenant, before);
-            // Last, since a group that a placement moves cannot be deleted.
-            steps.addAll(new TenantPartsPlanner(api, name, before).plan(tenant.body(), prune));
+        ObjectNode wanted = tenant.body();
+        if (before.equals(wanted)) {
+            return;
         }
+        putDefinition(tenant, before);
+        if (byKey) {
+            steps.addAll(OwnLimitRules.plan(api, name, before, wanted, !steps.isEmpty()));
+            // A key may repeat the protection, but not change it.
+            boolean isProtected =
+                    api.get(AdminApi.path("tenants", name)).path("protected").asBoolean();
+            if (wanted.path("protected").equals(wanted.booleanNode(isProtected))) {
+                wanted.remove("protected");
+            }
+        }
+        if (prune) {
+            steps.addAll(new PrunePlanner(requests, name).plan(before, wanted, byKey));
+        }
+        // Last, since a group that a placement moves cannot be deleted.
+        steps.addAll(new TenantPartsPlanner(requests, name, before).plan(wanted, prune));
     }
 
     private void deleteTenant(String name) {
         if (TenantPartsPlanner.fetch(api, name).path("protected").asBoolean()) {
             throw new CliException("no file declares tenant " + name + ", which is protected from deletion: declare it,"
-                    + " or run `sluice tenant unprotect " + name + "` (nothing was changed)");
+                    + " add --confine, or run `sluice tenant unprotect " + name + "` (nothing was changed)");
         }
-        delete(name, "tenant " + name, "tenants", name);
+        steps.add(requests.delete(name, "tenant " + name, AdminApi.path("tenants", name)));
     }
 
     private void putDefinition(Document tenant, JsonNode before) {
         String name = tenant.name();
-        ObjectNode body = TenantPartsPlanner.without(tenant.body());
+        ObjectNode body = definition(tenant);
         List<JsonNode> signingKeys = takeNewSigningKeys(body, before);
         boolean rulesWait = removeRulesOf(signingKeys, body);
-        String path = AdminApi.path("tenants", name) + "?exact=true";
+        String path = requests.guarded(AdminApi.path("tenants", name) + (byKey ? "/definition" : "?exact=true"));
         JsonNode preview = preview(path, body, before);
         if (!preview.path("changes").isEmpty()) {
-            String force = "&force=" + preview.path("needsForce").asBoolean();
-            steps.add(new Step("tenant", name, preview, () -> api.put(path + force, body)));
+            hints.addTo((ObjectNode) preview, name, !before.isMissingNode());
+            String forced = with(path, "force=" + preview.path("needsForce").asBoolean());
+            String json = body.toString();
+            steps.add(new Step("tenant", name, preview, () -> api.put(forced, AdminApi.parse(json))));
         }
         if (!signingKeys.isEmpty()) {
-            ObjectNode unsigned = TenantPartsPlanner.without(tenant.body());
+            ObjectNode unsigned = definition(tenant);
             takeNewSigningKeys(unsigned, before)
                     .forEach(key -> unsigned.withArray("keys").add(((ObjectNode) key).<ObjectNode>without("signing")));
             preview(path, unsigned, before);
@@ -118,23 +144,25 @@ final class ApplyPlanner {
                     () -> api.post(AdminApi.path("tenants", name, "keys"), key)));
         }
         if (rulesWait) {
-            ObjectNode whole = TenantPartsPlanner.without(tenant.body());
+            ObjectNode whole = definition(tenant);
             steps.add(new Step(
                     "tenant", name, change("create", "limit rules of signing keys"), () -> api.put(path, whole)));
         }
-        if (prune) {
-            pruneTenant(name, before, tenant.body());
-        }
+    }
+
+    private ObjectNode definition(Document tenant) {
+        ObjectNode body = TenantPartsPlanner.without(tenant.body());
+        return byKey ? body.without(OwnLimitRules.FIELD) : body;
     }
 
     /** A plan that these files make or change is not in force yet, so its tenants are tried without its quotas. */
     private JsonNode preview(String path, ObjectNode body, JsonNode before) {
         String plan = body.path("plan").asText("standard");
         if (!changedPlans.contains(plan)) {
-            return api.put(path + "&dryRun=true", body);
+            return api.put(with(path, "dryRun=true"), body);
         }
         ObjectNode preview =
-                (ObjectNode) api.put(path + "&dryRun=true", body.deepCopy().put("plan", "unlimited"));
+                (ObjectNode) api.put(with(path, "dryRun=true"), body.deepCopy().put("plan", "unlimited"));
         JsonNode tried = preview.path("changes");
         ArrayNode changes = preview.putArray("changes");
         for (JsonNode change : tried) {
@@ -187,55 +215,14 @@ final class ApplyPlanner {
         return found;
     }
 
-    private void pruneTenant(String tenant, JsonNode before, JsonNode wanted) {
-        missing(before, wanted, "keys")
-                .keySet()
-                .forEach(key -> delete(tenant, "key " + key, "tenants", tenant, "keys", key));
-        Map<String, JsonNode> groups = byName(wanted.path("groups"));
-        byName(before.path("groups")).forEach((name, group) -> {
-            JsonNode stays = groups.get(name);
-            if (stays == null) {
-                delete(tenant, "group " + name, "tenants", tenant, "groups", name);
-            } else {
-                pruneQueues(tenant, name, missing(group, stays, "queues"), stays);
-            }
-        });
+    static String with(String path, String parameter) {
+        return path + (path.contains("?") ? "&" : "?") + parameter;
     }
 
-    /** A dead-letter queue goes after the queues that use it. */
-    private void pruneQueues(String tenant, String group, Map<String, JsonNode> left, JsonNode stays) {
-        while (!left.isEmpty()) {
-            Set<String> unused = new TreeSet<>(left.keySet());
-            stays.path("queues")
-                    .forEach(
-                            queue -> unused.remove(queue.path("deadLetterQueue").asText()));
-            left.values()
-                    .forEach(
-                            queue -> unused.remove(queue.path("deadLetterQueue").asText()));
-            if (unused.isEmpty()) {
-                throw new CliException(
-                        "group " + group + " still uses " + left.keySet() + " for dead letters: declare them too");
-            }
-            unused.forEach(queue -> delete(
-                    tenant, "queue " + group + "/" + queue, "tenants", tenant, "groups", group, "queues", queue));
-            left.keySet().removeAll(unused);
-        }
-    }
-
-    private void delete(String tenant, String what, String... path) {
-        steps.add(new Step("tenant", tenant, change("delete", what), () -> api.delete(AdminApi.path(path))));
-    }
-
-    static JsonNode change(String op, String what) {
+    static ObjectNode change(String op, String what) {
         ObjectNode preview = AdminApi.JSON.createObjectNode();
         preview.putArray("changes").addObject().put("op", op).put("what", what);
         return preview;
-    }
-
-    private static Map<String, JsonNode> missing(JsonNode before, JsonNode wanted, String list) {
-        Map<String, JsonNode> items = byName(before.path(list));
-        items.keySet().removeAll(byName(wanted.path(list)).keySet());
-        return items;
     }
 
     static Map<String, JsonNode> byName(JsonNode list) {

@@ -16,13 +16,15 @@ import org.jspecify.annotations.Nullable;
 /** Plans the parts of a tenant's document that have routes of their own. A part that a file leaves out stays. */
 final class TenantPartsPlanner {
     private final AdminApi api;
+    private final DroppingRequests requests;
     private final String tenant;
     private final JsonNode before;
     private final List<Step> steps = new ArrayList<>();
 
     /** @param before its full definition; missing if it is new */
-    TenantPartsPlanner(AdminApi api, String tenant, JsonNode before) {
-        this.api = api;
+    TenantPartsPlanner(DroppingRequests requests, String tenant, JsonNode before) {
+        this.api = requests.api();
+        this.requests = requests;
         this.tenant = tenant;
         this.before = before;
     }
@@ -123,31 +125,31 @@ final class TenantPartsPlanner {
         if (prune && document.has("exchanges")) {
             now.exchanges().keySet().stream()
                     .filter(name -> !wanted.exchanges().containsKey(name))
-                    .forEach(name ->
-                            post(group, "exchanges/delete", "exchange " + group + "/" + name, Map.of("name", name)));
+                    .forEach(name -> delete(group, "exchanges", "exchange", name));
         }
     }
 
     private void policies(
             String group, Map<String, DeclaredPolicy> wanted, Map<String, DeclaredPolicy> now, boolean prune) {
         String path = AdminApi.path("tenants", tenant, "groups", group, "policies");
+        boolean exists = ApplyPlanner.byName(before.path("groups")).containsKey(group);
         wanted.values().stream()
                 .filter(each -> !each.equals(now.get(each.name())))
                 .sorted(DeclaredPolicy.STRONGEST_FIRST)
-                .forEach(each -> steps.add(new Step(
-                        "tenant",
+                .forEach(each -> steps.add(requests.post(
                         tenant,
                         preview("policy " + group + "/" + each.name(), now.get(each.name()), each),
-                        () -> api.post(path, each.toJson()))));
+                        path,
+                        each.toJson(),
+                        exists)));
         now.values().stream()
                 .filter(each -> prune && !wanted.containsKey(each.name()))
                 .sorted(DeclaredPolicy.STRONGEST_FIRST.reversed())
-                .forEach(each -> post(
-                        group, "policies/delete", "policy " + group + "/" + each.name(), Map.of("name", each.name())));
+                .forEach(each -> delete(group, "policies", "policy", each.name()));
     }
 
-    private static JsonNode preview(String what, @Nullable DeclaredPolicy known, DeclaredPolicy wanted) {
-        JsonNode preview = ApplyPlanner.change(known == null ? "create" : "update", what);
+    private static ObjectNode preview(String what, @Nullable DeclaredPolicy known, DeclaredPolicy wanted) {
+        ObjectNode preview = ApplyPlanner.change(known == null ? "create" : "update", what);
         if (known != null) {
             ((ObjectNode) preview.path("changes").get(0))
                     .put("from", known.toJson().without("name").toString())
@@ -156,9 +158,16 @@ final class TenantPartsPlanner {
         return preview;
     }
 
+    private void delete(String group, String list, String kind, String name) {
+        String path = AdminApi.path("tenants", tenant, "groups", group, list, "delete");
+        ObjectNode change = ApplyPlanner.change("delete", kind + " " + group + "/" + name);
+        steps.add(requests.post(
+                tenant, change, path, AdminApi.JSON.createObjectNode().put("name", name), true));
+    }
+
     private void post(String group, String route, String what, Object body) {
         String path = AdminApi.path("tenants", tenant, "groups", group) + "/" + route;
-        JsonNode preview = ApplyPlanner.change(route.endsWith("/delete") ? "delete" : "create", what);
+        ObjectNode preview = ApplyPlanner.change(route.endsWith("/delete") ? "delete" : "create", what);
         steps.add(new Step("tenant", tenant, preview, () -> api.post(path, AdminApi.JSON.valueToTree(body))));
     }
 }

@@ -41,6 +41,10 @@ public final class CliException extends RuntimeException {
         return status == 400;
     }
 
+    public boolean isInvalid() {
+        return status == 400;
+    }
+
     public boolean isNotFound() {
         return status == 404;
     }

@@ -437,6 +437,13 @@ public final class ShardMachine {
         }
     }
 
+    /** Whether its messages stay when they are acked. */
+    public boolean retainsMessages(long groupId, long queueId) {
+        Queue queue = queue(groupId, queueId);
+        return queue != null
+                && (queue.definition().isStream() || queue.definition().isState());
+    }
+
     public boolean isStateQueue(long groupId, long queueId) {
         Queue queue = queue(groupId, queueId);
         return queue != null && queue.definition().isState();

@@ -22,6 +22,7 @@ import io.sluice.tenantmanager.rest.identity.KeyHandlers;
 import io.sluice.tenantmanager.rest.monitoring.ConnectionHandlers;
 import io.sluice.tenantmanager.rest.monitoring.EventHandlers;
 import io.sluice.tenantmanager.rest.monitoring.NowHandlers;
+import io.sluice.tenantmanager.rest.monitoring.TenantMetrics;
 import io.sluice.tenantmanager.rest.monitoring.UsageHandlers;
 import io.sluice.tenantmanager.rest.queues.GroupHandlers;
 import io.sluice.tenantmanager.rest.queues.LocalsHandlers;
@@ -31,7 +32,6 @@ import io.sluice.tenantmanager.rest.queues.RouteHandler;
 import io.sluice.tenantmanager.rest.queues.RoutingHandlers;
 import io.sluice.tenantmanager.rest.queues.SubscriptionHandlers;
 import io.sluice.tenantmanager.rest.queues.TraceHandlers;
-import io.sluice.tenantmanager.rest.request.Caller;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
 import io.sluice.tenantmanager.rest.request.GrowingBacklogs;
 import io.sluice.tenantmanager.rest.request.Problem;
@@ -146,6 +146,7 @@ public final class AdminRoutes {
         handlers.put("getTenant", tenants::get);
         handlers.put("putTenant", tenants::put);
         handlers.put("getDefinition", tenants::definition);
+        handlers.put("putDefinition", tenants::putDefinition);
         handlers.put("patchTenant", tenants::patch);
         handlers.put("patchLimitRules", tenants::patchLimitRules);
         handlers.put("suspendTenant", tenants::suspend);
@@ -166,6 +167,7 @@ public final class AdminRoutes {
                 new NowHandlers(state, figures.samples(), parts.cluster(), new GrowingBacklogs(state, queues));
         new TransferHandlers(state, figures.transfers()).addTo(handlers);
         handlers.put("getHeap", request -> figures.heap().ofNodes().onSuccess(nodes -> request.answer(200, nodes)));
+        handlers.put("getTenantMetrics", new TenantMetrics(state, figures.samples(), queues, parts.shards())::scrape);
         handlers.put("getNow", now::now);
         handlers.put("getTenantNow", now::tenant);
         handlers.put("getHistory", now::history);
@@ -297,7 +299,7 @@ public final class AdminRoutes {
             QueryCheck query = new QueryCheck(route.getOperation());
             OperationAccess access = OperationAccess.of(route.getOperation());
             RoleAccess role = RoleAccess.of(route.getOperation());
-            route.addHandler(ctx -> refuseOr(ctx, role.check(Caller.of(ctx)), ctx::next))
+            route.addHandler(ctx -> refuseOr(ctx, role.check(new Request(ctx)), ctx::next))
                     .addHandler(ctx -> refuseOr(ctx, access.check(ctx), ctx::next))
                     .addHandler(ctx -> refuseOr(ctx, query.check(ctx), () -> handle(new Request(ctx), handler)));
         }

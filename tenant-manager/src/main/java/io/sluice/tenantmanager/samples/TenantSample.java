@@ -5,6 +5,8 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One tenant's figures at one moment, counters as rates a second. The array is never changed once it is here.
@@ -21,6 +23,13 @@ public record TenantSample(String tenant, double[] values) {
 
     double get(Figure figure) {
         return values[figure.ordinal()];
+    }
+
+    /** Its gauges, by their names in {@code /metrics}. */
+    public Map<String, Double> levels() {
+        return Stream.of(Figure.values())
+                .filter(figure -> figure.kind() == Figure.Kind.LEVEL)
+                .collect(Collectors.toMap(Figure::series, this::get));
     }
 
     public long connections() {

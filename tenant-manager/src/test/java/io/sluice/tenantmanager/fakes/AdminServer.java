@@ -161,7 +161,9 @@ public final class AdminServer implements AutoCloseable {
         if (json) {
             described.check(method, "/v1" + path, response.statusCode(), answer);
         } else if (response.headers().allValues("Content-Type").contains("application/octet-stream")) {
-            described.checkBinary(method, "/v1" + path, response.statusCode());
+            described.checkType(method, "/v1" + path, response.statusCode(), "application/octet-stream");
+        } else if (path.endsWith("/metrics")) {
+            described.checkType(method, "/v1" + path, response.statusCode(), "text/plain");
         }
         return new Answer(response.statusCode(), answer, response);
     }

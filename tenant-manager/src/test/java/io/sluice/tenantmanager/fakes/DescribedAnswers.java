@@ -96,11 +96,11 @@ public final class DescribedAnswers {
         }
     }
 
-    void checkBinary(String method, String path, int status) {
+    void checkType(String method, String path, int status, String type) {
         JsonObject operation = Objects.requireNonNull(
                 operation(method.toLowerCase(java.util.Locale.ROOT), path.replaceAll("\\?.*", "")));
         JsonObject response = resolved(operation.getJsonObject("responses").getJsonObject(String.valueOf(status)));
-        assertThat(response.getJsonObject("content").fieldNames()).contains("application/octet-stream");
+        assertThat(response.getJsonObject("content").fieldNames()).contains(type);
         answered.add(operation.getString("operationId"));
     }
 

@@ -63,6 +63,8 @@ class DescriptionIT {
             "POST /tenants/acme/device-keys {'names':['d1','d2'],'permissions':['publish:*/*']}",
             "GET /tenants/acme/device-keys?limit=1",
             "GET /tenants/acme/definition",
+            "PUT /tenants/acme/definition {'plan':'gold'}",
+            "GET /tenants/acme/metrics",
             "GET /tenants/acme/archive",
             "POST /imports?as=copy&dryRun=true DOWNLOAD",
             "POST /imports?as=copy DOWNLOAD",

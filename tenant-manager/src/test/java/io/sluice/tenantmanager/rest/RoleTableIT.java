@@ -19,7 +19,7 @@ class RoleTableIT {
 
     /** The table of the manual, written without a look at the description. */
     private static String leastRole(String method, String path) {
-        if (path.equals("/session")) {
+        if (path.equals("/session") || path.endsWith("/metrics")) {
             return "metrics";
         } else if (path.endsWith("/route")) {
             return "viewer";
@@ -28,7 +28,7 @@ class RoleTableIT {
         } else if (path.matches("/(operators|imports|tenants/acme/archive|identity|backups/|cluster/|version/).*")) {
             return "admin";
         }
-        return method.equals("GET") ? "viewer" : "operator";
+        return method.equals("GET") || path.contains("dryRun=true") ? "viewer" : "operator";
     }
 
     @ParameterizedTest

@@ -35,6 +35,12 @@ final class Cli {
         environment.put("SLUICE_CONTEXTS", dir.resolve("contexts.json").toString());
     }
 
+    /** As a team runs it: with its key alone. */
+    Cli withoutAdminToken() {
+        environment.remove("SLUICE_ADMIN_TOKEN");
+        return this;
+    }
+
     /** How a command ended, and what it said. */
     record Ended(int exitCode, String out, String err) {
         JsonObject json() {

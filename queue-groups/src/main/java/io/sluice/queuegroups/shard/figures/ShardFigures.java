@@ -33,6 +33,8 @@ public final class ShardFigures implements ChangeVisitor {
     /** Queues and groups of one look: entries wait for about a millisecond. */
     private static final int MOST_AT_ONCE = 500;
 
+    private static final int MOST_READERS = 1_000;
+
     private final int shard;
     private final NodeFigures node;
     private final DroppedMessages dropped;
@@ -43,6 +45,9 @@ public final class ShardFigures implements ChangeVisitor {
     private final Long2ObjectOpenHashMap<TenantTotals> queueSums = new Long2ObjectOpenHashMap<>();
     private final ConcurrentHashMap<Long, TenantTotals> tenants = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, SubscriptionLags.Topic> topics = new ConcurrentHashMap<>();
+    /** By queue; see {@link #backlog}. */
+    private final Long2LongOpenHashMap backlogs = new Long2LongOpenHashMap();
+
     /** The tenant of each quarantined group. */
     private final Long2LongOpenHashMap quarantined = new Long2LongOpenHashMap();
 
@@ -102,6 +107,7 @@ public final class ShardFigures implements ChangeVisitor {
     public void forget() {
         queues.keySet().forEach(queueId -> consumers.put(queueId, List.of()));
         queues.clear();
+        backlogs.clear();
         queueSums.clear();
         queueHeaps.clear();
         groupHeaps.clear();
@@ -124,7 +130,10 @@ public final class ShardFigures implements ChangeVisitor {
     public void queue(long tenantId, long groupId, long queueId, @Nullable QueueStats stats, StateHeap heap) {
         QueueStats before = stats == null ? queues.remove(queueId) : queues.put(queueId, stats);
         StateHeap heapBefore = replace(queueHeaps, queueId, heap);
-        TenantTotals more = TenantTotals.of(stats, heap).minus(TenantTotals.of(before, heapBefore));
+        long backlog = stats == null ? 0 : backlog(groupId, queueId, stats);
+        long backlogBefore = backlog == 0 ? backlogs.remove(queueId) : backlogs.put(queueId, backlog);
+        TenantTotals more =
+                TenantTotals.of(stats, backlog, heap).minus(TenantTotals.of(before, backlogBefore, heapBefore));
         queueSums.merge(tenantId, more, TenantTotals::plus);
         if (counts && stats != null) {
             dropped.count(machine(), groupId, queueId, tenantId, before, stats);
@@ -180,6 +189,17 @@ public final class ShardFigures implements ChangeVisitor {
         if (machine().tenantOf(groupId) == 0) {
             groupGone.accept(groupId);
         }
+    }
+
+    /** Messages that wait for a consumer. In a stream or state queue, that is the lag of the slowest subscription. */
+    private long backlog(long groupId, long queueId, QueueStats stats) {
+        if (!machine().retainsMessages(groupId, queueId)) {
+            return stats.ready();
+        }
+        return machine().subscriptions(groupId, queueId, "", MOST_READERS).stream()
+                .mapToLong(SubscriptionStats::lag)
+                .max()
+                .orElse(0);
     }
 
     private static StateHeap replace(Long2ObjectOpenHashMap<StateHeap> heaps, long id, StateHeap now) {

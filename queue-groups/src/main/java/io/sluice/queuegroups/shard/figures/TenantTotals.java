@@ -41,22 +41,12 @@ record TenantTotals(
     }
 
     /** What the tenant's usage does not tell already. */
-    static TenantTotals of(@Nullable QueueStats queue, StateHeap heap) {
+    static TenantTotals of(@Nullable QueueStats queue, long backlog, StateHeap heap) {
         if (queue == null) {
             return NONE;
         }
         return new TenantTotals(
-                0,
-                0,
-                queue.ready(),
-                queue.delayed(),
-                queue.consumers(),
-                queue.failing(),
-                queue.blockedKeys(),
-                0,
-                0,
-                heap,
-                0);
+                0, 0, backlog, queue.delayed(), queue.consumers(), queue.failing(), queue.blockedKeys(), 0, 0, heap, 0);
     }
 
     static TenantTotals ofHeap(StateHeap heap) {

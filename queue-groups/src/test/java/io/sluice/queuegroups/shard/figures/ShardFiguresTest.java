@@ -11,6 +11,7 @@ import io.sluice.config.HeapAccount;
 import io.sluice.config.HeapUse;
 import io.sluice.metrics.Event;
 import io.sluice.metrics.Events;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageFormat;
@@ -38,6 +39,7 @@ import io.sluice.queuegroups.api.command.ImportStateCommand;
 import io.sluice.queuegroups.api.command.OpenProducerCommand;
 import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.PurgeQueueCommand;
+import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
@@ -195,6 +197,25 @@ class ShardFiguresTest {
         Map<Long, Long> bytes = new TreeMap<>();
         node.publish((shard, uses) -> uses.forEach(use -> bytes.put(use.tenantId(), use.storageBytes())));
         return bytes;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,0", "true,2"})
+    void theHistoryOfAStreamIsNoBacklog(boolean hasReader, int backlog) {
+        QueueOptions stream = QueueOptions.DEFAULT.with(Map.of(
+                "form", "stream", "maxAgeMs", 60_000L, "subscriptions", hasReader ? Map.of("billing", "#") : Map.of()));
+        apply(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
+        apply(new DefineGroupCommand(1, GroupForm.WORK, "acme", "orders").forGroup(7, 1));
+        apply(new DefineQueueCommand(2, 10, 0, "log", stream).forGroup(7, 1));
+        apply(new OpenProducerCommand("p", "key").from(7, 1, ORIGIN, 5));
+        figures.leading();
+        for (int sequence = 1; sequence <= 2; sequence++) {
+            publish(sequence);
+            look();
+        }
+
+        assertThat(storageBytes()).containsEntry(7L, 20L);
+        assertThat(meters.gauge("acme/sluice_ready")).isEqualTo(backlog);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.control.rules;
 
+import io.sluice.protocol.ClientDeclaration;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
@@ -45,8 +46,11 @@ public final class ExactDefinitions {
         GroupStorage storage = Objects.requireNonNullElse(declared.storage(), GroupStorage.DISK);
         GroupRecord after = new GroupRecord(
                 before.id(), before.name(), form, storage.in(before.shard()), before.ready(), before.queues());
-        Set<Object> deadLetterQueues = QueueRules.deadLetterQueues(declared.queues());
-        List<QueueSpec> queues = declared.queues().stream()
+        List<QueueSpec> specs = declared.queues().stream()
+                .map(spec -> withClientsPart(before, spec))
+                .toList();
+        Set<Object> deadLetterQueues = QueueRules.deadLetterQueues(specs);
+        List<QueueSpec> queues = specs.stream()
                 .map(spec -> complete(before.queues().get(spec.name()), spec, defaults(after, spec, deadLetterQueues)))
                 .toList();
         return new GroupSpec(
@@ -54,6 +58,28 @@ public final class ExactDefinitions {
                 form,
                 queues,
                 storage == GroupStorage.of(before.shard()) ? declared.storage() : storage);
+    }
+
+    private static QueueSpec withClientsPart(GroupRecord group, QueueSpec declared) {
+        QueueRecord before = group.queues().get(declared.name());
+        if (before == null) {
+            return declared;
+        }
+        ClientDeclaration kept = ClientDeclaration.kept(
+                group.name() + "/" + before.name(),
+                before.options(),
+                before.labels(),
+                declared.options(),
+                declared.labels().keySet());
+        // Only what an export names: an older format refuses even the default of a newer option.
+        Map<String, Object> options = new TreeMap<>(options(group, before));
+        options.keySet().retainAll(kept.options());
+        options.putAll(declared.options());
+        Map<String, @Nullable String> labels = new TreeMap<>();
+        labels.putAll(before.labels());
+        labels.keySet().retainAll(kept.labels());
+        labels.putAll(declared.labels());
+        return new QueueSpec(declared.name(), options, labels);
     }
 
     private static QueueSpec complete(@Nullable QueueRecord before, QueueSpec declared, QueueOptions defaults) {

@@ -3,25 +3,33 @@ package io.sluice.tenantmanager.rest.access;
 import io.sluice.tenantmanager.control.identity.OperatorRole;
 import io.sluice.tenantmanager.rest.request.Caller;
 import io.sluice.tenantmanager.rest.request.Problem;
+import io.sluice.tenantmanager.rest.request.Request;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.openapi.contract.Operation;
 import org.jspecify.annotations.Nullable;
 
 /** The least role that an operator needs for an operation. */
-public record RoleAccess(OperatorRole needed) {
+public record RoleAccess(OperatorRole needed, boolean hasDryRun) {
     /** Its {@code x-role} in the OpenAPI description; else viewers read and operators change. */
     public static RoleAccess of(Operation operation) {
         OperatorRole usual =
                 operation.getHttpMethod().equals(HttpMethod.GET) ? OperatorRole.VIEWER : OperatorRole.OPERATOR;
-        return new RoleAccess(OperatorRole.of(operation.getOpenAPIModel().getString("x-role", usual.label())));
+        return new RoleAccess(
+                OperatorRole.of(operation.getOpenAPIModel().getString("x-role", usual.label())),
+                operation.getParameters().stream()
+                        .anyMatch(parameter -> parameter.getName().equals("dryRun")));
     }
 
     /** What keeps the caller from it, or null. {@link OperationAccess} decides about tenants. */
-    public @Nullable Problem check(Caller caller) {
+    public @Nullable Problem check(Request request) {
+        Caller caller = request.caller();
         OperatorRole role = caller.role();
-        return role == null || role.includes(needed)
+        // An admin's dry runs stay an admin's: they call identity providers, and read archives.
+        OperatorRole least =
+                needed == OperatorRole.OPERATOR && hasDryRun && request.dryRun() ? OperatorRole.VIEWER : needed;
+        return role == null || role.includes(least)
                 ? null
-                : Problem.forbidden(caller.name() + " has the role " + role.label() + ", and this needs the role "
-                        + needed.label());
+                : Problem.forbidden(
+                        caller.name() + " has the role " + role.label() + ", and this needs the role " + least.label());
     }
 }

@@ -145,6 +145,23 @@ public final class QueueList {
         };
     }
 
+    /** The rows of the tenant's defined queues, and of its first local ones. */
+    public Future<Map<QueuePath, JsonObject>> rows(Request request, TenantRecord tenant, int mostLocal) {
+        LocalQueueWalk walk = new LocalQueueWalk(shards, place -> true, mostLocal);
+        if (wantsLocal(request, true) && mayHaveLocal(tenant)) {
+            tenant.groups().values().forEach(group -> walk.add(tenant, group, ""));
+        }
+        return withLocal(request, defined(tenant).toList(), walk).compose(found -> {
+            charge(request.caller(), found.size() - 1 + walk.operationCount());
+            return figures(found, walk)
+                    .compose(figures -> request.offLoop(() -> {
+                        Map<QueuePath, JsonObject> rows = new TreeMap<>(BY_NAME);
+                        found.forEach(place -> rows.put(place, row(place, figures)));
+                        return rows;
+                    }));
+        });
+    }
+
     /** The rows of those among the tenant's first queues whose backlog grows. */
     Future<List<JsonObject>> growing(TenantRecord tenant, int mostCount) {
         List<QueuePath> places = defined(tenant).limit(mostCount).toList();
@@ -158,7 +175,7 @@ public final class QueueList {
     }
 
     /** Each queue is looked up, as for a request for it alone; the first one is paid for by the request. */
-    private void charge(Caller caller, int furtherQueues) {
+    public void charge(Caller caller, int furtherQueues) {
         Principal key = caller.tenant();
         if (key != null && furtherQueues > 0) {
             admission.gate(key.tenantId()).chargeOperations(furtherQueues);

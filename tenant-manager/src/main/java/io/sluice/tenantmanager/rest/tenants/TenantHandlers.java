@@ -8,12 +8,14 @@ import io.sluice.tenantmanager.control.command.LimitCommand;
 import io.sluice.tenantmanager.control.identity.ClientTrust;
 import io.sluice.tenantmanager.control.limits.Amount;
 import io.sluice.tenantmanager.control.limits.LimitName;
+import io.sluice.tenantmanager.control.limits.LimitPatch;
 import io.sluice.tenantmanager.control.limits.LimitSettings;
 import io.sluice.tenantmanager.control.placement.ShardRole;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.directory.KeyMaterial;
 import io.sluice.tenantmanager.lists.HeapList;
+import io.sluice.tenantmanager.rest.access.DefinitionAccess;
 import io.sluice.tenantmanager.rest.access.LimitRuleAccess;
 import io.sluice.tenantmanager.rest.identity.IdentityBodies;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
@@ -116,6 +118,39 @@ public final class TenantHandlers {
                 exact ? TenantDeclarations.complete(before, groups) : groups,
                 reader.keys(body),
                 false,
+                shards.count(),
+                material.account());
+        changes.run(request, command, done -> onboarded(done, reader.keys()));
+    }
+
+    /** The command names no setting and no unchanged key, so it cannot undo what an operator changes meanwhile. */
+    public void putDefinition(Request request) {
+        TenantRecord tenant = request.tenant(state);
+        if (tenant == null) {
+            return;
+        }
+        RequestReader reader = new RequestReader(material);
+        JsonObject body = request.body();
+        TenantDeclarations.checkSigning(tenant, body);
+        DefinitionAccess access = new DefinitionAccess(request, tenant);
+        List<ControlCommand.GroupSpec> groups =
+                reader.groups(body, state.cluster().version());
+        List<ControlCommand.KeySpec> keys =
+                reader.keys(body).stream().filter(access::changes).toList();
+        Problem problem = access.check(body, reader.limits(body, false), groups, keys);
+        if (problem != null) {
+            request.refuse(problem);
+            return;
+        }
+        ControlCommand command = new ControlCommand.PutTenant(
+                tenant.name(),
+                null,
+                null,
+                LimitPatch.NOTHING,
+                null,
+                TenantDeclarations.complete(tenant, groups),
+                keys,
+                true,
                 shards.count(),
                 material.account());
         changes.run(request, command, done -> onboarded(done, reader.keys()));

@@ -1,0 +1,126 @@
+package io.sluice.cli.definitions;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sluice.cli.access.AdminApi;
+import io.sluice.cli.definitions.ApplyPlanner.Step;
+import io.sluice.cli.terminal.CliException;
+import io.sluice.protocol.ClientDeclaration;
+import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Plans the deletion of a tenant's keys, groups and queues that its document does not declare. */
+final class PrunePlanner {
+    private static final String DEAD_LETTER_QUEUE = QueueOption.DEAD_LETTER_QUEUE.label();
+
+    private final DroppingRequests requests;
+    private final String tenant;
+    private final List<Step> steps = new ArrayList<>();
+
+    PrunePlanner(DroppingRequests requests, String tenant) {
+        this.requests = requests;
+        this.tenant = tenant;
+    }
+
+    /** Call it once. */
+    List<Step> plan(JsonNode before, JsonNode wanted, boolean byKey) {
+        if (!byKey || wanted.has("keys")) {
+            pruneKeys(missing(before, wanted, "keys").keySet(), byKey);
+        }
+        Map<String, JsonNode> groups = ApplyPlanner.byName(wanted.path("groups"));
+        ApplyPlanner.byName(before.path("groups")).forEach((name, group) -> {
+            JsonNode stays = groups.get(name);
+            if (stays == null) {
+                steps.add(requests.delete(tenant, "group " + name, AdminApi.path("tenants", tenant, "groups", name)));
+            } else {
+                pruneQueues(name, group, stays);
+            }
+        });
+        return steps;
+    }
+
+    /** A tenant must not lock itself out. */
+    private void pruneKeys(Set<String> keys, boolean byKey) {
+        AdminApi api = requests.api();
+        if (byKey) {
+            keys.remove(api.get("/v1/session").path("key").asText());
+        }
+        for (String key : keys) {
+            String path = AdminApi.path("tenants", tenant, "keys", key);
+            steps.add(new Step("tenant", tenant, ApplyPlanner.change("delete", "key " + key), () -> api.delete(path)));
+        }
+    }
+
+    /** A dead-letter queue goes after the queues that use it. */
+    private void pruneQueues(String group, JsonNode before, JsonNode stays) {
+        Map<String, JsonNode> known = ApplyPlanner.byName(before.path("queues"));
+        Set<String> usedNow = deadLetterQueues(known);
+        Set<String> usedLater = new HashSet<>();
+        ApplyPlanner.byName(stays.path("queues"))
+                .forEach((name, queue) ->
+                        usedLater.add(deadLetterQueue(group + "/" + name, known.getOrDefault(name, queue), queue)));
+        Map<String, JsonNode> left = missing(before, stays, "queues");
+        while (!left.isEmpty()) {
+            Set<String> unused = new TreeSet<>(left.keySet());
+            unused.removeAll(usedLater);
+            unused.removeAll(deadLetterQueues(left));
+            if (unused.isEmpty()) {
+                throw new CliException(
+                        "group " + group + " still uses " + left.keySet() + " for dead letters: declare them too");
+            }
+            for (String queue : unused) {
+                String what = "queue " + group + "/" + queue;
+                String path = AdminApi.path("tenants", tenant, "groups", group, "queues", queue);
+                steps.add(
+                        usedNow.contains(queue)
+                                ? requests.deleteDeadLetterQueue(tenant, what, path)
+                                : requests.delete(tenant, what, path));
+            }
+            left.keySet().removeAll(unused);
+        }
+    }
+
+    private static Set<String> deadLetterQueues(Map<String, JsonNode> queues) {
+        return queues.values().stream()
+                .map(queue -> queue.path(DEAD_LETTER_QUEUE).asText())
+                .collect(Collectors.toSet());
+    }
+
+    /** The one that the file names, or else the one that a client has declared. */
+    private static String deadLetterQueue(String address, JsonNode before, JsonNode wanted) {
+        if (wanted.has(DEAD_LETTER_QUEUE) || !before.has(DEAD_LETTER_QUEUE)) {
+            return wanted.path(DEAD_LETTER_QUEUE).asText();
+        }
+        Map<String, String> marks = texts(before);
+        marks.keySet().retainAll(Set.of(QueueOption.FORM.label(), QueueOption.OUTCOME_RULE.label()));
+        ClientDeclaration kept = ClientDeclaration.kept(
+                address,
+                QueueOptions.DEFAULT.with(marks),
+                texts(before.path("labels")),
+                texts(wanted),
+                texts(wanted.path("labels")).keySet());
+        return kept.options().contains(DEAD_LETTER_QUEUE)
+                ? before.path(DEAD_LETTER_QUEUE).asText()
+                : "";
+    }
+
+    private static Map<String, String> texts(JsonNode object) {
+        Map<String, String> texts = new HashMap<>();
+        object.properties()
+                .forEach(field -> texts.put(field.getKey(), field.getValue().asText()));
+        return texts;
+    }
+
+    private static Map<String, JsonNode> missing(JsonNode before, JsonNode wanted, String list) {
+        Map<String, JsonNode> items = ApplyPlanner.byName(before.path(list));
+        items.keySet().removeAll(ApplyPlanner.byName(wanted.path(list)).keySet());
+        return items;
+    }
+}

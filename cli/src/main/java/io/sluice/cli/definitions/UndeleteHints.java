@@ -1,0 +1,64 @@
+package io.sluice.cli.definitions;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sluice.cli.access.AdminApi;
+import io.sluice.cli.terminal.CliException;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Tells where a file makes something anew whose deleted namesake could still come back with its messages. */
+final class UndeleteHints {
+    private final AdminApi api;
+    private @Nullable JsonNode deletedTenants;
+
+    UndeleteHints(AdminApi api) {
+        this.api = api;
+    }
+
+    /** Adds the list {@code hints} to a tenant's dry run. */
+    void addTo(ObjectNode preview, String tenant, boolean exists) {
+        Set<String> made = new HashSet<>();
+        for (JsonNode change : preview.path("changes")) {
+            if (change.path("op").asText().equals("create")) {
+                made.add(change.path("what").asText());
+            }
+        }
+        if (made.isEmpty()) {
+            return;
+        }
+        for (JsonNode deleted :
+                exists ? list(AdminApi.path("tenants", tenant, "deleted"), "deleted") : deletedTenants()) {
+            String kind = deleted.path("kind").asText("tenant");
+            String name = (kind.equals("queue") ? deleted.path("group").asText() + "/" : "")
+                    + deleted.path(kind).asText();
+            if (made.remove(kind + " " + name)) {
+                preview.withArray("hints")
+                        .add(kind + " " + name + " is made anew and empty. The deleted one is kept until "
+                                + deleted.path("keptUntil").asText() + ": `sluice " + kind + " undelete "
+                                + (exists ? tenant + " " : "") + name
+                                + "` brings it back, with --as NAME once its name is taken");
+            }
+        }
+    }
+
+    private JsonNode deletedTenants() {
+        if (deletedTenants == null) {
+            deletedTenants = list("/v1/deleted-tenants", "tenants");
+        }
+        return deletedTenants;
+    }
+
+    private JsonNode list(String path, String field) {
+        try {
+            return api.all(path, field);
+        } catch (CliException e) {
+            // A node of an earlier release has no such route.
+            if (e.isNotFound()) {
+                return AdminApi.JSON.createArrayNode();
+            }
+            throw e;
+        }
+    }
+}

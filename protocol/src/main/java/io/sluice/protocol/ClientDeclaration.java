@@ -1,0 +1,114 @@
+package io.sluice.protocol;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The part of a queue's definition that a client of another protocol has declared, and relies on. A file that leaves
+ * this part out does not reset it. Each protocol is recognized by a mark that it leaves on the queue.
+ *
+ * @param options their labels
+ * @param labels names of the queue's labels
+ */
+public record ClientDeclaration(Set<String> options, Set<String> labels) {
+    private static final List<String> SQS_MARKS = List.of("sqs.CreatedTimestamp", "sqs.LastModifiedTimestamp");
+    private static final List<String> AMQP_MARKS = List.of("amqp.queue", "amqp.form");
+    private static final List<String> OF_SQS = labelsOf(
+            QueueOption.FORM,
+            QueueOption.TTL_MS,
+            QueueOption.DELAY_MS,
+            QueueOption.MAX_DELIVERIES,
+            QueueOption.DEAD_LETTER_QUEUE,
+            QueueOption.ORDER_BY_KEY,
+            QueueOption.DEDUPE_HEADER,
+            QueueOption.FAIR_BY,
+            QueueOption.FIFO_RULE);
+    private static final List<String> OF_AMQP = labelsOf(
+            QueueOption.FORM,
+            QueueOption.MAX_DELIVERIES,
+            QueueOption.DEAD_LETTER_QUEUE,
+            QueueOption.POISON,
+            QueueOption.OUTCOME_RULE,
+            QueueOption.ORDER_BY_KEY,
+            QueueOption.ORDER_BY,
+            QueueOption.STICKY_KEYS,
+            QueueOption.DEDUPE_HEADER,
+            QueueOption.PRIORITY,
+            QueueOption.PRIORITY_RULE,
+            QueueOption.PRIORITY_FOR,
+            QueueOption.PRIORITY_AGE_MS);
+
+    /**
+     * Finds what stays of a queue. A file that repeats the mark, as an export does, or that names another form, has taken the queue over.
+     *
+     * @param address {@code GROUP/QUEUE}
+     * @param fileOptions what the file says, as JSON has it
+     */
+    public static ClientDeclaration kept(
+            String address,
+            QueueOptions options,
+            Map<String, String> labels,
+            Map<String, ?> fileOptions,
+            Set<String> fileLabels) {
+        ClientDeclaration kept = new ClientDeclaration(new HashSet<>(labelsOf(QueueOption.ALIAS)), new HashSet<>());
+        Object form = fileOptions.get(QueueOption.FORM.label());
+        if (form != null && !form.equals(options.json(QueueOption.FORM))) {
+            return kept;
+        }
+        String note = labels.get(RabbitArguments.LABEL);
+        if (note != null && !fileLabels.contains(RabbitArguments.LABEL)) {
+            kept.options.add(QueueOption.FORM.label());
+            kept.options.addAll(ofNote(note, options));
+            kept.labels.add(RabbitArguments.LABEL);
+        }
+        if (hasAny(labels.keySet(), SQS_MARKS) && !hasAny(fileLabels, SQS_MARKS)) {
+            kept.options.addAll(OF_SQS);
+            // Every other label is an attribute or a tag.
+            kept.labels.addAll(labels.keySet());
+        }
+        if ((options.get(QueueOption.OUTCOME_RULE).equals("jms") || hasAny(labels.keySet(), AMQP_MARKS))
+                && !fileOptions.containsKey(QueueOption.OUTCOME_RULE.label())
+                && !hasAny(fileLabels, AMQP_MARKS)) {
+            kept.options.addAll(OF_AMQP);
+            kept.labels.addAll(AMQP_MARKS);
+            if (options.get(QueueOption.TTL_MS) == 0) {
+                kept.options.add(QueueOption.TTL_MS.label());
+            }
+        }
+        if (address.equals("mqtt/topics") && options.get(QueueOption.KEY_SYNTAX) == KeySyntax.MQTT) {
+            kept.options.addAll(labelsOf(QueueOption.FORM, QueueOption.KEY_SYNTAX));
+        }
+        return kept;
+    }
+
+    private static Set<String> ofNote(String note, QueueOptions current) {
+        Map<String, Object> arguments = new HashMap<>();
+        try {
+            TextMap.parse(note).entries().forEach((name, text) -> arguments.put(name, argument(name, text)));
+            return RabbitArguments.of(arguments).options().toMap().keySet();
+        } catch (IllegalArgumentException editedByHand) {
+            return current.toMap().keySet();
+        }
+    }
+
+    private static Object argument(String name, String text) {
+        if (name.startsWith("x-dead-letter-")) {
+            return text;
+        } else if (text.matches("true|false")) {
+            return Boolean.valueOf(text);
+        }
+        return text.matches("-?\\d+") ? Long.valueOf(text) : text;
+    }
+
+    private static boolean hasAny(Set<String> names, List<String> marks) {
+        return marks.stream().anyMatch(names::contains);
+    }
+
+    private static List<String> labelsOf(QueueOption<?>... options) {
+        return Stream.of(options).map(QueueOption::label).toList();
+    }
+}

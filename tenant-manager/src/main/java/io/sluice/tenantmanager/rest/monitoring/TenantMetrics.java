@@ -1,0 +1,127 @@
+package io.sluice.tenantmanager.rest.monitoring;
+
+import io.sluice.protocol.GroupForm;
+import io.sluice.queuegroups.api.SubscriptionStats;
+import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.rest.request.QueueList;
+import io.sluice.tenantmanager.rest.request.QueuePath;
+import io.sluice.tenantmanager.rest.request.Request;
+import io.sluice.tenantmanager.rest.request.Responses;
+import io.sluice.tenantmanager.samples.Samples;
+import io.sluice.tenantmanager.samples.TenantSample;
+import io.sluice.tenantmanager.spi.DataShards;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/** One tenant's figures for Prometheus. They cover the cluster, since a tenant may reach it by a single address. */
+public record TenantMetrics(ControlState state, Samples samples, QueueList queues, DataShards shards) {
+    private static final int MOST_LOCAL_QUEUES = 1_000;
+    private static final int MOST_TOPICS = 100;
+    private static final int MOST_SUBSCRIPTIONS = 100;
+    private static final long SHARD_TIMEOUT_MS = 3_000;
+
+    /** Series, and their fields in the list of queues. */
+    private static final Map<String, String> OF_QUEUES = Map.of(
+            "queue_in_total",
+            "in",
+            "queue_out_total",
+            "out",
+            "queue_unacked",
+            "unacked",
+            "queue_consumers",
+            "consumers",
+            "queue_bytes",
+            "bytes",
+            "queue_failing",
+            "failing",
+            "queue_dead_lettered_total",
+            "deadLettered");
+
+    public void scrape(Request request) {
+        TenantRecord tenant = request.tenant(state);
+        if (tenant != null) {
+            queues.rows(request, tenant, MOST_LOCAL_QUEUES)
+                    .compose(rows -> subscriptions(request, rows)
+                            .compose(named -> request.offLoop(() -> text(tenant, rows.values(), named))))
+                    .onSuccess(text -> Responses.end(request.ctx(), 200, PrometheusText.TYPE, text))
+                    .onFailure(request.ctx()::fail);
+        }
+    }
+
+    /** By the address of their queue. One question at a time, until a shard does not answer. */
+    private Future<Map<String, List<SubscriptionStats>>> subscriptions(
+            Request request, Map<QueuePath, JsonObject> rows) {
+        List<QueuePath> topics = rows.entrySet().stream()
+                .filter(row -> row.getKey().queue().form() != GroupForm.WORK && hasFigures(row.getValue()))
+                .map(Map.Entry::getKey)
+                .limit(MOST_TOPICS)
+                .toList();
+        queues.charge(request.caller(), topics.size());
+        Map<String, List<SubscriptionStats>> found = new ConcurrentHashMap<>();
+        Future<?> asked = Future.succeededFuture();
+        for (QueuePath at : topics) {
+            asked = asked.compose(previous -> shards.subscriptions(
+                            at.group().shard(), at.group().id(), at.queue().id(), "", MOST_SUBSCRIPTIONS)
+                    .timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                    .onSuccess(named -> found.put(at.address(), named)));
+        }
+        return asked.transform(ended -> Future.succeededFuture(found));
+    }
+
+    private Buffer text(TenantRecord tenant, Collection<JsonObject> rows, Map<String, List<SubscriptionStats>> named) {
+        PrometheusText text = new PrometheusText(tenant.name());
+        TenantSample now = samples.tenant(tenant.name());
+        now.levels().forEach((series, value) -> text.add(series.substring("sluice_".length()), value));
+        now.heldBack().forEach((limit, share) -> text.add("throttled_ratio", share, "limit", limit.label()));
+        now.refused().forEach((limit, rate) -> text.add("refused_per_second", rate, "limit", limit.label()));
+        state.effectiveLimits(tenant).amounts().forEach((limit, amount) -> {
+            if (!amount.unlimited()) {
+                text.add("limit", amount.value(), "limit", limit.label());
+            }
+        });
+        rows.forEach(row -> addQueue(text, row));
+        named.forEach((queue, all) -> all.stream()
+                .filter(each -> !each.name().isEmpty())
+                .forEach(each -> addSubscription(text, queue, each)));
+        return text.toBuffer();
+    }
+
+    private static boolean hasFigures(JsonObject row) {
+        return row.containsKey("depth");
+    }
+
+    private static void addQueue(PrometheusText text, JsonObject row) {
+        String queue = row.getString("queue");
+        String form = row.getString("form");
+        text.add(
+                "queue_up", hasFigures(row) ? 1 : 0, "queue", queue, "form", form, "alias", row.getString("alias", ""));
+        if (!hasFigures(row)) {
+            return;
+        }
+        OF_QUEUES.forEach((series, field) -> text.add(series, row.getLong(field), "queue", queue));
+        row.getJsonObject("dropped")
+                .forEach(each -> text.add(
+                        "queue_dropped_total", (Number) each.getValue(), "queue", queue, "reason", each.getKey()));
+        if (form.equals(GroupForm.STREAM.label()) || form.equals(GroupForm.STATE.label())) {
+            text.add("queue_retained", row.getLong("depth"), "queue", queue);
+        } else {
+            text.add("queue_waiting", row.getLong("depth"), "queue", queue);
+            text.add("queue_oldest_age_seconds", row.getLong("oldestAgeMs") / 1e3, "queue", queue);
+        }
+    }
+
+    private static void addSubscription(PrometheusText text, String queue, SubscriptionStats each) {
+        String[] labels = {"queue", queue, "subscription", each.name()};
+        text.add("subscription_lag", each.lag(), labels);
+        text.add("subscription_lag_bytes", each.lagBytes(), labels);
+        text.add("subscription_oldest_age_seconds", each.oldestAgeMs() / 1e3, labels);
+        text.add("subscription_missed_total", each.missed(), labels);
+    }
+}
