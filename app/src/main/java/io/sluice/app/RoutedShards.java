@@ -17,6 +17,7 @@ import io.sluice.queuegroups.api.QueueGroups;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.queuegroups.api.QueueReports.Report;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.RouteProbe;
 import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
@@ -208,6 +209,11 @@ final class RoutedShards implements DataShards {
     @Override
     public Future<UsagePage> usage(int shard, UsagePage.Query query) {
         return ask(router -> router.usage(shard, query));
+    }
+
+    @Override
+    public Future<QueueSurvey> survey(int shard, QueueSurvey.Query query) {
+        return ask(router -> router.survey(shard, query));
     }
 
     @Override

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 public final class HeapAccount {
+    /** Stands for a tenant, and holds the deleted queues and groups of all tenants while they are kept. */
+    public static final long KEPT = -2;
+
     private static final int USE_COUNT = HeapUse.values().length;
     /** What one tenant may hold of the capacity, as long as no more than that is used. */
     private static final double LARGEST_SHARE = 0.4;
@@ -96,6 +99,11 @@ public final class HeapAccount {
         double largest = capacityBytes * LARGEST_SHARE;
         double halvings = (used - largest) / (capacityBytes * HALVING_PART);
         return (long) (halvings <= 0 ? largest : largest / Math.pow(2, halvings));
+    }
+
+    /** While no more than this is used, each tenant may have the largest share. */
+    public long uncrowdedBytes() {
+        return (long) (capacityBytes * LARGEST_SHARE);
     }
 
     public long capacityBytes() {

@@ -76,6 +76,12 @@ public enum FormatFeature {
     PROMPT_DELIVERY(4),
     /** A queue that was found empty for its deletion takes no messages until then. */
     DELETION_HOLDS(4),
+    /** Deleted queues and groups are kept for a grace period, and shards tell what a change would drop. */
+    KEPT_QUEUES(4),
+    /** A definition takes over the messages and bindings of the local queue of its name. */
+    LOCAL_QUEUE_TAKEOVER(4),
+    /** After a change to the form {@code state}, subscriptions get the deletions of keys that have no value. */
+    REFILLED_DELETIONS(4),
     /** An MQTT session has one subscription for all its filters; see {@link SessionEntries}. */
     SESSION_LINES(4),
     /** Publishes can depend on a presence, and a will enters a topic of MQTT in the step in which it falls due. */

@@ -16,6 +16,7 @@ import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.PolicyQuery;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.ReplyOutcome;
 import io.sluice.queuegroups.api.RouteProbe;
 import io.sluice.queuegroups.api.RoutingPage;
@@ -334,6 +335,11 @@ public final class FakeShards implements ShardRouter {
     @Override
     public Future<UsagePage> usage(int shard, UsagePage.Query query) {
         return Future.succeededFuture(UsagePage.empty(query));
+    }
+
+    @Override
+    public Future<QueueSurvey> survey(int shard, QueueSurvey.Query query) {
+        return Future.succeededFuture(QueueSurvey.EMPTY);
     }
 
     @Override

@@ -24,6 +24,7 @@ public enum CommandType {
     PICK_MESSAGES(8),
     SEEK(12, 3, 4),
     END_PRESENCE(13, 3),
+    KEEP_DELETED(14, 4),
     HOLD_EXPIRY(44, 4),
     /** From an archive of tenants. */
     RESTORE_MESSAGES(9, 2),

@@ -20,6 +20,7 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
     private static final byte MOVE_STATE = 5;
     private static final byte LOOK = 6;
     private static final byte SUBSCRIPTIONS = 7;
+    private static final byte SURVEYING = 9;
     private static final byte ROUTE = 11;
     private static final byte ROUTINGS = 12;
     private static final byte POLICIES = 13;
@@ -36,6 +37,8 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
         } else if (ask instanceof ShardAsk.Stats stats) {
             target.appendByte(STATS).appendInt(stats.queues().size());
             stats.queues().forEach(queue -> target.appendLong(queue.groupId()).appendLong(queue.queueId()));
+        } else if (ask instanceof ShardAsk.Surveying surveying) {
+            RecordWire.SURVEY_QUERY.write(target.appendByte(SURVEYING), surveying.query());
         } else if (ask instanceof ShardAsk.Locals locals) {
             RecordWire.LOCALS_QUERY.write(target.appendByte(LOCALS), locals.query());
         } else if (ask instanceof ShardAsk.OfRoute route) {
@@ -75,6 +78,7 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
         return switch (source.getByte(position + 1)) {
             case DEFINE -> define(source, position + 2);
             case STATS -> new ShardAsk.Stats(queues(source, position + 2));
+            case SURVEYING -> new ShardAsk.Surveying(RecordWire.SURVEY_QUERY.read(source, position + 2));
             case LOCALS -> new ShardAsk.Locals(RecordWire.LOCALS_QUERY.read(source, position + 2));
             case ROUTE -> new ShardAsk.OfRoute(RecordWire.ROUTE_PROBE.read(source, position + 2));
             case ROUTINGS -> new ShardAsk.Routings(RecordWire.ROUTING_WANTED.read(source, position + 2));

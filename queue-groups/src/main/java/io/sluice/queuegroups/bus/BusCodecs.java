@@ -11,6 +11,7 @@ public final class BusCodecs {
     private static final String ASK = "sluice.ask";
     private static final String REPORT = "sluice.report";
     private static final String STATS = "sluice.stats";
+    private static final String SURVEY = "sluice.survey";
     private static final String MOVE_STATUS = "sluice.move-status";
     private static final String MOVE_PROGRESS = "sluice.move-progress";
     private static final String PEEKED = "sluice.peeked";
@@ -29,6 +30,7 @@ public final class BusCodecs {
         bus.registerCodec(new LocalCodec<>(ASK, new AskWire()));
         bus.registerCodec(new LocalCodec<>(REPORT, RecordWire.LOOP_REPORT));
         bus.registerCodec(new LocalCodec<>(STATS, new QueueReportsWire()));
+        bus.registerCodec(new LocalCodec<>(SURVEY, RecordWire.SURVEY));
         bus.registerCodec(new LocalCodec<>(MOVE_STATUS, RecordWire.MOVE_STATUS));
         bus.registerCodec(new LocalCodec<>(MOVE_PROGRESS, RecordWire.MOVE_PROGRESS));
         bus.registerCodec(new LocalCodec<>(PEEKED, RecordWire.PEEKED));
@@ -50,6 +52,7 @@ public final class BusCodecs {
                         ROUTE,
                         ROUTING,
                         STATS,
+                        SURVEY,
                         MOVE_STATUS,
                         MOVE_PROGRESS,
                         PEEKED,
@@ -83,6 +86,11 @@ public final class BusCodecs {
     /** Options for a reply of {@link io.sluice.queuegroups.api.QueueReports}. */
     public static DeliveryOptions forStats() {
         return new DeliveryOptions().setCodecName(STATS);
+    }
+
+    /** Options for a reply of {@link io.sluice.queuegroups.api.QueueSurvey}. */
+    public static DeliveryOptions forSurvey() {
+        return new DeliveryOptions().setCodecName(SURVEY);
     }
 
     /** Options for a reply of {@link io.sluice.queuegroups.api.MoveStatus}. */

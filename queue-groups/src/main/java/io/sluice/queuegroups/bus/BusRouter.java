@@ -16,6 +16,7 @@ import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.PolicyQuery;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.RouteProbe;
 import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
@@ -133,6 +134,11 @@ public final class BusRouter implements ShardRouter {
                 shard,
                 new ShardAsk.Used(query),
                 nowMs() + (ShardNumbers.isMemoryShard(shard) ? 0 : REQUEST_TIMEOUT_MS));
+    }
+
+    @Override
+    public Future<QueueSurvey> survey(int shard, QueueSurvey.Query query) {
+        return ask(shard, new ShardAsk.Surveying(query), nowMs() + REQUEST_TIMEOUT_MS);
     }
 
     @Override

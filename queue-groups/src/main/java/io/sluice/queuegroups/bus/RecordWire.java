@@ -7,6 +7,7 @@ import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.MoveStatus;
 import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.PolicyQuery;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.RouteProbe;
 import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.UsagePage;
@@ -15,6 +16,8 @@ import io.vertx.core.buffer.Buffer;
 /** A record as a message between nodes: {@code u8 version}, then its {@link RecordLayout}. Immutable. */
 final class RecordWire<T> implements LocalCodec.WireForm<T> {
     static final RecordWire<LoopReport> LOOP_REPORT = new RecordWire<>(LoopReport.class);
+    static final RecordWire<QueueSurvey.Query> SURVEY_QUERY = new RecordWire<>(QueueSurvey.Query.class);
+    static final RecordWire<QueueSurvey> SURVEY = new RecordWire<>(QueueSurvey.class);
     static final RecordWire<LocalsPage.Query> LOCALS_QUERY = new RecordWire<>(LocalsPage.Query.class);
     static final RecordWire<LocalsPage> LOCALS = new RecordWire<>(LocalsPage.class);
     static final RecordWire<ExportAsk> EXPORT_ASK = new RecordWire<>(ExportAsk.class);

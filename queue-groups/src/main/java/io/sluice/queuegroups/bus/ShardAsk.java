@@ -6,6 +6,7 @@ import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PolicyQuery;
 import io.sluice.queuegroups.api.QueueId;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.RouteProbe;
 import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
@@ -41,6 +42,9 @@ public sealed interface ShardAsk {
 
     /** The reply is the {@link io.sluice.queuegroups.api.MoveStatus} of a move here. */
     record MoveState(long groupId, long moveId) implements ShardAsk {}
+
+    /** The reply is a {@link QueueSurvey}. */
+    record Surveying(QueueSurvey.Query query) implements ShardAsk {}
 
     /** The reply is a {@link LocalsPage}. */
     record Locals(LocalsPage.Query query) implements ShardAsk {}

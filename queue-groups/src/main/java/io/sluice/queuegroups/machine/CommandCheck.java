@@ -25,6 +25,7 @@ import io.sluice.queuegroups.api.command.HoldExpiryCommand;
 import io.sluice.queuegroups.api.command.HoldGroupCommand;
 import io.sluice.queuegroups.api.command.ImportMessagesCommand;
 import io.sluice.queuegroups.api.command.ImportStateCommand;
+import io.sluice.queuegroups.api.command.KeepDeletedCommand;
 import io.sluice.queuegroups.api.command.LeaveGroupCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.MessageRange;
@@ -117,6 +118,7 @@ public final class CommandCheck {
             case DEFINE_QUEUE -> QueueDefinition.of(DefineQueueCommand.read(in));
             case DELETE_QUEUE -> DeleteQueueCommand.read(in);
             case DELETE_GROUP -> DeleteGroupCommand.read(in);
+            case KEEP_DELETED -> KeepDeletedCommand.read(in);
             case PURGE_QUEUE -> PurgeQueueCommand.read(in);
             case REDRIVE -> RedriveCommand.read(in);
             case SEEK -> SeekCommand.read(in);

@@ -8,6 +8,7 @@ import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.DeleteGroupCommand;
 import io.sluice.queuegroups.api.command.ForwardedCommand;
+import io.sluice.queuegroups.api.command.KeepDeletedCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.PublishCommand.Ack;
@@ -57,6 +58,7 @@ final class GroupCommands {
                     new Effect.Redriven(command.sender(), ForwardedCommand.TARGET_DELETED));
         } else if (group == null
                 || group.deleted() && command.type() != CommandType.FORWARDED
+                || group.isKept() && !reachesKept(command.type())
                 || group.tenantId() != command.tenantId()) {
             refuse(command, ErrorCode.NOT_FOUND, "the queue group does not exist");
         } else if (group.quarantinedIndex() != 0
@@ -65,6 +67,9 @@ final class GroupCommands {
             // Throws for a malformed command. No later definition can exist: a quarantined group is deleted for good.
             DeleteGroupCommand.read(command.payload());
             groups.discard(group);
+        } else if (group.quarantinedIndex() != 0 && command.type() == CommandType.KEEP_DELETED) {
+            // Nothing changes in it anyway. A refusal would hold up the deletion that follows.
+            KeepDeletedCommand.read(command.payload());
         } else if (group.quarantinedIndex() != 0) {
             refuse(command, ErrorCode.UNAVAILABLE, group.quarantineNotice());
         } else if (command.type() == CommandType.PUBLISH && PublishCommand.isTransaction(command.flags())) {
@@ -76,6 +81,21 @@ final class GroupCommands {
                 refuse(command, ErrorCode.UNAVAILABLE, group.quarantineNotice());
             });
         }
+    }
+
+    private static boolean reachesKept(CommandType type) {
+        return switch (type) {
+            case KEEP_DELETED,
+                    DEFINE_QUEUE,
+                    DELETE_QUEUE,
+                    DELETE_GROUP,
+                    RELOCATE,
+                    FORWARD,
+                    FORWARDED,
+                    SUSPEND_GROUP,
+                    HOLD_EXPIRY -> true;
+            default -> false;
+        };
     }
 
     /** What it acks may be in other groups of the tenant: these change with this one, or not at all. */
@@ -114,7 +134,11 @@ final class GroupCommands {
 
     private @Nullable GroupMachine changeable(long tenantId, long groupId) {
         GroupMachine group = groups.find(groupId);
-        boolean changes = group != null && group.tenantId() == tenantId && !group.deleted() && !group.isStill();
+        boolean changes = group != null
+                && group.tenantId() == tenantId
+                && !group.deleted()
+                && !group.isStill()
+                && !group.isKept();
         return changes ? group : null;
     }
 
@@ -196,6 +220,8 @@ final class GroupCommands {
         boolean foreign = group != null && group.tenantId() != command.tenantId();
         if (foreign || groups.wasDeleted(command.groupId())) {
             refuse(command, ErrorCode.NOT_FOUND, "the queue group was deleted; its id is not used again");
+        } else if (group != null && group.isKept() && !group.isStill()) {
+            change(group, () -> group.redefine(define.controlIndex(), define.form(), name));
         } else if (group != null) {
             group.redefine(define.controlIndex(), define.form(), name);
         } else {

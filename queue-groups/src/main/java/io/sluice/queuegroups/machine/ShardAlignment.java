@@ -88,6 +88,12 @@ public final class ShardAlignment {
                         new SurvivingGroup.Defined(defined.name(), defined.controlIndex(), queue.heldMessages()));
             }
         }
-        return new SurvivingGroup(copy.shard(), group.tenantId(), group.groupId(), group.name(), queues);
+        return new SurvivingGroup(
+                copy.shard(),
+                group.tenantId(),
+                group.groupId(),
+                group.name(),
+                queues,
+                !group.queues().kept().isEmpty());
     }
 }

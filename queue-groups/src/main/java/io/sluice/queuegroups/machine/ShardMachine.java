@@ -13,6 +13,7 @@ import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PolicyQuery;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -38,6 +39,7 @@ import io.sluice.queuegroups.machine.group.Groups;
 import io.sluice.queuegroups.machine.group.LiveRuns;
 import io.sluice.queuegroups.machine.group.OriginSearch;
 import io.sluice.queuegroups.machine.group.QueueSearch;
+import io.sluice.queuegroups.machine.group.QueueSurveyor;
 import io.sluice.queuegroups.machine.group.Screens;
 import io.sluice.queuegroups.machine.group.StoredBytesWalk;
 import io.sluice.queuegroups.machine.move.CopyPlan;
@@ -54,6 +56,7 @@ import io.sluice.queuegroups.machine.state.StateCapture;
 import io.sluice.queuegroups.machine.state.StateHeap;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.store.KeptLoad;
 import io.sluice.queuegroups.machine.store.LiveRun;
 import io.sluice.queuegroups.machine.store.PinTable;
 import io.sluice.queuegroups.machine.store.TenantUsage;
@@ -353,7 +356,23 @@ public final class ShardMachine {
 
     private @Nullable Queue queue(long groupId, long queueId) {
         GroupMachine group = groups.find(groupId);
-        return group == null ? null : group.queues().find(queueId);
+        return group == null || group.queues().kept().isWholeGroup()
+                ? null
+                : group.queues().find(queueId);
+    }
+
+    /** Whether the queue is deleted and kept, by itself or with its group. */
+    public boolean isKept(long groupId, long queueId) {
+        GroupMachine group = groups.find(groupId);
+        return group != null && group.queues().findStored(queueId) != null && queue(groupId, queueId) == null;
+    }
+
+    public KeptLoad kept(long tenantId) {
+        return groups.kept(tenantId);
+    }
+
+    public QueueSurvey survey(QueueSurvey.Query query, long nowMs) {
+        return QueueSurveyor.survey(groups.find(query.groupId()), query, nowMs);
     }
 
     /**
@@ -487,7 +506,7 @@ public final class ShardMachine {
     /** The first messages of an outbox; null if it is empty, or its group is held or quarantined. */
     public @Nullable OutboxHead outbox(OutboxId id, int maxCount) {
         GroupMachine group = groups.find(id.groupId());
-        return group == null || group.isStill()
+        return group == null || !group.forwards(id)
                 ? null
                 : group.queues().outboxes().head(id.toQueueId(), maxCount);
     }
@@ -495,7 +514,7 @@ public final class ShardMachine {
     /** About the memory that a group takes beside its queues. */
     public StateHeap groupHeap(long groupId) {
         GroupMachine group = groups.find(groupId);
-        return group == null ? StateHeap.NONE : group.heap();
+        return group == null || group.isKept() ? StateHeap.NONE : group.heap();
     }
 
     /** Presences or local queues of a group, for people. */

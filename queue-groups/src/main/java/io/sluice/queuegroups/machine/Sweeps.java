@@ -105,6 +105,7 @@ final class Sweeps {
         @Override
         public int queue(GroupMachine group, Queue queue) {
             List<Subscription> concerned = group.isStill()
+                            || group.queues().kept().isFrozen(queue.definition().queueId())
                     ? List.of()
                     : queue.subscriptions().stream().filter(this::concerns).toList();
             if (concerned.isEmpty()) {

@@ -12,6 +12,7 @@ import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueGroupsEnvironment;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionList;
@@ -105,6 +106,8 @@ final class ShardRequests {
             stats(stats, message);
         } else if (body instanceof ShardAsk.Subscriptions list) {
             subscriptions(list, message);
+        } else if (body instanceof ShardAsk.Surveying surveying) {
+            survey(surveying.query(), message);
         } else if (body instanceof ShardAsk.Locals locals) {
             answer(message, BusCodecs.forLocals(), machine -> machine.locals(locals.query()));
         } else if (body instanceof ShardAsk.Used used) {
@@ -239,6 +242,12 @@ final class ShardRequests {
         long source = term * ShardNumbers.COUNT + replica.shard() + 1;
         ask(machine -> machine.usagePage(source, query))
                 .onSuccess(page -> message.reply(page, BusCodecs.forUsage()))
+                .onFailure(failure -> fail(message, failure));
+    }
+
+    private void survey(QueueSurvey.Query query, Message<Object> message) {
+        ask(machine -> machine.survey(query, machine.timeMs() + idleMs(machine)))
+                .onSuccess(page -> message.reply(page, BusCodecs.forSurvey()))
                 .onFailure(failure -> fail(message, failure));
     }
 

@@ -7,6 +7,7 @@ import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.EncryptionCommand;
 import io.sluice.tenantmanager.control.command.IdentityCommand;
 import io.sluice.tenantmanager.control.command.ImportStep;
+import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.command.LimitCommand;
 import io.sluice.tenantmanager.control.command.NodeCommand;
 import io.sluice.tenantmanager.control.command.OffboardingCommand;
@@ -21,6 +22,7 @@ import io.sluice.tenantmanager.control.rules.EncryptionRules;
 import io.sluice.tenantmanager.control.rules.GroupRules;
 import io.sluice.tenantmanager.control.rules.IdentityRules;
 import io.sluice.tenantmanager.control.rules.ImportRules;
+import io.sluice.tenantmanager.control.rules.KeepingRules;
 import io.sluice.tenantmanager.control.rules.KeyRules;
 import io.sluice.tenantmanager.control.rules.LimitRuleChanges;
 import io.sluice.tenantmanager.control.rules.MoveRules;
@@ -180,6 +182,8 @@ public final class ControlMachine {
             return GroupRules.putQueue(pending, put);
         } else if (command instanceof ControlCommand.DeleteQueue delete) {
             return GroupRules.deleteQueue(pending, delete);
+        } else if (command instanceof KeepingCommand keeping) {
+            return KeepingRules.decide(pending, keeping);
         } else if (command instanceof ControlCommand.PurgeQueue purge) {
             return GroupRules.purge(pending, purge);
         } else if (command instanceof ControlCommand.DropSubscription drop) {

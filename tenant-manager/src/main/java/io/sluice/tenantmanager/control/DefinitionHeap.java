@@ -7,6 +7,7 @@ import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.ImportStep;
+import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.command.NamedQueues;
 import io.sluice.tenantmanager.control.limits.Bounds;
 import io.sluice.tenantmanager.control.state.ControlState;
@@ -38,6 +39,8 @@ public final class DefinitionHeap {
     private final HeapAccount account;
     /** By name; confined to the apply thread. */
     private final Map<String, Charge> charges = new HashMap<>();
+    /** For the records of deleted queues and groups; confined to the apply thread. */
+    private long keptCharge;
 
     private record Charge(long tenantId, long bytes) {}
 
@@ -62,6 +65,9 @@ public final class DefinitionHeap {
 
     /** These tenants have changed, come or gone. Called on the apply thread. */
     public void count(Collection<String> names) {
+        long keptNow = state.offboarding().items().heapBytes();
+        account.charge(HeapAccount.KEPT, HeapUse.QUEUES, keptNow - keptCharge);
+        keptCharge = keptNow;
         for (String name : names) {
             TenantRecord tenant = state.tenant(name);
             Charge before = charges.remove(name);
@@ -111,6 +117,7 @@ public final class DefinitionHeap {
         return command instanceof ControlCommand.PutTenant
                 || command instanceof ControlCommand.PutGroup
                 || command instanceof ControlCommand.PutQueue
+                || command instanceof KeepingCommand.UndeleteItem
                 || command instanceof ControlCommand.AddDeviceKeys
                 || command instanceof ControlCommand.AddKey;
     }

@@ -19,6 +19,7 @@ import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.EncryptionCommand;
 import io.sluice.tenantmanager.control.command.IdentityCommand;
 import io.sluice.tenantmanager.control.command.ImportStep;
+import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.command.LimitCommand;
 import io.sluice.tenantmanager.control.command.NodeCommand;
 import io.sluice.tenantmanager.control.command.OffboardingCommand;
@@ -62,6 +63,9 @@ public final class EntryCodec {
         PUT_QUEUE(ControlCommand.PutQueue.class),
         DELETE_QUEUE(ControlCommand.DeleteQueue.class),
         PURGE_QUEUE(ControlCommand.PurgeQueue.class),
+        RETIRE_ITEM(KeepingCommand.RetireItem.class),
+        UNDELETE_ITEM(KeepingCommand.UndeleteItem.class),
+        ERASE_ITEMS(KeepingCommand.EraseItems.class),
         DROP_SUBSCRIPTION(ControlCommand.DropSubscription.class),
         PUT_PLAN(ControlCommand.PutPlan.class),
         CONFIRM_TASKS(ControlCommand.ConfirmTasks.class),

@@ -122,6 +122,11 @@ public final class TenantDirectory implements Directory {
                 || imports.stream().anyMatch(staged -> staged.tenant().id() == tenantId)) {
             return false;
         }
+        // The outboxes within a deleted group must last until its shard has paused them.
+        if (state.tasks().values().stream()
+                .anyMatch(task -> task.groupId() == groupId && task.kind() == ShardTask.Kind.KEEP_DELETED)) {
+            return false;
+        }
         TenantEntry entry = byId.get(tenantId);
         return entry == null
                 ? !state.offboarding().mayReturn(tenantId)

@@ -64,6 +64,7 @@ public final class ControlService implements AutoCloseable {
     private final KeyRing storageKeys;
     private final StorageKeyUpkeep keyUpkeep;
     private final TenantPurger purger;
+    private final ItemEraser eraser;
     private final Proposals proposals;
     private final LeaderWatch leaderWatch;
     private final ReplicatedLog log;
@@ -86,6 +87,7 @@ public final class ControlService implements AutoCloseable {
         this.upkeep = new SecretUpkeep(
                 vertx, state, secrets, this::nowMs, command -> propose(command, AuditRecord.NODES, ""));
         this.purger = new TenantPurger(parts, this, heap);
+        this.eraser = new ItemEraser(parts, this);
         this.storageKeys = new KeyRing(state, parts.keys());
         this.keyUpkeep =
                 new StorageKeyUpkeep(vertx, state, storageKeys, command -> propose(command, AuditRecord.NODES, ""));
@@ -129,6 +131,7 @@ public final class ControlService implements AutoCloseable {
                 reconciler.lead(true);
                 upkeep.lead(true);
                 purger.lead(true);
+                eraser.lead(true);
             }
 
             @Override
@@ -136,6 +139,7 @@ public final class ControlService implements AutoCloseable {
                 reconciler.lead(false);
                 upkeep.lead(false);
                 purger.lead(false);
+                eraser.lead(false);
             }
         };
     }
@@ -170,6 +174,10 @@ public final class ControlService implements AutoCloseable {
     /** Names the tenants that would be purged early if this one were deleted now, with reasons; empty if none. */
     public Future<String> purgesIfDeleted(TenantRecord tenant, @Nullable TenantContents contents) {
         return purger.purgesIfDeleted(tenant, contents);
+    }
+
+    public ItemEraser eraser() {
+        return eraser;
     }
 
     public KeyRing storageKeys() {
@@ -288,6 +296,7 @@ public final class ControlService implements AutoCloseable {
         upkeep.close();
         keyUpkeep.following();
         purger.close();
+        eraser.close();
         proposals.close();
         log.close();
     }

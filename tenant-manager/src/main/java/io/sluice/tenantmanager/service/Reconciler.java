@@ -3,6 +3,7 @@ package io.sluice.tenantmanager.service;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
+import io.sluice.queuegroups.api.command.KeepDeletedCommand;
 import io.sluice.tenantmanager.control.placement.ShardTask;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.spi.DataShards;
@@ -240,6 +241,13 @@ final class Reconciler implements AutoCloseable {
             case DELETE_QUEUE ->
                 shards.deleteQueue(task.shard(), task.tenantId(), task.groupId(), task.controlIndex(), task.queueId());
             case DELETE_GROUP -> shards.deleteGroup(task.shard(), task.tenantId(), task.groupId(), task.controlIndex());
+            // A refusal means that the shard has no such group any more.
+            case KEEP_DELETED ->
+                shards.tell(
+                                task.shard(),
+                                new KeepDeletedCommand(task.controlIndex(), task.queueId())
+                                        .forGroup(task.tenantId(), task.groupId()))
+                        .mapEmpty();
             case DROP_IMPORT -> dropImport(task);
             case MOVE_GROUP -> throw new IllegalArgumentException("a move has an answer");
             case LEAVE_GROUP -> shards.leaveGroup(task.shard(), task.tenantId(), task.groupId(), task.controlIndex());

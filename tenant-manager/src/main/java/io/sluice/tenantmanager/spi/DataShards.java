@@ -13,6 +13,7 @@ import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.PolicyQuery;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports.Report;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.RouteProbe;
 import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
@@ -103,6 +104,9 @@ public interface DataShards {
 
     /** Messages of a queue for somebody who only looks: nothing is given out, counted or changed. */
     Future<PeekedMessages> peek(int shard, Peek peek);
+
+    /** What queues hold, and what a change would drop. Only from format version 4 on. */
+    Future<QueueSurvey> survey(int shard, QueueSurvey.Query query);
 
     /** Presences or local queues of a group. */
     Future<LocalsPage> locals(int shard, LocalsPage.Query query);

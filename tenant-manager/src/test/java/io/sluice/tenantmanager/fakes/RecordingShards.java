@@ -28,6 +28,7 @@ import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports.Report;
 import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.RedriveStatus;
 import io.sluice.queuegroups.api.RouteProbe;
 import io.sluice.queuegroups.api.RoutingPage;
@@ -304,6 +305,11 @@ public final class RecordingShards implements DataShards {
     @Override
     public Future<UsagePage> usage(int shard, UsagePage.Query query) {
         return Future.succeededFuture(UsagePage.empty(query));
+    }
+
+    @Override
+    public Future<QueueSurvey> survey(int shard, QueueSurvey.Query query) {
+        return failing ? Future.failedFuture("shard has no leader") : Future.succeededFuture(QueueSurvey.EMPTY);
     }
 
     @Override

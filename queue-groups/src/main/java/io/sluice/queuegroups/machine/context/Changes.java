@@ -16,7 +16,7 @@ public final class Changes {
     /** A queue, or a group as a whole. Each has one, and says there that it changed. */
     public static final class Place {
         private final GroupContext group;
-        private final long queueId;
+        private long queueId;
         private boolean listed;
 
         /** @param queueId 0 for the group */
@@ -35,6 +35,15 @@ public final class Changes {
 
         public long queueId() {
             return queueId;
+        }
+
+        /** For a queue. A local one gets another id when it is defined, and its former id is then told as gone. */
+        public void changed(long presentId) {
+            if (presentId != queueId) {
+                new Place(group, queueId).changed();
+                queueId = presentId;
+            }
+            changed();
         }
 
         public void changed() {

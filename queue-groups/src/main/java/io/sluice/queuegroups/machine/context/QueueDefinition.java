@@ -13,6 +13,7 @@ import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RabbitArguments;
 import io.sluice.protocol.Selector;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.machine.state.StateReader;
@@ -51,7 +52,7 @@ public record QueueDefinition(
                 deadLetterQueueId,
                 name,
                 options,
-                new Ttl(lifeMs(options), Ttl.UNCHANGED),
+                new Ttl(QueueSurvey.lifeMs(options), Ttl.UNCHANGED),
                 false,
                 false);
     }
@@ -85,6 +86,10 @@ public record QueueDefinition(
 
     private QueueDefinition withOrderedLate(boolean late) {
         return new QueueDefinition(controlIndex, queueId, deadLetterQueueId, name, options, ttl, late, recent);
+    }
+
+    public QueueDefinition withId(long id) {
+        return new QueueDefinition(controlIndex, id, deadLetterQueueId, name, options, ttl, orderedLate, recent);
     }
 
     public QueueDefinition withRecent(boolean isRecent) {
@@ -161,11 +166,6 @@ public record QueueDefinition(
             return spec.name().equals(standard) && !spec.seek() ? plain.withWhere(spec.where()) : spec;
         }
         return spec.equals(plain) ? spec.withName(standard) : spec;
-    }
-
-    private static long lifeMs(QueueOptions options) {
-        return options.get(
-                options.get(QueueOption.FORM) == GroupForm.STREAM ? QueueOption.MAX_AGE_MS : QueueOption.TTL_MS);
     }
 
     public long maxMessages() {

@@ -4,6 +4,7 @@ import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.RoutingChange;
+import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.StateReader;
@@ -11,8 +12,10 @@ import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.Ledger;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -124,6 +127,39 @@ public final class Exchanges {
         return binding.spec().toExchange()
                 ? get(binding.spec().destination()).incoming
                 : byQueue.computeIfAbsent(binding.queueId(), id -> new TreeSet<>(Binding.BY_ID));
+    }
+
+    private List<Binding> bindingsOf(long queueId) {
+        return List.copyOf(byQueue.getOrDefault(queueId, new TreeSet<>(Binding.BY_ID)));
+    }
+
+    /** The changes that make the bindings to a queue again, with the auto-delete exchanges that may end with them. */
+    public List<RoutingChange> changesThatBind(long queueId) {
+        Map<String, RoutingChange> sources = new TreeMap<>();
+        List<RoutingChange> changes = new ArrayList<>();
+        for (Binding binding : bindingsOf(queueId)) {
+            ExchangeSpec source = get(binding.spec().source()).spec;
+            if (source.autoDelete()) {
+                sources.put(source.name(), new RoutingChange.DeclareExchange(source));
+            }
+            changes.add(new RoutingChange.Bind(binding.spec()));
+        }
+        changes.addAll(0, sources.values());
+        return changes;
+    }
+
+    public void copyBindings(long fromQueueId, long toQueueId) {
+        bindingsOf(fromQueueId).forEach(binding -> bind(binding.spec(), toQueueId));
+    }
+
+    /** About the memory of the bindings to a queue, by the average of all bindings. */
+    public long heapBytesOf(long queueId) {
+        Set<Binding> bound = byQueue.get(queueId);
+        return bound == null ? 0 : bindingBytes / bindings.size() * bound.size();
+    }
+
+    public TenantCounts counts() {
+        return new TenantCounts(0, 0, declared.size(), bindings.size());
     }
 
     /** Removes the bindings to a queue. */

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -110,7 +111,23 @@ public final class Policies {
 
     /** The matching policy with the greatest priority; of several, the first by name. */
     public @Nullable PolicySpec choose(String name, PolicyTarget target) {
-        for (Compiled policy : byRank) {
+        return choose(byRank, name, target);
+    }
+
+    /** What {@link #choose} would answer after that change. */
+    public BiFunction<String, PolicyTarget, @Nullable PolicySpec> choiceAfter(@Nullable RoutingChange change) {
+        TreeSet<Compiled> ranked = change == null ? byRank : new TreeSet<>(byRank);
+        if (change instanceof RoutingChange.PutPolicy put) {
+            ranked.removeIf(each -> each.spec.name().equals(put.policy().name()));
+            ranked.add(new Compiled(0, put.policy()));
+        } else if (change instanceof RoutingChange.DeletePolicy delete) {
+            ranked.removeIf(each -> each.spec.name().equals(delete.name()));
+        }
+        return (name, target) -> choose(ranked, name, target);
+    }
+
+    private static @Nullable PolicySpec choose(Set<Compiled> ranked, String name, PolicyTarget target) {
+        for (Compiled policy : ranked) {
             if (policy.targets.contains(target) && policy.pattern.isFoundIn(name)) {
                 return policy.spec;
             }

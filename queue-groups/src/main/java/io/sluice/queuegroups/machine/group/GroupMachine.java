@@ -5,19 +5,25 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.OutboxId;
+import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.queuegroups.api.command.CloseProducerCommand;
+import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.DeleteGroupCommand;
+import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.ForwardedCommand;
 import io.sluice.queuegroups.api.command.HoldExpiryCommand;
+import io.sluice.queuegroups.api.command.KeepDeletedCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.SuspendGroupCommand;
 import io.sluice.queuegroups.machine.context.Changes;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.entry.CommandReader;
 import io.sluice.queuegroups.machine.entry.MessageArea;
 import io.sluice.queuegroups.machine.queue.ExpiryHolds;
 import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.queue.QueueSums;
 import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateHeap;
@@ -26,6 +32,8 @@ import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.Chunk;
 import io.sluice.queuegroups.machine.store.ExpiryPause;
+import io.sluice.queuegroups.machine.store.KeptLoad;
+import io.sluice.queuegroups.machine.store.Ledger;
 import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
@@ -43,6 +51,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GroupMachine {
     private static final int HEAP_BYTES = 4_500;
+    private static final int DELETED = 1;
+    private static final int HAS_KEPT = 2;
 
     private final GroupContext context;
     private final Queues queues;
@@ -84,7 +94,7 @@ public final class GroupMachine {
         this.declarations = new DeclareCommands(context, queues, locals, presences, releases);
         this.subscribers = new SubscriberCommands(context, queues, consumers, presences);
         this.pulls = new PullCommands(context, queues, presences, locals);
-        queues.findDefaultDeadLettersBy(() -> defaultDeadLetters().queueId());
+        queues.findDefaultDeadLettersBy(new DefaultDeadLetters(context, queues, locals, releases)::queueId);
         this.place = new Changes.Place(context, 0);
     }
 
@@ -204,7 +214,12 @@ public final class GroupMachine {
         return context;
     }
 
+    /** A definition that is later than the deletion brings a kept group back. */
     public void redefine(long newControlIndex, GroupForm newForm, String newName) {
+        if (isKept() && newControlIndex > controlIndex && !isStill()) {
+            keeper().undeleteGroup();
+            startIdleClock();
+        }
         if (newControlIndex >= controlIndex) {
             controlIndex = newControlIndex;
             form = newForm;
@@ -234,8 +249,9 @@ public final class GroupMachine {
             case CHANGE_PRESENCE -> presenceCommands().change(command);
             case END_PRESENCE -> presenceCommands().end(command);
             case DECLARE -> declarations.declare(command);
-            case DEFINE_QUEUE -> defined(queueCommands.define(command));
-            case DELETE_QUEUE -> queueCommands.delete(command);
+            case DEFINE_QUEUE -> keeper().define(QueueDefinition.of(DefineQueueCommand.read(command.payload())));
+            case KEEP_DELETED -> keep(KeepDeletedCommand.read(command.payload()));
+            case DELETE_QUEUE -> queueCommands.delete(DeleteQueueCommand.read(command.payload()));
             case PURGE_QUEUE -> queueCommands.purge(command);
             case REDRIVE -> queueCommands.redrive(command);
             case CHANGE_SUBSCRIPTION -> queueCommands.changeSubscription(command);
@@ -263,13 +279,46 @@ public final class GroupMachine {
         return new PresenceCommands(context, presences, locals);
     }
 
-    private void defined(long queueId) {
-        defaultDeadLetters().defined(queueId);
-        locals.defined(queueId);
+    private QueueKeeper keeper() {
+        return new QueueKeeper(context, queues, consumers, locals, releases);
     }
 
-    private DefaultDeadLetters defaultDeadLetters() {
-        return new DefaultDeadLetters(context, queues, locals, releases);
+    /** Whether it is deleted and may return. Clients cannot reach it, and time changes nothing in it. */
+    public boolean isKept() {
+        return queues.kept().isWholeGroup() && !deleted;
+    }
+
+    /** Whether that outbox of this group is to be forwarded now. */
+    public boolean forwards(OutboxId id) {
+        return !isStill() && (deleted || !queueCommands.isPaused(id.toGroupId(), id.toQueueId()));
+    }
+
+    private void keep(KeepDeletedCommand keep) {
+        if (keep.queueId() != 0) {
+            keeper().keepQueue(keep.queueId(), keep.controlIndex());
+        } else if (keep.controlIndex() >= controlIndex) {
+            controlIndex = keep.controlIndex();
+            context.idle().stop();
+            keeper().keepGroup("the queue group was deleted");
+            presences.dismissAll("the queue group was deleted");
+            producers.lose(client -> true);
+        }
+    }
+
+    /** For a copy of the group in an export. */
+    public void eraseKeptQueues() {
+        queues.kept().ids().forEach(id -> queueCommands.delete(new DeleteQueueCommand(Long.MAX_VALUE, id)));
+    }
+
+    /** After every change. */
+    void recountKept() {
+        if (queues.kept().isWholeGroup()) {
+            TenantCounts counts = queues.exchanges().counts().plus(new TenantCounts(0, locals.size(), 0, 0));
+            queues.kept().recountGroup(deleted ? KeptLoad.NONE : new KeptLoad(0, heap().totalBytes(), 0, 0, counts));
+        }
+        if (!isReleasing()) {
+            queues.kept().released();
+        }
     }
 
     private RestoreCommands restore() {
@@ -322,7 +371,7 @@ public final class GroupMachine {
 
     /** Clients can reach the group again. */
     public void startIdleClock() {
-        if (context.idle().start()) {
+        if (!isKept() && context.idle().start()) {
             dueMs = Math.min(dueMs, nextDueMs());
         }
     }
@@ -384,7 +433,7 @@ public final class GroupMachine {
         if (deleted) {
             queueCommands.closeSome(budget);
             presences.closeSome(budget);
-        } else {
+        } else if (!isKept()) {
             consumers.tick(budget);
             producers.tick(budget);
             presences.tick(budget);
@@ -401,7 +450,7 @@ public final class GroupMachine {
 
     /** Never in the past, where a restored replica may have noted other times. */
     private long nextDueMs() {
-        return Math.max(context.nowMs(), Math.min(queues.nextDueMs(), clientsDueMs()));
+        return isKept() ? Run.NEVER : Math.max(context.nowMs(), Math.min(queues.nextDueMs(), clientsDueMs()));
     }
 
     public long quarantinedIndex() {
@@ -427,24 +476,19 @@ public final class GroupMachine {
     /** Tells the ledger, which has forgotten it, what counts against the tenant's bounds. */
     void count() {
         producers.count();
-        context.ledger().loosen(queues.looseRuns());
-        context.ledger().addKeptKeys(keptKeyCount());
-        context.ledger().subscribe(queues.topicSubscriptions());
-        context.ledger().rememberIds(queues.deduplication().ids());
-        context.ledger().addLanes(queues.laneCount());
-        context.ledger().addLocalQueues(locals.size());
-        queues.exchanges().countIn(context.ledger());
+        countQueues(context.ledger());
     }
 
-    int keptKeyCount() {
-        return queues.all().stream()
-                .flatMap(queue -> queue.subscriptions().stream())
-                .mapToInt(subscription -> subscription.redeliveries().keptKeyCount())
-                .sum();
-    }
-
-    int localQueueCount() {
-        return locals.size();
+    void countQueues(Ledger ledger) {
+        QueueSums sums = new QueueSums(queues.all());
+        ledger.loosen(sums.looseRuns());
+        ledger.addKeptKeys(sums.keptKeyCount());
+        ledger.subscribe(sums.topicSubscriptions());
+        ledger.rememberIds(queues.deduplication().ids());
+        ledger.addLanes(sums.laneCount());
+        ledger.addLocalQueues(locals.size());
+        queues.exchanges().countIn(ledger);
+        queues.kept().loads().forEach(load -> load.exempt(ledger, 1));
     }
 
     /** Visits every run that pins an entry, with its queue's id, except those of unwanted chunks. */
@@ -495,7 +539,10 @@ public final class GroupMachine {
         out.varint(controlIndex);
         out.string(name);
         out.i32(lastEpoch);
-        out.bool(deleted);
+        out.u8((deleted ? DELETED : 0) | (queues.kept().isEmpty() ? 0 : HAS_KEPT));
+        if (!queues.kept().isEmpty()) {
+            queues.kept().write(out);
+        }
         out.i64(dueMs);
         out.varint(quarantinedIndex);
         queues.write(out);
@@ -513,7 +560,11 @@ public final class GroupMachine {
         GroupForm form = GroupForm.ofWire(in.u8());
         GroupMachine group = new GroupMachine(context, form, in.controlIndex(in.varint()), in.string());
         group.lastEpoch = in.i32();
-        group.deleted = in.bool();
+        int flags = in.u8();
+        group.deleted = (flags & DELETED) != 0;
+        if ((flags & HAS_KEPT) != 0) {
+            group.queues.kept().read(in);
+        }
         group.dueMs = in.i64();
         group.quarantinedIndex = in.varint();
         group.queues.read(in);
@@ -525,6 +576,7 @@ public final class GroupMachine {
             group.declarations.read(in);
         }
         group.releases.read(in);
+        group.recountKept();
         return group;
     }
 }

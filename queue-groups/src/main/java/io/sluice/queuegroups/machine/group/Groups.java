@@ -15,6 +15,7 @@ import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
+import io.sluice.queuegroups.machine.store.KeptLoad;
 import io.sluice.queuegroups.machine.store.Ledger;
 import io.sluice.queuegroups.machine.store.PinTable;
 import io.sluice.queuegroups.machine.store.Run;
@@ -66,6 +67,12 @@ public final class Groups {
         return ledger == null ? new TenantUsage(tenantId, 0, 0, 0, 0, 0, 0, 0) : ledger.usage();
     }
 
+    /** What the tenant's deleted queues and groups hold. */
+    public KeptLoad kept(long tenantId) {
+        Ledger ledger = tenants.get(tenantId);
+        return ledger == null ? KeptLoad.NONE : ledger.kept();
+    }
+
     public void takeCounts(BiConsumer<Long, TenantCounts> taker) {
         for (Ledger ledger = totals.pollRecounted(); ledger != null; ledger = totals.pollRecounted()) {
             taker.accept(ledger.tenantId(), ledger.counts());
@@ -109,6 +116,9 @@ public final class Groups {
     /** Notes when the group is due, and lets it go if it is deleted and empty; after every command. */
     public void changed(GroupMachine group) {
         group.changed();
+        if (group.quarantinedIndex() == 0) {
+            group.recountKept();
+        }
         if (group.deleted() && !group.left()) {
             deleted.add(group.groupId());
         }
@@ -136,6 +146,7 @@ public final class Groups {
         Ledger ledger = context(group.tenantId(), group.groupId()).ledger();
         group.forEachRun(chunk -> true, (queueId, run) -> ledger.release(run));
         group.forEachPendingRelease(ledger::release);
+        group.queues().kept().loads().forEach(load -> ledger.keep(-load.storageBytes(), -load.heapBytes()));
         for (Queue queue : group.queues().all()) {
             queue.subscriptions().forEach(subscription -> ledger.checkIn(subscription.unacked()));
         }
@@ -177,6 +188,7 @@ public final class Groups {
         List<OutboxId> ids = new ArrayList<>();
         forwarding.forEach(
                 groupId -> ids.addAll(groups.get(groupId).queues().outboxes().ids()));
+        ids.removeIf(id -> !groups.get(id.groupId()).forwards(id));
         return ids;
     }
 
@@ -214,18 +226,13 @@ public final class Groups {
             Ledger ledger = expected.context(group.tenantId(), group.groupId()).ledger();
             group.forEachRun(chunk -> true, (queueId, run) -> ledger.hold(run));
             group.forEachPendingRelease(ledger::hold);
-            ledger.subscribe(group.queues().topicSubscriptions());
+            group.countQueues(ledger);
+            group.queues().kept().loads().forEach(load -> ledger.keep(load.storageBytes(), load.heapBytes()));
             for (Queue queue : group.queues().all()) {
                 for (Subscription subscription : queue.subscriptions()) {
-                    ledger.loosen(subscription.looseRuns());
                     ledger.checkOut(subscription.unacked());
                 }
             }
-            ledger.rememberIds(group.queues().deduplication().ids());
-            ledger.addKeptKeys(group.keptKeyCount());
-            ledger.addLanes(group.queues().laneCount());
-            ledger.addLocalQueues(group.localQueueCount());
-            group.queues().exchanges().countIn(ledger);
             ledger.remember(group.producers().bytes());
             Check.same(group.dueMs(), due.of(group.groupId()), "due time of a group");
         }

@@ -98,6 +98,12 @@ final class LocalQueues {
         return rule == null ? 0 : rule.ownerId;
     }
 
+    long messagesOf(long ownerId) {
+        return byOwner.getOrDefault(ownerId, new TreeSet<>()).stream()
+                .mapToLong(id -> Objects.requireNonNull(queues.find(id)).heldMessages())
+                .sum();
+    }
+
     int countOf(long ownerId) {
         return byOwner.getOrDefault(ownerId, new TreeSet<>()).size();
     }
@@ -168,7 +174,7 @@ final class LocalQueues {
         closer.accept(queues.removeLocal(queueId), "queue " + name + " was deleted");
     }
 
-    /** A shard cannot refuse a definition, so the local queue of that name goes. */
+    /** A shard cannot refuse a definition, so a local queue of that name that it did not take over goes. */
     void defined(long queueId) {
         Queue queue = queues.find(queueId);
         Long localId = queue == null ? null : byName.get(queue.definition().name());

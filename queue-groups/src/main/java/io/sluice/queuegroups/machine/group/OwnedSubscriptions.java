@@ -4,6 +4,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.SessionEntries;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
 import io.sluice.queuegroups.machine.queue.Queue;
@@ -60,6 +61,17 @@ final class OwnedSubscriptions {
         }
     }
 
+    /** The messages that would be lost if an owner gave it up. */
+    long messagesOf(Owned owned) {
+        NamedSubscriptions topic = ownerCounts.getOrDefault(owned, 0) == 1 ? topic(owned) : null;
+        if (topic == null || isDeclared(owned)) {
+            return 0;
+        }
+        SubscriptionStats stats =
+                Objects.requireNonNull(topic.all().find(owned.id)).stats();
+        return stats.lag() + stats.unacked();
+    }
+
     void removeOwner(Owned owned) {
         boolean last = ownerCounts.computeIfPresent(owned, (same, count) -> count == 1 ? null : count - 1) == null;
         NamedSubscriptions topic = last ? topic(owned) : null;
@@ -72,7 +84,7 @@ final class OwnedSubscriptions {
     /** The admin API may have taken it into the definition of its queue since. */
     private boolean isDeclared(Owned owned) {
         QueueDefinition definition =
-                Objects.requireNonNull(queues.find(owned.queueId)).definition();
+                Objects.requireNonNull(queues.findStored(owned.queueId)).definition();
         return definition.defaultSubscription().equals(owned.name)
                 || definition.options().get(QueueOption.SUBSCRIPTIONS).entries().containsKey(owned.name);
     }
@@ -82,14 +94,15 @@ final class OwnedSubscriptions {
     }
 
     private @Nullable NamedSubscriptions topic(Owned owned) {
-        Queue queue = queues.find(owned.queueId);
+        Queue queue = queues.findStored(owned.queueId);
         NamedSubscriptions topic = queue == null ? null : queue.named();
         return topic != null && topic.idOf(owned.name) == owned.id ? topic : null;
     }
 
     /** Unless presences share it. The unacked messages return without a failure. */
     void closeConsumers(Owned owned, String why) {
-        Queue queue = exists(owned) && ownerCounts.getOrDefault(owned, 0) == 1 ? queues.find(owned.queueId) : null;
+        Queue queue =
+                exists(owned) && ownerCounts.getOrDefault(owned, 0) == 1 ? queues.findStored(owned.queueId) : null;
         Subscription subscription = queue == null ? null : queue.subscription(owned.id);
         if (subscription != null) {
             for (Subscriber subscriber : List.copyOf(subscription.subscribers())) {

@@ -144,6 +144,25 @@ public final class Presences {
         }
     }
 
+    /** Dismisses each connection, without its will. */
+    void dismissAll(String why) {
+        for (long id : List.copyOf(byClient.values())) {
+            dropWill(presences.get(id));
+            dismiss(presences.get(id), ErrorCode.NOT_FOUND, why);
+        }
+    }
+
+    /** The messages that would end with a presence. */
+    long messagesOf(long id) {
+        Presence presence = find(id);
+        return presence == null
+                ? 0
+                : locals.messagesOf(id)
+                        + presence.subscriptions.stream()
+                                .mapToLong(owned::messagesOf)
+                                .sum();
+    }
+
     void detach(Presence presence) {
         byClient.remove(presence.client);
         presence.client = null;

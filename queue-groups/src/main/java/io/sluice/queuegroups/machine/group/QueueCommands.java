@@ -7,7 +7,6 @@ import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand;
-import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.ForwardedCommand;
@@ -21,7 +20,6 @@ import io.sluice.queuegroups.api.command.SeekCommand;
 import io.sluice.queuegroups.api.command.SortLanesCommand;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
-import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.entry.CommandReader;
 import io.sluice.queuegroups.machine.entry.MessageArea;
 import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
@@ -56,14 +54,6 @@ final class QueueCommands {
         this.releases = releases;
     }
 
-    /** Returns the id of the queue. */
-    long define(CommandReader command) {
-        QueueDefinition definition = QueueDefinition.of(DefineQueueCommand.read(command.payload()));
-        consumers.closeSelective(definition);
-        queues.define(definition, consumers::forget, releases);
-        return definition.queueId();
-    }
-
     void seek(CommandReader command) {
         SeekCommand seek = SeekCommand.read(command.payload());
         Queue queue = queues.find(seek.queueId());
@@ -80,8 +70,7 @@ final class QueueCommands {
         }
     }
 
-    void delete(CommandReader command) {
-        DeleteQueueCommand delete = DeleteQueueCommand.read(command.payload());
+    void delete(DeleteQueueCommand delete) {
         Queue queue = queues.remove(delete.queueId(), delete.controlIndex());
         if (queue != null) {
             close(queue, "queue " + queue.definition().name() + " was deleted");
@@ -173,15 +162,22 @@ final class QueueCommands {
         // Clients can name a queue only after its shard has defined it, so a missing one was deleted.
         Queue queue = queues.find(forward.queueId() & ~OutboxId.WILLS);
         MessageScanner scanner = new MessageScanner(command.entry(), area, firstOrdinal, context);
-        if (OutboxId.isForExchange(forward.queueId())) {
+        if (isPaused(forward.fromGroupId(), forward.queueId())) {
+            answer(command, 0);
+        } else if (OutboxId.isForExchange(forward.queueId())) {
             answer(command, new DeadLetterForward(context, queues, scanner, command).apply(forward));
-        } else if (queue == null) {
+        } else if (queue == null || queues.kept().isWholeGroup()) {
             answer(command, ForwardedCommand.TARGET_DELETED);
         } else if (forward.fromGroupId() == context.groupId() && (forward.queueId() & OutboxId.WILLS) == 0) {
             answer(command, queues.inboxes().refill(queue, forward, scanner, command.entry()));
         } else {
             answer(command, queues.inboxes().take(queue, forward, scanner, command.entry()));
         }
+    }
+
+    /** An outbox within the group is kept with its target. @param otherGroupId the other end of the outbox */
+    boolean isPaused(long otherGroupId, long toQueueId) {
+        return otherGroupId == context.groupId() && queues.kept().isFrozen(toQueueId & ~OutboxId.WILLS);
     }
 
     private void answer(CommandReader command, long messages) {
@@ -233,7 +229,7 @@ final class QueueCommands {
     /** @param queueId of a queue, or of the target of an outbox */
     private void relocate(long queueId, Relocation relocation) {
         queues.outboxes().relocate(queueId, relocation);
-        Queue queue = queues.find(queueId);
+        Queue queue = queues.findStored(queueId);
         if (queue != null) {
             queue.rewrite(relocation::concerns, relocation::concerns, relocation);
             queues.noteDue(queue);

@@ -34,7 +34,7 @@ public final class StoredBytesWalk {
 
     private static void add(List<UsagePage.Row> rows, long hour, GroupMachine group, Queue queue) {
         long bytes = queue.stats().bytes();
-        if (bytes > 0) {
+        if (bytes > 0 && !group.queues().kept().isFrozen(queue.definition().queueId())) {
             long id = UsageBook.idOf(group.groupId(), queue.definition());
             String address = group.name() + "/" + UsageBook.nameOf(queue.definition());
             rows.add(new UsagePage.Row(hour, group.tenantId(), id, address, UsagePage.Counts.NONE, bytes));

@@ -22,6 +22,7 @@ public final class DetachedGroup {
     DetachedGroup(StateReader in, int version, long groupId) {
         scope.raise(version);
         group = GroupImage.read(in, version, groups.context(0, groupId));
+        group.eraseKeptQueues();
     }
 
     /** See {@link CopyPlan#of}. */

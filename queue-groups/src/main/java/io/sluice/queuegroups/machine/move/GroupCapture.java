@@ -35,6 +35,9 @@ public final class GroupCapture {
         long bytes = 0;
         for (Queue queue : group.queues().all()) {
             QueueDefinition definition = queue.definition();
+            if (group.queues().kept().has(definition.queueId())) {
+                continue;
+            }
             queues.add(new CapturedQueue(definition.queueId(), definition.name(), definition.controlIndex()));
             messages += queue.heldMessages();
             bytes += queue.stats().bytes();

@@ -22,7 +22,7 @@ public final class ExpiryHolds {
     }
 
     public void apply(HoldExpiryCommand command) {
-        Queue queue = queues.find(command.queueId());
+        Queue queue = queues.findStored(command.queueId());
         if (command.queueId() == 0) {
             setAll(ExpiryPause.Reason.HELD, command.held());
         } else if (queue != null) {

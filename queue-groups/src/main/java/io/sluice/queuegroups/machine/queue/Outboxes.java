@@ -101,6 +101,14 @@ public final class Outboxes {
         add(context.groupId(), queueId | OutboxId.WILLS, run);
     }
 
+    /** The messages that wait for room in a queue follow it to its new id. */
+    public void moveParked(long fromQueueId, long toQueueId) {
+        Box box = boxes.remove(fromQueueId | OutboxId.WILLS);
+        if (box != null) {
+            open(id(context.groupId(), toQueueId | OutboxId.WILLS), box.runs, 0, null);
+        }
+    }
+
     public boolean hasParked(long queueId) {
         return has(queueId | OutboxId.WILLS);
     }

@@ -21,6 +21,7 @@ import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Run;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -90,11 +91,17 @@ public final class QueuePolicies {
     }
 
     private @Nullable PolicySpec choose(QueueDefinition own) {
+        return choose(own, policies::choose);
+    }
+
+    /** The policy that a queue gets by that choice. */
+    public static @Nullable PolicySpec choose(
+            QueueDefinition own, BiFunction<String, PolicyTarget, @Nullable PolicySpec> choice) {
         // A pattern for all names must not drop what the machine keeps in queues of its own.
         boolean exempt =
                 DelayHeader.isDelayQueue(own.name()) || own.name().equals(QueueOption.DEFAULT_DEAD_LETTER_QUEUE);
         PolicyTarget target = exempt ? null : PolicyTarget.of(own.options());
-        return target == null ? null : policies.choose(clientName(own), target);
+        return target == null ? null : choice.apply(clientName(own), target);
     }
 
     private static String clientName(QueueDefinition queue) {
@@ -107,7 +114,8 @@ public final class QueuePolicies {
                 queue.controlIndex(), queue.queueId(), queue.deadLetterQueueId(), queue.name(), options);
     }
 
-    private QueueDefinition own(QueueDefinition queue) {
+    /** The definition without the options of its policy. */
+    public QueueDefinition own(QueueDefinition queue) {
         Governed known = governed.find(queue.queueId());
         return with(queue, known == null ? queue.options() : known.own);
     }
@@ -155,7 +163,11 @@ public final class QueuePolicies {
         budget.charge();
     }
 
+    /** A kept queue gets its policy when it returns. */
     private boolean isUpToDate(QueueDefinition queue) {
+        if (queues.kept().has(queue.queueId())) {
+            return true;
+        }
         Governed known = governed.find(queue.queueId());
         PolicySpec policy = choose(own(queue));
         if (policy == null || known == null) {
@@ -191,7 +203,8 @@ public final class QueuePolicies {
     }
 
     void verify() {
-        governed.all().forEach(each -> Check.that(queues.find(each.queueId) != null, "a policy governs no queue"));
+        governed.all()
+                .forEach(each -> Check.that(queues.findStored(each.queueId) != null, "a policy governs no queue"));
         for (Queue queue : queues.all()) {
             QueueDefinition definition = queue.definition();
             Check.that(definition.queueId() > sweptId || isUpToDate(definition), "a queue missed its policy");

@@ -58,6 +58,7 @@ public final class Queues implements DeadLetters {
     private final Exchanges exchanges;
     private final DelayQueues delays;
     private final QueuePolicies policies;
+    private final KeptQueues kept;
 
     /** Control may define a name again before the shard has deleted its former queue. The later id counts. */
     private final TreeSet<NamedId> byName =
@@ -81,13 +82,47 @@ public final class Queues implements DeadLetters {
         this.delays = new DelayQueues(context, this);
         this.exchanges = new Exchanges(context.ledger(), this::idOf, delays);
         this.policies = new QueuePolicies(context, this, exchanges.policies());
+        this.kept = new KeptQueues(context.ledger());
+        whenRemoved(kept::erased);
         whenRemoved(policies::forget);
         whenRemoved(exchanges::queueRemoved);
     }
 
-    @Nullable
-    public Queue find(long queueId) {
+    public @Nullable Queue find(long queueId) {
+        return kept.has(queueId) ? null : queues.find(queueId);
+    }
+
+    /** Also finds a queue that is deleted and kept, as {@link #all} and {@link #after} do. */
+    public @Nullable Queue findStored(long queueId) {
         return queues.find(queueId);
+    }
+
+    /** Whether no queue has or had this id. */
+    public boolean isUnused(long queueId) {
+        return queues.find(queueId) == null && !deleted.contains(queueId);
+    }
+
+    public KeptQueues kept() {
+        return kept;
+    }
+
+    /** Enters a queue under its id, and under its name unless it is kept. */
+    public void add(Queue queue) {
+        queues.put(queue.definition().queueId(), queue);
+        rename(
+                queue,
+                kept.has(queue.definition().queueId())
+                        ? null
+                        : queue.definition().name());
+        deduplication.define(queue.definition());
+    }
+
+    /** Changes only the index of names. @param name null for none */
+    public void rename(Queue queue, @Nullable String name) {
+        byName.remove(new NamedId(queue.definition().name(), queue.definition().queueId()));
+        if (name != null) {
+            byName.add(new NamedId(name, queue.definition().queueId()));
+        }
     }
 
     /** The queue with this name or alias. */
@@ -111,7 +146,7 @@ public final class Queues implements DeadLetters {
 
     /** Null where there is no such queue, or it has none. */
     public @Nullable WorkBacklog backlog(long queueId) {
-        Queue queue = queues.find(queueId);
+        Queue queue = find(queueId);
         return queue == null ? null : queue.backlog();
     }
 
@@ -205,9 +240,7 @@ public final class Queues implements DeadLetters {
         if (queue == null) {
             Queue added = make(definition);
             added.redefine(definition.withRecent(context.shard().has(FormatFeature.SEPARATE_COPIES)));
-            queues.put(definition.queueId(), added);
-            byName.add(new NamedId(definition.name(), definition.queueId()));
-            deduplication.define(definition);
+            add(added);
             touch(added);
         } else {
             boolean recent = queue.definition().recent();
@@ -291,7 +324,7 @@ public final class Queues implements DeadLetters {
         inboxes.remove(queueId);
         inboxes.remove(queueId | OutboxId.WILLS);
         queues.remove(queueId);
-        byName.remove(new NamedId(queue.definition().name(), queueId));
+        rename(queue, null);
         removed.accept(queueId);
         waiting.remove(queue);
         queue.changed();
@@ -372,7 +405,7 @@ public final class Queues implements DeadLetters {
     /** @param toQueueId 0 for where the messages came from */
     private @Nullable WayBack wayBack(long toQueueId, Run run) {
         DeadLetterOrigin origin = toQueueId == 0 ? run.origin() : null;
-        Queue queue = queues.find(origin == null ? toQueueId : origin.queueId());
+        Queue queue = find(origin == null ? toQueueId : origin.queueId());
         RedriveTarget target = queue == null
                 ? null
                 : queue.redriveTarget(origin == null ? Subscription.ONLY : origin.subscriptionId());
@@ -432,7 +465,9 @@ public final class Queues implements DeadLetters {
         long dueMs = Run.NEVER;
         while (!touched.isEmpty()) {
             Queue queue = touched.removeFirst();
-            queue.dispatch();
+            if (!kept.isFrozen(queue.definition().queueId())) {
+                queue.dispatch();
+            }
             if (LocalQueueIds.isLocal(queue.definition().queueId())) {
                 dispatchedLocals.add(queue);
             }
@@ -446,6 +481,12 @@ public final class Queues implements DeadLetters {
     public long noteDue(Queue queue) {
         queue.changed();
         boolean exists = queues.find(queue.definition().queueId()) == queue;
+        if (exists && kept.isFrozen(queue.definition().queueId())) {
+            due.remove(queue.definition().queueId());
+            waiting.remove(queue);
+            kept.recount(queue);
+            return Run.NEVER;
+        }
         long dueMs = due.note(queue, exists);
         if (exists) {
             noteWaiting(queue);
@@ -478,29 +519,6 @@ public final class Queues implements DeadLetters {
             touch(queue);
         }
         deduplication.tick(budget);
-    }
-
-    public int laneCount() {
-        return all().stream()
-                .map(Queue::backlog)
-                .mapToInt(backlog -> backlog == null ? 0 : backlog.laneCount())
-                .sum();
-    }
-
-    /** Runs that are checked out, wait for redelivery or for their key. */
-    public int looseRuns() {
-        return all().stream()
-                .flatMap(queue -> queue.subscriptions().stream())
-                .mapToInt(Subscription::looseRuns)
-                .sum();
-    }
-
-    /** Subscriptions that count against the tenant's bound. */
-    public int topicSubscriptions() {
-        return all().stream()
-                .map(Queue::named)
-                .mapToInt(named -> named == null ? 0 : named.subscriptionCount())
-                .sum();
     }
 
     /** For changes that no queue notes itself. */
@@ -540,9 +558,7 @@ public final class Queues implements DeadLetters {
         }
         for (int left = in.count(); left > 0; left--) {
             Queue queue = readQueue(in);
-            queues.put(queue.definition().queueId(), queue);
-            byName.add(new NamedId(queue.definition().name(), queue.definition().queueId()));
-            deduplication.define(queue.definition());
+            add(queue);
             noteDue(queue);
         }
         deduplication.read(in);
@@ -560,10 +576,14 @@ public final class Queues implements DeadLetters {
         deduplication.verify();
         outboxes.verify();
         policies.verify();
-        exchanges.verify(queueId -> queues.find(queueId) != null);
+        exchanges.verify(queueId -> find(queueId) != null);
         for (Queue queue : queues.all()) {
             queue.verify();
             delays.verify(queue);
+            if (kept.isFrozen(queue.definition().queueId())) {
+                kept.verify(queue);
+                continue;
+            }
             Check.that(queue.hasWaiting() == waiting.contains(queue), "a queue that waits for its turn gets none");
             due.verify(queue);
         }

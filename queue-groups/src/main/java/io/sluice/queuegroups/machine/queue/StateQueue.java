@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.DropReason;
@@ -231,7 +232,7 @@ public final class StateQueue implements Queue {
             if (!fits(update, valueBytes(row), table.keyCount(), table.valueBytes())) {
                 break;
             }
-            apply(update, row);
+            apply(update, row, false);
             taken++;
         }
         topic.totals().accepted(taken);
@@ -242,17 +243,18 @@ public final class StateQueue implements Queue {
     int refill(List<NewRun> singles, ByteBuffer entry) {
         for (NewRun single : singles) {
             StateUpdate update = StateUpdate.of(single, entry);
-            apply(update, table.find(update.key()));
+            apply(update, table.find(update.key()), context.shard().has(FormatFeature.REFILLED_DELETIONS));
         }
         return singles.size();
     }
 
-    private void apply(StateUpdate update, @Nullable StateRow known) {
-        if (update.deletes() && valueBytes(known) == 0) {
+    /** @param inherited whether subscriptions may have a value of the key from the queue's former form */
+    private void apply(StateUpdate update, @Nullable StateRow known, boolean inherited) {
+        if (update.deletes() && valueBytes(known) == 0 && !inherited) {
             return;
         }
         StateRow row = known == null ? table.add(update.key(), update.message()) : known;
-        if (known != null) {
+        if (known != null || update.deletes()) {
             table.update(row, update.message(), update.deletes());
         }
         cursors.updated(row);

@@ -111,7 +111,7 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
 
     @Override
     public void changed() {
-        place.changed();
+        place.changed(definition().queueId());
     }
 
     @Override

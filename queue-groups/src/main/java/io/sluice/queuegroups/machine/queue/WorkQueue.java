@@ -115,7 +115,7 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
 
     @Override
     public void changed() {
-        place.changed();
+        place.changed(definition().queueId());
     }
 
     @Override

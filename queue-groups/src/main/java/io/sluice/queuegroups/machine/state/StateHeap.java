@@ -43,4 +43,8 @@ public record StateHeap(
                 -other.unackedBytes,
                 -other.consumerBytes));
     }
+
+    public long totalBytes() {
+        return queueBytes + subscriptionBytes + backlogBytes + unackedBytes + consumerBytes;
+    }
 }

@@ -16,6 +16,8 @@ public final class Ledger implements Storage {
     private final TreeMap<Long, IdleProducers> producers = new TreeMap<>();
 
     private long storageBytes;
+    private long keptBytes;
+    private long keptHeapBytes;
     private long unacked;
     private long producerBytes;
     private long looseRuns;
@@ -147,7 +149,14 @@ public final class Ledger implements Storage {
 
     public TenantUsage usage() {
         return new TenantUsage(
-                tenantId, storageBytes, unacked, producerBytes, looseRuns, subscriptions, dedupeIds, lanes);
+                tenantId,
+                Math.max(0, storageBytes - keptBytes),
+                unacked,
+                producerBytes,
+                looseRuns,
+                subscriptions,
+                dedupeIds,
+                lanes);
     }
 
     /** So many more exchanges and bindings, or fewer. */
@@ -172,5 +181,16 @@ public final class Ledger implements Storage {
 
     public TenantCounts counts() {
         return new TenantCounts((int) subscriptions, localQueueCount, (int) exchangeCount, (int) bindingCount);
+    }
+
+    /** Deleted queues and groups hold so much more, or less. */
+    public void keep(long moreBytes, long moreHeapBytes) {
+        keptBytes += moreBytes;
+        keptHeapBytes += moreHeapBytes;
+    }
+
+    /** The bytes that {@link #usage} leaves out. */
+    public KeptLoad kept() {
+        return KeptLoad.ofBytes(Math.min(storageBytes, keptBytes), keptHeapBytes);
     }
 }

@@ -3,7 +3,7 @@ package io.sluice.queuegroups.machine.store;
 /**
  * What a tenant holds in one shard at one moment.
  *
- * @param storageBytes bytes of all live messages, those being released in steps included
+ * @param storageBytes bytes of all live messages, with those being released in steps, without those of kept queues
  * @param unacked messages checked out
  * @param producerBytes memory for what is remembered of its producers, about
  * @param looseRuns runs of its messages that are checked out, or wait for redelivery or for their key

@@ -316,7 +316,7 @@ public final class Pulls {
     }
 
     /** The queue goes. */
-    void close(ErrorCode code, String why) {
+    public void close(ErrorCode code, String why) {
         waiting.clear(client -> refuse(client, code, why));
         closeSelective(code, why);
     }

@@ -1,5 +1,7 @@
 package io.sluice.queuegroups.shard.figures;
 
+import io.sluice.config.HeapAccount;
+import io.sluice.config.HeapUse;
 import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.queuegroups.api.QueueStats;
@@ -8,13 +10,17 @@ import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.machine.ChangeVisitor;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.machine.state.StateHeap;
+import io.sluice.queuegroups.machine.store.KeptLoad;
 import it.unimi.dsi.fastutil.longs.Long2LongOpenHashMap;
 import it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
@@ -50,6 +56,10 @@ public final class ShardFigures implements ChangeVisitor {
 
     /** The tenant of each quarantined group. */
     private final Long2LongOpenHashMap quarantined = new Long2LongOpenHashMap();
+    /** By tenant. */
+    private final Long2ObjectOpenHashMap<KeptLoad> kept = new Long2ObjectOpenHashMap<>();
+    /** What they dropped before their deletion must not be counted again when they return. */
+    private final Set<Long> keptQueues = new HashSet<>();
 
     private Map<Long, List<Held>> consumers = new LinkedHashMap<>();
     private @Nullable ShardMachine machine;
@@ -115,6 +125,8 @@ public final class ShardFigures implements ChangeVisitor {
         tenants.clear();
         topics.clear();
         quarantined.clear();
+        List.copyOf(kept.keySet()).forEach(tenantId -> keep(tenantId, KeptLoad.NONE));
+        keptQueues.clear();
         liveBytes.set(0);
         counts = false;
     }
@@ -135,7 +147,11 @@ public final class ShardFigures implements ChangeVisitor {
         TenantTotals more =
                 TenantTotals.of(stats, backlog, heap).minus(TenantTotals.of(before, backlogBefore, heapBefore));
         queueSums.merge(tenantId, more, TenantTotals::plus);
-        if (counts && stats != null) {
+        boolean wasKept = !keptQueues.isEmpty() && keptQueues.remove(queueId);
+        if (stats == null && machine().isKept(groupId, queueId)) {
+            keptQueues.add(queueId);
+        }
+        if (counts && stats != null && !wasKept) {
             dropped.count(machine(), groupId, queueId, tenantId, before, stats);
         }
         if (leads && stats != null && stats.ready() > 0) {
@@ -179,6 +195,7 @@ public final class ShardFigures implements ChangeVisitor {
         TenantTotals before = now.equals(TenantTotals.NONE) ? tenants.remove(tenantId) : tenants.put(tenantId, now);
         liveBytes.addAndGet(now.storageBytes() - (before == null ? 0 : before.storageBytes()));
         charge(tenantId, before == null ? now : now.minus(before));
+        keep(tenantId, machine().kept(tenantId));
         if (now.equals(TenantTotals.NONE)) {
             queueSums.remove(tenantId);
         }
@@ -205,6 +222,13 @@ public final class ShardFigures implements ChangeVisitor {
     private static StateHeap replace(Long2ObjectOpenHashMap<StateHeap> heaps, long id, StateHeap now) {
         StateHeap before = now.equals(StateHeap.NONE) ? heaps.remove(id) : heaps.put(id, now);
         return before == null ? StateHeap.NONE : before;
+    }
+
+    private void keep(long tenantId, KeptLoad now) {
+        KeptLoad before = Objects.requireNonNullElse(
+                now.equals(KeptLoad.NONE) ? kept.remove(tenantId) : kept.put(tenantId, now), KeptLoad.NONE);
+        liveBytes.addAndGet(now.storageBytes() - before.storageBytes());
+        node.heap().charge(HeapAccount.KEPT, HeapUse.BACKLOG, now.heapBytes() - before.heapBytes());
     }
 
     private void charge(long tenantId, TenantTotals more) {

@@ -137,6 +137,10 @@ class CommandLayoutsTest {
         return samples.build();
     }
 
+    static Stream<Payload> ofDeletions() {
+        return Stream.of(new KeepDeletedCommand(1, 2));
+    }
+
     static Stream<Payload> ofLockouts() {
         return Stream.of(
                 new OutageCommand(1),
@@ -169,7 +173,7 @@ class CommandLayoutsTest {
     }
 
     @ParameterizedTest
-    @MethodSource({"payloads", "ofVersionTwo", "ofVersionThree", "ofConsumers", "ofLockouts"})
+    @MethodSource({"payloads", "ofVersionTwo", "ofVersionThree", "ofConsumers", "ofDeletions", "ofLockouts"})
     void eachPayloadReadsWhatItWrites(Payload payload) throws ReflectiveOperationException {
         ShardCommand command = payload.from(1, 2, 3, 4);
         assertThat(command.type().knows(command.layout(), command.flags())).isTrue();
@@ -213,7 +217,7 @@ class CommandLayoutsTest {
     @Test
     void eachTypeIsTriedHere() {
         Set<CommandType> tried = EnumSet.of(CommandType.TICK, CommandType.FAN_OUT, CommandType.SET_LIMITS);
-        Stream.of(payloads(), ofVersionTwo(), ofVersionThree(), ofLockouts())
+        Stream.of(payloads(), ofVersionTwo(), ofVersionThree(), ofDeletions(), ofLockouts())
                 .flatMap(samples -> samples)
                 .forEach(payload -> tried.add(payload.type()));
         assertThat(tried).containsExactlyInAnyOrder(CommandType.values());

@@ -44,7 +44,9 @@ public record ShardTask(
         /** Lets what arrived in the new shard go, once the move was called off. */
         FORGET_IMPORT,
         /** Removes a group of a cancelled import, adopted or not. */
-        DROP_IMPORT
+        DROP_IMPORT,
+        /** Takes a deleted queue or group out of service for its grace period. */
+        KEEP_DELETED
     }
 
     /** Whether it is part of a move. */

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.control.rules;
 
+import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.control.command.ControlResult;
@@ -20,7 +21,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +53,13 @@ public final class ChangeSet {
     Identities identities;
     List<StagedTenant> imports;
     Encryption encryption;
+
+    /** If it is set, deleted groups and queues are kept in their shards, and noted here. */
+    @Nullable
+    List<GroupRecord> keptParts;
+
+    /** The ids of the deleted queues and groups that return or are erased. */
+    final Set<Long> endedItems = new LinkedHashSet<>();
 
     final List<Consumer<Offboarding>> offboarding = new ArrayList<>();
     final List<ShardTask> tasks = new ArrayList<>();
@@ -129,13 +139,28 @@ public final class ChangeSet {
     }
 
     void deleteQueue(TenantRecord owner, GroupRecord group, QueueRecord queue) {
+        if (keptParts != null) {
+            keptParts.add(group.withQueues(new TreeMap<>(Map.of(queue.name(), queue))));
+            keepDeleted(owner, group, queue);
+            return;
+        }
         dropTasks(group.id(), queue.id());
         task(ShardTask.Kind.DELETE_QUEUE, owner, group, queue, 0);
     }
 
     void deleteGroup(TenantRecord owner, GroupRecord group) {
+        if (keptParts != null) {
+            keptParts.add(group);
+            keepDeleted(owner, group, null);
+            return;
+        }
+        KeepingRules.queuesIn(this, owner, group).forEach(item -> KeepingRules.end(this, item));
         dropTasks(group.id(), -1);
         task(ShardTask.Kind.DELETE_GROUP, owner, group, null, 0);
+    }
+
+    void keepDeleted(TenantRecord owner, GroupRecord group, @Nullable QueueRecord queue) {
+        task(ShardTask.Kind.KEEP_DELETED, owner, group, queue, 0);
     }
 
     /** What is gone need not be defined any more; {@code queueId} -1 for all of the group. */
@@ -152,6 +177,9 @@ public final class ChangeSet {
     }
 
     void moveGroup(TenantRecord owner, GroupRecord group, int toShard) {
+        if (ShardNumbers.isMemoryShard(toShard)) {
+            KeepingRules.beforeMoveToMemory(this, owner, group);
+        }
         task(ShardTask.Kind.MOVE_GROUP, owner, group, null, 0, toShard);
     }
 

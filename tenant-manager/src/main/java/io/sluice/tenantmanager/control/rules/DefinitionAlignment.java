@@ -6,6 +6,7 @@ import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.SurvivingGroup;
 import io.sluice.tenantmanager.control.placement.ShardTask;
 import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.control.tenants.DeletedItem;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.Offboarding;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
@@ -13,8 +14,10 @@ import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Replaces the open tasks by those that make the data shards agree with control, whichever is ahead. It follows
@@ -24,6 +27,7 @@ public final class DefinitionAlignment {
     private final ControlState state;
     private final Map<Long, SurvivingGroup> unclaimed = new TreeMap<>();
     private final List<String> losses = new ArrayList<>();
+    private final Set<Long> keptQueueIds = new TreeSet<>();
 
     private DefinitionAlignment(ControlState state) {
         this.state = state;
@@ -53,12 +57,41 @@ public final class DefinitionAlignment {
     }
 
     private TenantRecord align(TenantRecord tenant) {
+        state.offboarding().items().of(tenant.id()).values().forEach(item -> align(tenant, item));
         SortedMap<String, GroupRecord> groups = new TreeMap<>(tenant.groups());
         groups.replaceAll((name, group) -> {
             SurvivingGroup found = unclaimed.remove(group.id());
             return found == null ? makeAgain(tenant, group) : align(tenant, group.inShard(found.shard()), found);
         });
         return tenant.withGroups(groups, tenant.changedMs());
+    }
+
+    /** A deleted queue comes before its group, which was deleted later. The shards are told of the deletion again. */
+    private void align(TenantRecord tenant, DeletedItem item) {
+        List<GroupRecord> parts = new ArrayList<>();
+        for (GroupRecord part : item.parts()) {
+            SurvivingGroup found = unclaimed.get(part.id());
+            if (found == null
+                    || !part.queues().values().stream()
+                            .allMatch(queue -> found.queues().containsKey(queue.id()))) {
+                losses.add("deleted " + item.describe() + " of tenant " + tenant.name()
+                        + " is not whole in the surviving logs: it cannot be undeleted");
+                state.offboarding().items().remove(item);
+                return;
+            }
+            parts.add(part.inShard(found.shard()));
+        }
+        ChangeSet pending = next();
+        for (GroupRecord part : parts) {
+            pending.keepDeleted(tenant, part, item.isGroup() ? null : item.queueIn(part));
+            if (item.isGroup()) {
+                unclaimed.remove(part.id());
+            } else {
+                keptQueueIds.add(item.queueIn(part).id());
+            }
+        }
+        pending.commit();
+        state.offboarding().items().put(item.with(parts));
     }
 
     /** Under a new id, since the shard may have deleted the old one or sent it away. */
@@ -77,7 +110,7 @@ public final class DefinitionAlignment {
         String path = tenant.name() + "/" + group.name() + "/";
         Map<Long, SurvivingGroup.Defined> left = new TreeMap<>(found.queues());
         SortedMap<String, QueueRecord> queues = new TreeMap<>(group.queues());
-        boolean agrees = group.ready();
+        boolean agrees = group.ready() && !found.hasKept();
         for (QueueRecord queue : group.queues().values()) {
             SurvivingGroup.Defined held = left.remove(queue.id());
             agrees &= held != null && queue.ready() && held.controlIndex() == queue.revision();
@@ -91,6 +124,7 @@ public final class DefinitionAlignment {
                 losses.add("queue " + path + queue.name() + " may go back to earlier options");
             }
         }
+        left.keySet().removeAll(keptQueueIds);
         left.forEach((id, queue) -> delete(found, id, path + queue.name(), queue.messageCount()));
         return agrees ? group : define(tenant, group.withQueues(queues));
     }

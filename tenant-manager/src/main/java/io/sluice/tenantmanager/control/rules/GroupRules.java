@@ -189,7 +189,7 @@ public final class GroupRules {
         return labels;
     }
 
-    private static @Nullable Refused check(
+    static @Nullable Refused check(
             ChangeSet pending, TenantRecord tenant, GroupRecord group, Map<String, Integer> changed, String field) {
         for (Map.Entry<String, Integer> entry : changed.entrySet()) {
             QueueRecord queue = Objects.requireNonNull(group.queues().get(entry.getKey()));
@@ -211,7 +211,7 @@ public final class GroupRules {
                 : quota(pending, tenant, LimitName.QUEUES, tenant.queueCount(), added, field + "queues");
     }
 
-    private static @Nullable Refused groupQuota(ChangeSet pending, TenantRecord tenant, String field) {
+    static @Nullable Refused groupQuota(ChangeSet pending, TenantRecord tenant, String field) {
         return quota(pending, tenant, LimitName.GROUPS, tenant.homeGroups().size(), 1, field + "name");
     }
 

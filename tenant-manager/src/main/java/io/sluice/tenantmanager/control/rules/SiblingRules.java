@@ -50,7 +50,7 @@ final class SiblingRules {
             String name = Partitions.group(home, partition);
             GroupRecord before = groups.get(name);
             List<QueueRecord> wanted = having(partition, divided);
-            if (group != null && !wanted.isEmpty()) {
+            if (group != null && (!wanted.isEmpty() || before != null && holdsKept(pending, tenant, before))) {
                 GroupRecord base = before == null ? make(pending, tenant, group, name) : before;
                 groups.put(name, align(pending, tenant, base, wanted));
             } else if (before == null) {
@@ -68,6 +68,12 @@ final class SiblingRules {
             pending.tenant = tenant.withGroups(groups, pending.timeMs());
         }
         return null;
+    }
+
+    /** A sibling stays, also without queues, while it holds a partition of a deleted queue. */
+    private static boolean holdsKept(ChangeSet pending, TenantRecord tenant, GroupRecord sibling) {
+        return pending.keptParts != null
+                || !KeepingRules.queuesIn(pending, tenant, sibling).isEmpty();
     }
 
     private static List<QueueRecord> having(int partition, List<QueueRecord> queues) {

@@ -120,6 +120,7 @@ public final class TenantRules {
     /** Ends a tenant for good. @param groups those that are still in their shards */
     static void destroy(ChangeSet pending, TenantRecord tenant, Collection<GroupRecord> groups) {
         groups.forEach(group -> pending.deleteGroup(tenant, group));
+        KeepingRules.eraseGroups(pending, tenant);
         EncryptionRules.destroy(pending, tenant.id());
         pending.offboarding.add(state -> state.forget(tenant.id()));
     }

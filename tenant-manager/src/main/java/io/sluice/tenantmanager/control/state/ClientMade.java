@@ -6,6 +6,7 @@ import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
+import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.command.NamedQueues;
 import io.sluice.tenantmanager.control.limits.LimitName;
 import io.sluice.tenantmanager.control.placement.ShardTask;
@@ -31,7 +32,7 @@ public record ClientMade(int localQueues, long subscriptions, int mostSubscripti
     /** Null if the command needs none, or the cluster cannot log it yet. */
     public static @Nullable ClientMade of(ControlCommand command, ControlState state, DataShards shards) {
         if (!state.has(FormatFeature.QUOTAS_ACROSS_SHARDS)
-                || NamedQueues.of(command).findAny().isEmpty()) {
+                || NamedQueues.of(command).findAny().isEmpty() && !(command instanceof KeepingCommand.UndeleteItem)) {
             return null;
         }
         TenantRecord tenant = state.tenant(command.target().split(":", 2)[0]);

@@ -10,6 +10,7 @@ import io.sluice.tenantmanager.control.limits.LimitSettings;
 import io.sluice.tenantmanager.control.limits.Plan;
 import io.sluice.tenantmanager.control.placement.Placements;
 import io.sluice.tenantmanager.control.placement.ShardTask;
+import io.sluice.tenantmanager.control.tenants.DeletedItem;
 import io.sluice.tenantmanager.control.tenants.DeletedTenant;
 import io.sluice.tenantmanager.control.tenants.Encryption;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
@@ -335,6 +336,16 @@ public final class ControlState {
                                 && (use.tenant().isEmpty() || tenants.containsKey(use.tenant())),
                         "role of shard " + shard));
         offboarding.kept().keySet().forEach(id -> check(ids.add(id), "deleted tenant is alive: " + id));
+        for (DeletedItem item : offboarding.items().all()) {
+            check(ids.contains(item.tenantId()), "deleted " + item.describe() + " has no tenant");
+            item.parts()
+                    .forEach(part -> check(
+                            ids.add(
+                                    item.isGroup()
+                                            ? part.id()
+                                            : item.queueIn(part).id()),
+                            "deleted " + item.describe() + " is alive"));
+        }
         int records = audit.records().size();
         check(records <= Bounds.AUDIT_RECORDS + Bounds.AUDIT_RECORDS_OF_TENANTS, "audit records " + records);
     }

@@ -25,9 +25,14 @@ public final class DefinitionSizes {
 
     /** In the control state and the directory. */
     public static long inControl(TenantRecord tenant) {
-        long bytes = TENANT_BYTES;
-        bytes += tenant.keyTable().totals().heapBytes();
-        for (GroupRecord group : tenant.groups().values()) {
+        return TENANT_BYTES
+                + tenant.keyTable().totals().heapBytes()
+                + inControl(tenant.groups().values());
+    }
+
+    public static long inControl(Collection<GroupRecord> groups) {
+        long bytes = 0;
+        for (GroupRecord group : groups) {
             bytes += GROUP_BYTES;
             for (QueueRecord queue : group.queues().values()) {
                 bytes += QUEUE_BYTES + queue.name().length() + queue.options().heapBytes();
@@ -55,8 +60,12 @@ public final class DefinitionSizes {
 
     /** A forecast. The shards charge what they really hold. */
     public static long inShards(TenantRecord tenant) {
+        return inShards(tenant.groups().values());
+    }
+
+    public static long inShards(Collection<GroupRecord> groups) {
         long bytes = 0;
-        for (GroupRecord group : tenant.groups().values()) {
+        for (GroupRecord group : groups) {
             bytes += GROUP_IN_SHARD_BYTES;
             for (QueueRecord queue : group.queues().values()) {
                 Collection<String> filters = queue.declaredSubscriptions().values();

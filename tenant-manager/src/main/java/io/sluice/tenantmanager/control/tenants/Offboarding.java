@@ -9,29 +9,39 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Protected tenants, deleted tenants in their grace period, and the receipts of purges.
+ * Protected tenants, deleted tenants, groups and queues in their grace period, and the receipts of purges.
  *
  * <p><i>Confined to:</i> written by the apply thread alone; read by any thread.
  */
 public final class Offboarding {
 
+    /** The grace period, unless a deletion names another. */
+    public static final long DEFAULT_KEEP_MS = TimeUnit.DAYS.toMillis(7);
+
     private static final int MOST_RECEIPTS = 10_000;
-    private static final Stored EMPTY = new Stored(List.of(), Map.of(), Map.of(), List.of());
+    private static final Stored EMPTY = new Stored(List.of(), Map.of(), Map.of(), List.of(), null);
 
     private final Set<Long> protectedIds = new ConcurrentSkipListSet<>();
     private final NavigableMap<Long, DeletedTenant> kept = new ConcurrentSkipListMap<>();
     private final Map<Long, Long> undeletedMs = new ConcurrentSkipListMap<>();
     private final NavigableMap<Long, PurgeReceipt> receipts = new ConcurrentSkipListMap<>();
+    private final DeletedItems items = new DeletedItems();
 
-    /** The form in a snapshot. */
+    /** The form in a snapshot. @param items null while there are none, as in the formats before them */
     public record Stored(
             List<Long> protectedIds,
             Map<Long, DeletedTenant> kept,
             Map<Long, Long> undeletedMs,
-            List<PurgeReceipt> receipts) {}
+            List<PurgeReceipt> receipts,
+            @Nullable List<DeletedItem> items) {}
+
+    public DeletedItems items() {
+        return items;
+    }
 
     public boolean isProtected(TenantRecord tenant) {
         return protectedIds.contains(tenant.id());
@@ -99,7 +109,8 @@ public final class Offboarding {
                 List.copyOf(protectedIds),
                 new TreeMap<>(kept),
                 new TreeMap<>(undeletedMs),
-                List.copyOf(receipts.values()));
+                List.copyOf(receipts.values()),
+                items.isEmpty() ? null : items.all());
         return image.equals(EMPTY) ? null : image;
     }
 
@@ -114,5 +125,6 @@ public final class Offboarding {
         protectedIds.addAll(image.protectedIds());
         receipts.clear();
         image.receipts().forEach(this::add);
+        items.load(image.items());
     }
 }

@@ -6,6 +6,7 @@ import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.OffboardingCommand;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.DeletedTenant;
+import io.sluice.tenantmanager.control.tenants.Offboarding;
 import io.sluice.tenantmanager.control.tenants.PurgeReceipt;
 import io.sluice.tenantmanager.control.tenants.TenantContents;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -26,13 +27,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Protects, deletes, undeletes and purges tenants. */
 public final class OffboardingHandlers {
-    private static final long DEFAULT_KEEP_MS = TimeUnit.DAYS.toMillis(7);
 
     private final ControlService control;
     private final ControlState state;
@@ -73,7 +72,7 @@ public final class OffboardingHandlers {
             changes.run(request, new ControlCommand.DeleteTenant(name), done -> deleted(name, known, done));
             return;
         }
-        long keepMs = purge ? 0 : request.longParameter("keepMs", DEFAULT_KEEP_MS);
+        long keepMs = purge ? 0 : request.longParameter("keepMs", Offboarding.DEFAULT_KEEP_MS);
         // The log decides whether it exists, since this replica may lag.
         Future<Optional<TenantContents>> counted =
                 known == null ? Future.succeededFuture(Optional.empty()) : counter.count(known);

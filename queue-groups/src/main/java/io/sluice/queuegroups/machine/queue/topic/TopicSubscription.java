@@ -215,9 +215,13 @@ public final class TopicSubscription implements RedriveTarget {
         boolean begins =
                 expireAfterMs > 0 && expiryMs == Run.NEVER && subscription().userCount() == 0;
         if (begins) {
-            expiryMs = shared.context().idle().nowMs() + expireAfterMs;
+            restartExpiry();
         }
         return begins;
+    }
+
+    void restartExpiry() {
+        expiryMs = shared.context().idle().nowMs() + expireAfterMs;
     }
 
     long expiryMs() {

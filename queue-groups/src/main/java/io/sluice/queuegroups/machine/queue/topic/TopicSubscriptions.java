@@ -7,6 +7,7 @@ import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.queue.keyed.StateCursors;
+import io.sluice.queuegroups.machine.queue.messages.MessageLoad;
 import io.sluice.queuegroups.machine.queue.messages.QueueHandover;
 import io.sluice.queuegroups.machine.queue.topic.TopicSubscription.Options;
 import io.sluice.queuegroups.machine.queue.topic.TopicSubscription.Shared;
@@ -279,6 +280,20 @@ public final class TopicSubscriptions {
 
     private void noteExpiry(TopicSubscription subscription) {
         expiries.set(subscription.id(), subscription.expiryMs());
+    }
+
+    /** The unused ones get their whole time again, since nobody could use them. */
+    public void restartExpiries() {
+        for (long id : expiries.dueBy(DueTimes.NEVER - 1, Integer.MAX_VALUE)) {
+            TopicSubscription unused = byId.get(id);
+            unused.restartExpiry();
+            noteExpiry(unused);
+        }
+    }
+
+    /** What each line holds. */
+    public Stream<MessageLoad> lineLoads() {
+        return lines.view().stream().map(line -> new MessageLoad(line.messages(), line.bytes()));
     }
 
     public long nextExpiryMs() {

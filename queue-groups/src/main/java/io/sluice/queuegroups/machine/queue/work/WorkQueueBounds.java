@@ -3,6 +3,7 @@ package io.sluice.queuegroups.machine.queue.work;
 import io.sluice.protocol.DeadLetterReason;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.queuegroups.api.DropReason;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.context.QueueTotals;
 import io.sluice.queuegroups.machine.queue.messages.MessageLoad;
@@ -200,5 +201,15 @@ public final class WorkQueueBounds {
     /** The room for {@link NewRun#countedBytes}. */
     private long countedRoomBytes() {
         return roomBytes() + (definition().boundsBodies() ? loose.overheadBytes() : 0);
+    }
+
+    /** How many messages it would drop to get within the bounds of that definition. */
+    public long overflowingUnder(QueueDefinition other) {
+        long messages = other.boundsReady() ? loose.messages() : totals.messages();
+        long bytes = other.boundsReady() ? loose.bytes() : totals.bytes();
+        return Math.min(
+                loose.messages(),
+                QueueSurvey.overflowing(
+                        other.options(), messages, bytes - (other.boundsBodies() ? loose.overheadBytes() : 0)));
     }
 }

@@ -1,0 +1,123 @@
+package io.sluice.queuegroups.api;
+
+import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.OverflowPolicy;
+import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.RoutingChange;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the queues of a group hold, and what a change of their options or policies would drop. Immutable.
+ *
+ * @param nextId the {@code afterId} of the next page; 0 after the last one
+ * @param groupHeapBytes what the group takes beside its queues
+ * @param presenceMessages those that would end with the presence of the query
+ */
+public record QueueSurvey(
+        List<Surveyed> queues, long nextId, long groupHeapBytes, long presenceMessages, boolean quarantined) {
+    public static final QueueSurvey EMPTY = new QueueSurvey(List.of(), 0, 0, 0, false);
+
+    /** Messages that a change lets expire within this time count as dropped by it. */
+    public static final long SOON_MS = 10_000;
+
+    /**
+     * Asks for a page.
+     *
+     * @param queues by id; empty for all queues
+     * @param policyChange the bytes of a {@link RoutingChange}, or none
+     * @param presenceId if it is not 0, only that presence is looked at
+     */
+    public record Query(long groupId, long afterId, List<Proposed> queues, ByteBuffer policyChange, long presenceId) {
+        public @Nullable RoutingChange decodedChange() {
+            return policyChange.hasRemaining() ? RoutingChange.ofBytes(bytesOf(policyChange)) : null;
+        }
+    }
+
+    /** One queue. @param changes whether it is to get these options as its own */
+    public record Proposed(long queueId, boolean changes, ByteBuffer options) {
+        public static Proposed unchanged(long queueId) {
+            return new Proposed(queueId, false, ByteBuffer.allocate(0));
+        }
+
+        public static Proposed of(long queueId, QueueOptions options) {
+            return new Proposed(queueId, true, ByteBuffer.wrap(options.toBytes()));
+        }
+
+        public QueueOptions decoded() {
+            return QueueOptions.ofBytes(bytesOf(options));
+        }
+    }
+
+    /**
+     * One queue.
+     *
+     * @param own its present options, without those of a policy
+     * @param purgeable the messages that a purge would drop
+     */
+    public record Surveyed(
+            long queueId,
+            String name,
+            ByteBuffer own,
+            long messages,
+            long purgeable,
+            long bytes,
+            long heapBytes,
+            Excess excess) {
+        public QueueOptions ownOptions() {
+            return QueueOptions.ofBytes(bytesOf(own));
+        }
+    }
+
+    /**
+     * The messages that would leave a queue by the change.
+     *
+     * @param overflowing those beyond its new bounds; for a bound of bytes by their average size
+     * @param expiring those beyond {@code lifeMs}
+     * @param counted false if {@code expiring} is only an upper bound
+     * @param idleMs the shorter time after which a local queue would end unused, or 0
+     * @param deadLettered whether overflowing and expiring messages go to a dead-letter exchange
+     */
+    public record Excess(
+            long overflowing, long expiring, long lifeMs, boolean counted, long idleMs, boolean deadLettered) {
+        public static final Excess NONE = new Excess(0, 0, 0, true, 0, false);
+    }
+
+    /** The time to live of messages under these options; 0 for no limit. */
+    public static long lifeMs(QueueOptions options) {
+        return options.get(
+                options.get(QueueOption.FORM) == GroupForm.STREAM ? QueueOption.MAX_AGE_MS : QueueOption.TTL_MS);
+    }
+
+    /** Whether messages live for a shorter time after that change. */
+    public static boolean shortensLife(QueueOptions before, QueueOptions after) {
+        return lifeMs(after) > 0 && (lifeMs(before) == 0 || lifeMs(after) < lifeMs(before));
+    }
+
+    /** How many of these messages the bounds push out. */
+    public static long overflowing(QueueOptions options, long messages, long bytes) {
+        if (options.get(QueueOption.FORM) != GroupForm.STREAM
+                && options.get(QueueOption.OVERFLOW) != OverflowPolicy.DROP_OLDEST) {
+            return 0;
+        }
+        long mostMessages = options.get(QueueOption.MAX_MESSAGES);
+        long mostBytes = options.get(QueueOption.MAX_BYTES);
+        long fitting = mostBytes == 0 || bytes <= mostBytes ? messages : (long) ((double) messages * mostBytes / bytes);
+        return messages - (mostMessages == 0 ? fitting : Math.min(fitting, mostMessages));
+    }
+
+    /** Whether a definition takes over the local queue of its name. Stored messages depend on these options. */
+    public static boolean canTakeOver(QueueOptions local, QueueOptions defined) {
+        return Stream.of(QueueOption.FORM, QueueOption.KEY_SYNTAX, QueueOption.ORDER_BY)
+                .allMatch(option -> local.json(option).equals(defined.json(option)));
+    }
+
+    private static byte[] bytesOf(ByteBuffer buffer) {
+        byte[] bytes = new byte[buffer.remaining()];
+        buffer.duplicate().get(bytes);
+        return bytes;
+    }
+}

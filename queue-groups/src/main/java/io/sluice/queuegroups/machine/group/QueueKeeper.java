@@ -1,0 +1,153 @@
+package io.sluice.queuegroups.machine.group;
+
+import io.sluice.protocol.BindingSpec;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.MappedNames;
+import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.RoutingChange;
+import io.sluice.queuegroups.api.QueueSurvey;
+import io.sluice.queuegroups.api.TenantCounts;
+import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.exchange.RoutingRules;
+import io.sluice.queuegroups.machine.queue.ExpiryHolds;
+import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
+import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.queue.Queues;
+import io.sluice.queuegroups.machine.store.ExpiryPause;
+import io.sluice.queuegroups.machine.store.PendingReleases;
+import io.sluice.queuegroups.machine.subscription.Pulls;
+import io.sluice.queuegroups.machine.subscription.Subscription;
+import java.util.List;
+import java.util.Objects;
+
+/** Carries the messages, subscriptions and bindings of a queue over its deletion, or from a local queue to a defined one. */
+record QueueKeeper(
+        GroupContext context, Queues queues, Consumers consumers, LocalQueues locals, PendingReleases releases) {
+    /** A deletion that is older than the queue's definition changes nothing. */
+    void keepQueue(long queueId, long controlIndex) {
+        Queue queue = queues.findStored(queueId);
+        if (queue == null
+                || LocalQueueIds.isLocal(queueId)
+                || queue.definition().controlIndex() > controlIndex) {
+            return;
+        }
+        if (!queues.kept().isFrozen(queueId)) {
+            stop(queue, "queue " + queue.definition().name() + " was deleted");
+        }
+        queues.kept().add(queueId, controlIndex, queues.exchanges().changesThatBind(queueId));
+        queues.exchanges().queueRemoved(queueId);
+        queues.rename(queue, null);
+    }
+
+    void keepGroup(String why) {
+        living().forEach(queue -> stop(queue, why));
+        queues.kept().wholeGroup(true);
+    }
+
+    void undeleteGroup() {
+        queues.kept().wholeGroup(false);
+        living().forEach(this::resumeExpiry);
+    }
+
+    private List<Queue> living() {
+        return queues.all().stream()
+                .filter(queue -> !queues.kept().has(queue.definition().queueId()))
+                .toList();
+    }
+
+    private void stop(Queue queue, String why) {
+        new ExpiryHolds(context, queues).set(queue, ExpiryPause.Reason.DELETED, true);
+        locals.consumersLost(queue.definition().queueId(), 0);
+        closeClients(queue, ErrorCode.NOT_FOUND, why);
+        queues.deduplication().forget(queue.definition().queueId());
+        queue.dispatch();
+        queues.touch(queue);
+    }
+
+    private void resumeExpiry(Queue queue) {
+        new ExpiryHolds(context, queues).set(queue, ExpiryPause.Reason.DELETED, false);
+        queues.touch(queue);
+    }
+
+    /** Unacked messages return without a failure. */
+    private void closeClients(Queue queue, ErrorCode code, String why) {
+        for (Subscription subscription : queue.subscriptions()) {
+            subscription.subscribers().forEach(each -> subscription.announceClosed(each, code, why));
+            Pulls pulls = subscription.pulls();
+            if (pulls != null) {
+                pulls.close(code, why);
+                pulls.releaseAll();
+            }
+            consumers.lose(queue, subscription, client -> true, 0);
+        }
+    }
+
+    /** Applies a definition. It may undelete its queue, or take over the local queue of its name. */
+    void define(QueueDefinition definition) {
+        long queueId = definition.queueId();
+        if (queues.kept().has(queueId)
+                && definition.controlIndex() <= queues.kept().controlIndex(queueId)) {
+            return;
+        }
+        List<RoutingChange> routing = queues.kept().has(queueId) ? undelete(definition) : List.of();
+        Queue local = queues.named(definition.name());
+        if (local != null && takesOver(definition, local.definition())) {
+            takeOver(local, queueId);
+        }
+        consumers.closeSelective(definition);
+        queues.define(definition, consumers::forget, releases);
+        new DefaultDeadLetters(context, queues, locals, releases).defined(queueId);
+        locals.defined(queueId);
+        routing.forEach(change -> bindAgain(change, definition.name()));
+    }
+
+    private List<RoutingChange> undelete(QueueDefinition definition) {
+        List<RoutingChange> routing = queues.kept().remove(definition.queueId());
+        Queue queue = Objects.requireNonNull(queues.find(definition.queueId()));
+        queues.rename(queue, definition.name());
+        resumeExpiry(queue);
+        NamedSubscriptions named = queue.named();
+        if (named != null) {
+            named.all().restartExpiries();
+        }
+        return routing;
+    }
+
+    /** A binding to an exchange that was deleted meanwhile is refused. It would have ended with that exchange. */
+    private void bindAgain(RoutingChange change, String queue) {
+        RoutingRules rules = new RoutingRules(queues.exchanges(), context.ledger(), TenantCounts.NONE, false, false);
+        if (change instanceof RoutingChange.Bind bind) {
+            BindingSpec old = bind.binding();
+            String destination = MappedNames.queue(old.destination()).equals(queue) ? old.destination() : queue;
+            rules.apply(new RoutingChange.Bind(
+                    new BindingSpec(old.source(), destination, false, old.key(), old.arguments())));
+        } else if (change instanceof RoutingChange.DeclareExchange declare && rules.apply(declare) == null) {
+            queues.delays().declared(declare.exchange().name(), releases);
+        }
+    }
+
+    private boolean takesOver(QueueDefinition defined, QueueDefinition local) {
+        return context.shard().has(FormatFeature.LOCAL_QUEUE_TAKEOVER)
+                && locals.specOf(local.queueId()) != null
+                && queues.isUnused(defined.queueId())
+                && !defined.name().equals(QueueOption.DEFAULT_DEAD_LETTER_QUEUE)
+                && QueueSurvey.canTakeOver(local.options(), defined.options());
+    }
+
+    /** Clients address a queue by its id, so they must subscribe again. */
+    private void takeOver(Queue local, long queueId) {
+        long localId = local.definition().queueId();
+        closeClients(
+                local,
+                ErrorCode.UNAVAILABLE,
+                "queue " + local.definition().name() + " has a definition now; subscribe again");
+        queues.exchanges().copyBindings(localId, queueId);
+        queues.outboxes().moveParked(localId, queueId);
+        queues.removeLocal(localId);
+        local.redefine(local.definition().withId(queueId));
+        queues.add(local);
+    }
+}

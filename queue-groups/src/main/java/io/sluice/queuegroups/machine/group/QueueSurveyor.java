@@ -1,0 +1,158 @@
+package io.sluice.queuegroups.machine.group;
+
+import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.PolicySpec;
+import io.sluice.protocol.PolicyTarget;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.queuegroups.api.OutboxId;
+import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.api.QueueSurvey;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.exchange.Policies;
+import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.queue.QueuePolicies;
+import io.sluice.queuegroups.machine.queue.QueueSums;
+import io.sluice.queuegroups.machine.queue.Queues;
+import io.sluice.queuegroups.machine.queue.messages.MessageLoad;
+import io.sluice.queuegroups.machine.queue.work.WorkBacklog;
+import io.sluice.queuegroups.machine.store.Ttl;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Answers one page of a {@link QueueSurvey} within a bounded time, and changes nothing. Use it once. */
+public final class QueueSurveyor {
+    private static final int MOST_QUEUES = 100;
+    private static final int MOST_CHUNKS = 64;
+    private static final int MOST_POLICY_STEPS = 500_000;
+
+    private final GroupMachine group;
+    private final Queues queues;
+    private final long nowMs;
+    private final BiFunction<String, PolicyTarget, @Nullable PolicySpec> policies;
+    private int chunksLeft = MOST_CHUNKS;
+    private int stepsLeft = MOST_POLICY_STEPS;
+
+    private QueueSurveyor(GroupMachine group, QueueSurvey.Query query, long nowMs) {
+        this.group = group;
+        this.queues = group.queues();
+        this.nowMs = nowMs;
+        this.policies = queues.exchanges().policies().choiceAfter(query.decodedChange());
+    }
+
+    public static QueueSurvey survey(@Nullable GroupMachine group, QueueSurvey.Query query, long nowMs) {
+        if (group == null) {
+            return QueueSurvey.EMPTY;
+        }
+        return query.presenceId() != 0
+                ? new QueueSurvey(List.of(), 0, 0, group.presences().messagesOf(query.presenceId()), false)
+                : new QueueSurveyor(group, query, nowMs).page(query);
+    }
+
+    private QueueSurvey page(QueueSurvey.Query query) {
+        Iterator<QueueSurvey.Proposed> wanted = query.queues().isEmpty()
+                ? Stream.iterate(
+                                queues.after(query.afterId()),
+                                Objects::nonNull,
+                                each -> queues.after(each.definition().queueId()))
+                        .map(each ->
+                                QueueSurvey.Proposed.unchanged(each.definition().queueId()))
+                        .iterator()
+                : query.queues().stream()
+                        .filter(each -> each.queueId() > query.afterId())
+                        .iterator();
+        List<QueueSurvey.Surveyed> rows = new ArrayList<>();
+        long lastId = 0;
+        for (int i = 0; i < MOST_QUEUES && chunksLeft > 0 && stepsLeft > 0 && wanted.hasNext(); i++) {
+            QueueSurvey.Proposed next = wanted.next();
+            Queue queue = queues.find(next.queueId());
+            lastId = next.queueId();
+            if (queue != null) {
+                rows.add(row(queue, next, query.policyChange().hasRemaining()));
+            }
+        }
+        return new QueueSurvey(
+                rows, wanted.hasNext() ? lastId : 0, group.heap().totalBytes(), 0, group.quarantinedIndex() != 0);
+    }
+
+    private QueueSurvey.Surveyed row(Queue queue, QueueSurvey.Proposed proposed, boolean policiesChange) {
+        QueueDefinition now = queue.definition();
+        QueueOptions own = queues.policies().own(now).options();
+        QueueStats stats = queue.stats();
+        boolean retains = now.isStream() || now.isState();
+        long held =
+                now.isStream() ? lines(queue).mapToLong(MessageLoad::messages).sum() : queue.heldMessages();
+        long outside = queues.outboxes().waitingCount(now.queueId())
+                + queues.outboxes().waitingCount(now.queueId() | OutboxId.WILLS);
+        return new QueueSurvey.Surveyed(
+                now.queueId(),
+                now.name(),
+                ByteBuffer.wrap(own.toBytes()),
+                held + outside,
+                outside + (retains ? held : Math.max(held - stats.unacked(), stats.ready() + stats.delayed())),
+                QueueSums.storedBytes(queue),
+                queue.heap().totalBytes() + queues.exchanges().heapBytesOf(now.queueId()),
+                held > 0 && (proposed.changes() || policiesChange)
+                        ? excess(queue, proposed.changes() ? proposed.decoded() : own, held)
+                        : QueueSurvey.Excess.NONE);
+    }
+
+    private QueueSurvey.Excess excess(Queue queue, QueueOptions own, long held) {
+        QueueDefinition now = queue.definition();
+        PolicySpec policy = QueuePolicies.choose(new QueueDefinition(0, 0, 0, now.name(), own), (name, target) -> {
+            stepsLeft -= queues.exchanges().policies().steps(name) + Policies.MAX_STATES;
+            return policies.apply(name, target);
+        });
+        QueueDefinition next = new QueueDefinition(0, 0, 0, now.name(), policy == null ? own : policy.over(own))
+                .after(now, group.context().shard())
+                .withRecent(now.recent());
+        long expiring = QueueSurvey.shortensLife(now.options(), next.options()) ? expiring(queue, next.ttl()) : 0;
+        long idleMs = policy == null || !LocalQueueIds.isLocal(now.queueId()) ? 0 : policy.idleMs();
+        long formerIdleMs = queues.policies().idleMs(now.queueId());
+        return new QueueSurvey.Excess(
+                Math.max(0, overflowing(queue, next) - overflowing(queue, now)),
+                Math.min(held, expiring),
+                next.ttl().ms(),
+                chunksLeft >= 0,
+                queue.stats().consumers() == 0 && (formerIdleMs == 0 || idleMs < formerIdleMs) ? idleMs : 0,
+                next.hasDeadLetterExchange());
+    }
+
+    /** Beyond the budget, a chunk whose oldest message expires counts as a whole. */
+    private long expiring(Queue queue, Ttl next) {
+        long byMs = nowMs + QueueSurvey.SOON_MS;
+        Ttl before = queue.definition().ttl();
+        // A pause only puts the loss off.
+        Ttl after = next.pause().isInForce() ? next.unpaused() : next;
+        long[] count = {0};
+        queue.forEachRun(
+                chunk -> {
+                    boolean concerned = chunk.hasVersion1() || after.endMs(chunk.minTtlFromMs()) <= byMs;
+                    if (concerned && --chunksLeft < 0) {
+                        count[0] += chunk.messages();
+                    }
+                    return concerned && chunksLeft >= 0;
+                },
+                run -> count[0] +=
+                        after.expiryMs(run) <= byMs && after.expiryMs(run) < before.expiryMs(run) ? run.count() : 0);
+        return count[0];
+    }
+
+    private static long overflowing(Queue queue, QueueDefinition bounds) {
+        WorkBacklog backlog = queue.backlog();
+        return backlog != null
+                ? backlog.bounds().overflowingUnder(bounds)
+                : lines(queue)
+                        .mapToLong(line -> QueueSurvey.overflowing(bounds.options(), line.messages(), line.bytes()))
+                        .sum();
+    }
+
+    private static Stream<MessageLoad> lines(Queue topic) {
+        return Objects.requireNonNull(topic.named()).all().lineLoads();
+    }
+}

@@ -1,0 +1,45 @@
+package io.sluice.queuegroups.machine.queue;
+
+import io.sluice.queuegroups.machine.queue.topic.TopicSessions;
+import io.sluice.queuegroups.machine.subscription.Subscription;
+import java.util.Collection;
+
+/** What queues count against the bounds of their tenant. */
+public record QueueSums(Collection<Queue> queues) {
+    public int laneCount() {
+        return queues.stream()
+                .map(Queue::backlog)
+                .mapToInt(backlog -> backlog == null ? 0 : backlog.laneCount())
+                .sum();
+    }
+
+    /** Runs that are checked out, wait for redelivery or for their key. */
+    public int looseRuns() {
+        return queues.stream()
+                .flatMap(queue -> queue.subscriptions().stream())
+                .mapToInt(Subscription::looseRuns)
+                .sum();
+    }
+
+    public int topicSubscriptions() {
+        return queues.stream()
+                .map(Queue::named)
+                .mapToInt(named -> named == null ? 0 : named.subscriptionCount())
+                .sum();
+    }
+
+    public int keptKeyCount() {
+        return queues.stream()
+                .flatMap(queue -> queue.subscriptions().stream())
+                .mapToInt(subscription -> subscription.redeliveries().keptKeyCount())
+                .sum();
+    }
+
+    /** The bytes of a queue's messages, with the retained ones of MQTT. */
+    public static long storedBytes(Queue queue) {
+        NamedSubscriptions named = queue.named();
+        TopicSessions sessions = named == null ? null : named.sessions();
+        return queue.stats().bytes()
+                + (sessions == null ? 0 : sessions.retained().table().valueBytes());
+    }
+}

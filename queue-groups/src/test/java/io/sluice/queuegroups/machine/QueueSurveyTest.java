@@ -1,0 +1,87 @@
+package io.sluice.queuegroups.machine;
+
+import static io.sluice.queuegroups.machine.Harness.GROUP;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.OverflowPolicy;
+import io.sluice.protocol.PolicySpec;
+import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.RoutingChange;
+import io.sluice.queuegroups.api.QueueSurvey;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A survey foretells what the change then drops. The queue has six messages that are an hour old, and four new ones. */
+class QueueSurveyTest {
+    private static final long QUEUE = 10;
+
+    private final RoutedGroup group = new RoutedGroup().raised();
+
+    private QueueOptions fill(GroupForm form) {
+        QueueOptions options = QueueOptions.DEFAULT
+                .with(QueueOption.FORM, form)
+                .with(QueueOption.OVERFLOW, OverflowPolicy.DROP_OLDEST)
+                .with(QueueOption.DEFAULT_SUBSCRIPTION, "all");
+        group.shards.queue(GROUP, QUEUE, options);
+        group.bind("amq.fanout", QUEUE, "");
+        group.publish("amq.fanout", Harness.plain(0, 6));
+        group.pass(3_600_000);
+        group.publish("amq.fanout", Harness.plain(6, 4));
+        return options;
+    }
+
+    private void assertDrops(long count, List<QueueSurvey.Proposed> queues, byte[] policy, Runnable change) {
+        QueueSurvey.Surveyed row = group.home()
+                .machine
+                .survey(new QueueSurvey.Query(GROUP, 0, queues, ByteBuffer.wrap(policy), 0), group.home().nowMs)
+                .queues()
+                .get(0);
+        change.run();
+        group.pass(QueueSurvey.SOON_MS);
+
+        assertThat(Math.max(row.excess().overflowing(), row.excess().expiring()))
+                .isEqualTo(count);
+        assertThat(group.home().stats(QUEUE).ready()).isEqualTo(row.messages() - count);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "WORK,ttlMs,60000,6",
+        "WORK,ttlMs,3600,10",
+        "WORK,ttlMs,7200000,0",
+        "WORK,maxMessages,3,7",
+        "WORK,maxMessages,10,0",
+        "WORK,maxBytes,1,10",
+        "TOPIC,ttlMs,60000,6",
+        "TOPIC,maxMessages,9,1",
+        "STREAM,maxAgeMs,60000,6",
+        "STREAM,maxMessages,1,9"
+    })
+    void ofAnOption(GroupForm form, String option, long value, long dropped) {
+        QueueOptions next = fill(form).with(Map.of(option, value));
+
+        assertDrops(
+                dropped,
+                List.of(QueueSurvey.Proposed.of(QUEUE, next)),
+                new byte[0],
+                () -> group.shards.queue(GROUP, QUEUE, next));
+    }
+
+    @Test
+    void ofAPolicyThatAStrongerOneHidesUntilItIsDeleted() {
+        fill(GroupForm.WORK);
+        group.change(new RoutingChange.PutPolicy(PolicySpec.of("long", "^q", "all", 9, Map.of("max-length", 50))));
+        RoutingChange put =
+                new RoutingChange.PutPolicy(PolicySpec.of("short", "^q", "all", 0, Map.of("max-length", 2)));
+        RoutingChange delete = new RoutingChange.DeletePolicy("long");
+
+        assertDrops(0, List.of(), put.toBytes(), () -> group.change(put));
+        assertDrops(8, List.of(), delete.toBytes(), () -> group.change(delete));
+    }
+}

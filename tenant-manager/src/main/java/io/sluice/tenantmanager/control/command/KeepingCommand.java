@@ -1,0 +1,67 @@
+package io.sluice.tenantmanager.control.command;
+
+import io.sluice.protocol.FormatFeature;
+import io.sluice.tenantmanager.control.tenants.KeptContents;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Everything that changes the deleted queues and groups of a tenant. */
+public sealed interface KeepingCommand extends ControlCommand {
+    String tenant();
+
+    @Override
+    default int since() {
+        return FormatFeature.KEPT_QUEUES.since();
+    }
+
+    /** Deletes a queue or a group with a grace period. @param queue empty for the group */
+    record RetireItem(
+            String tenant,
+            String group,
+            String queue,
+            long keepMs,
+            @Nullable KeptContents contents) implements KeepingCommand {
+        /** The same deletion without a grace period. */
+        public ControlCommand forGood() {
+            return queue.isEmpty()
+                    ? new ControlCommand.DeleteGroup(tenant, group)
+                    : new ControlCommand.DeleteQueue(tenant, group, queue);
+        }
+
+        @Override
+        public String action() {
+            return forGood().action();
+        }
+
+        @Override
+        public String target() {
+            return forGood().target();
+        }
+    }
+
+    /** @param group and {@code queue}: its address from now on; {@code queue} is empty for a group */
+    record UndeleteItem(String tenant, long id, String group, String queue) implements KeepingCommand {
+        @Override
+        public String action() {
+            return queue.isEmpty() ? "undelete group" : "undelete queue";
+        }
+
+        @Override
+        public String target() {
+            return tenant + ":" + group + (queue.isEmpty() ? "" : "/" + queue);
+        }
+    }
+
+    /** Ends their grace period. The tenant may be a deleted one. */
+    record EraseItems(String tenant, long tenantId, List<Long> ids, String reason) implements KeepingCommand {
+        @Override
+        public String action() {
+            return "erase deleted";
+        }
+
+        @Override
+        public String target() {
+            return tenant;
+        }
+    }
+}

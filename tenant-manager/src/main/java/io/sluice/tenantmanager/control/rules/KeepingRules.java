@@ -1,0 +1,150 @@
+package io.sluice.tenantmanager.control.rules;
+
+import io.sluice.config.ShardNumbers;
+import io.sluice.tenantmanager.control.command.ControlCommand;
+import io.sluice.tenantmanager.control.command.ControlResult.Change;
+import io.sluice.tenantmanager.control.command.ControlResult.Refused;
+import io.sluice.tenantmanager.control.command.KeepingCommand;
+import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.control.tenants.DeletedItem;
+import io.sluice.tenantmanager.control.tenants.DeletedTenant;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** How queues and groups are deleted with a grace period, and erased. */
+public final class KeepingRules {
+    private KeepingRules() {}
+
+    public static @Nullable Refused decide(ChangeSet pending, KeepingCommand command) {
+        if (command instanceof KeepingCommand.EraseItems erase) {
+            return erase(pending, erase);
+        }
+        TenantRecord tenant = pending.state().tenant(command.tenant());
+        if (tenant == null) {
+            return TenantRules.noTenant(command.tenant());
+        }
+        if (command instanceof KeepingCommand.UndeleteItem undelete) {
+            DeletedItem item = itemsOf(pending, tenant).get(undelete.id());
+            return item == null ? notKept() : ItemReturn.undelete(pending, tenant, item, undelete);
+        }
+        return retire(pending, tenant, (KeepingCommand.RetireItem) command);
+    }
+
+    private static Refused notKept() {
+        return Refused.notFound("it was erased or undeleted meanwhile: `sluice deleted list` shows what is kept");
+    }
+
+    private static Map<Long, DeletedItem> itemsOf(ChangeSet pending, TenantRecord tenant) {
+        return pending.state().offboarding().items().of(tenant.id());
+    }
+
+    /** Memory is too scarce to keep, and a restart empties such a group anyway. */
+    public static boolean canKeep(ControlState state, GroupRecord group) {
+        return !ShardNumbers.isMemoryShard(group.shard())
+                && state.tasks().values().stream()
+                        .noneMatch(task -> task.groupId() == group.id() && ShardNumbers.isMemoryShard(task.toShard()));
+    }
+
+    private static @Nullable Refused retire(ChangeSet pending, TenantRecord tenant, KeepingCommand.RetireItem retire) {
+        GroupRecord group = tenant.groups().get(retire.group());
+        List<GroupRecord> parts = new ArrayList<>();
+        pending.keptParts = group != null && canKeep(pending.state(), group) ? parts : null;
+        Refused refused = retire.forGood() instanceof ControlCommand.DeleteQueue delete
+                ? GroupRules.deleteQueue(pending, delete)
+                : GroupRules.delete(pending, (ControlCommand.DeleteGroup) retire.forGood());
+        if (refused == null && !parts.isEmpty()) {
+            DeletedItem item = new DeletedItem(
+                    pending.index(),
+                    tenant.id(),
+                    retire.queue(),
+                    List.copyOf(parts),
+                    pending.timeMs(),
+                    pending.who(),
+                    pending.timeMs() + retire.keepMs(),
+                    retire.contents());
+            pending.offboarding.add(state -> state.items().put(item));
+        }
+        return refused;
+    }
+
+    private static @Nullable Refused erase(ChangeSet pending, KeepingCommand.EraseItems erase) {
+        DeletedTenant deleted = pending.state().offboarding().kept().get(erase.tenantId());
+        TenantRecord tenant =
+                deleted != null ? deleted.record() : pending.state().tenant(erase.tenant());
+        if (tenant == null) {
+            return notKept();
+        }
+        List<DeletedItem> items = erase.ids().stream()
+                .map(itemsOf(pending, tenant)::get)
+                .filter(Objects::nonNull)
+                .toList();
+        items.forEach(item -> erase(pending, tenant, item, erase.reason()));
+        if (deleted == null && MoveRules.refuseWhileMoving(pending.state(), tenant) == null) {
+            // Siblings may have stayed only for these partitions. During a move, they go with a later change.
+            pending.tenant = tenant;
+            items.stream()
+                    .filter(item -> item.parts().size() > 1)
+                    .map(item -> item.home().name())
+                    .distinct()
+                    .forEach(home -> SiblingRules.follow(pending, home, ""));
+        }
+        return items.isEmpty() ? notKept() : null;
+    }
+
+    private static void erase(ChangeSet pending, TenantRecord tenant, DeletedItem item, String reason) {
+        if (pending.endedItems.contains(item.id())) {
+            return;
+        }
+        end(pending, item);
+        pending.changes.add(Change.delete("data of deleted " + item.describe() + " (" + reason + ")"));
+        for (GroupRecord part : item.parts()) {
+            if (item.isGroup()) {
+                pending.deleteGroup(tenant, part);
+            } else {
+                pending.deleteQueue(tenant, present(pending, tenant, part), item.queueIn(part));
+            }
+        }
+    }
+
+    /** The group of a deleted queue as it is now. It may have moved, been renamed, or been deleted too. */
+    private static GroupRecord present(ChangeSet pending, TenantRecord tenant, GroupRecord part) {
+        return Stream.concat(
+                        tenant.groups().values().stream(),
+                        itemsOf(pending, tenant).values().stream()
+                                .filter(DeletedItem::isGroup)
+                                .flatMap(item -> item.parts().stream()))
+                .filter(group -> group.id() == part.id())
+                .findFirst()
+                .orElse(part);
+    }
+
+    static void end(ChangeSet pending, DeletedItem item) {
+        pending.endedItems.add(item.id());
+        pending.offboarding.add(state -> state.items().remove(item));
+    }
+
+    /** The deleted queues that a group still holds. */
+    static List<DeletedItem> queuesIn(ChangeSet pending, TenantRecord tenant, GroupRecord group) {
+        return itemsOf(pending, tenant).values().stream()
+                .filter(item -> !item.isGroup() && !pending.endedItems.contains(item.id()))
+                .filter(item -> item.parts().stream().anyMatch(part -> part.id() == group.id()))
+                .toList();
+    }
+
+    static void beforeMoveToMemory(ChangeSet pending, TenantRecord tenant, GroupRecord group) {
+        queuesIn(pending, tenant, group).forEach(item -> erase(pending, tenant, item, "its group moves to memory"));
+    }
+
+    /** The tenant ends for good. */
+    static void eraseGroups(ChangeSet pending, TenantRecord tenant) {
+        itemsOf(pending, tenant).values().stream()
+                .filter(DeletedItem::isGroup)
+                .forEach(item -> erase(pending, tenant, item, "its tenant is purged"));
+    }
+}

@@ -1,0 +1,45 @@
+package io.sluice.tenantmanager.control.tenants;
+
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A queue or a group in its grace period. Its shards still hold it. Immutable.
+ *
+ * @param id the control index of its deletion
+ * @param queue empty for a group
+ * @param parts the home group, then its siblings; for a queue, each has only that queue and may have moved since
+ * @param contents null if a shard did not answer
+ */
+public record DeletedItem(
+        long id,
+        long tenantId,
+        String queue,
+        List<GroupRecord> parts,
+        long deletedMs,
+        String deletedBy,
+        long eraseMs,
+        @Nullable KeptContents contents) {
+    public boolean isGroup() {
+        return queue.isEmpty();
+    }
+
+    public GroupRecord home() {
+        return parts.get(0);
+    }
+
+    /** As {@code group orders} or {@code queue orders/created}. */
+    public String describe() {
+        return isGroup() ? "group " + home().name() : "queue " + home().name() + "/" + queue;
+    }
+
+    /** Of a deleted queue, in one of its parts. */
+    public QueueRecord queueIn(GroupRecord part) {
+        return Objects.requireNonNull(part.queues().get(queue));
+    }
+
+    public DeletedItem with(List<GroupRecord> others) {
+        return new DeletedItem(id, tenantId, queue, others, deletedMs, deletedBy, eraseMs, contents);
+    }
+}
