@@ -62,7 +62,7 @@ final class TenantAuthority {
                 .subject("CN=devices")
                 .notAfter(end)
                 .setIsCertificateAuthority(true)
-                .buildSelfSigned()
+                .buildIssuedBy(ca)
                 .getCertificatePEM();
     }
 
