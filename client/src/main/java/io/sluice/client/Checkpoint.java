@@ -41,14 +41,14 @@ public final class Checkpoint implements AutoCloseable {
     /** A token that no other write has, a space, and the value. */
     private String stored = "";
 
-    private Checkpoint(SluiceClient client, String queue, String id) {
+    private Checkpoint(SluiceClient client, String queue, String id, String filter) {
         this.queue = queue;
         this.id = id;
         ConsumerOptions alone = ConsumerOptions.DEFAULT
                 .withPrefetch(2, 0)
                 .withCallbacksOnEventLoop(true)
                 .withSubscription(id)
-                .withFilter(id)
+                .withFilter(filter)
                 .withExclusive(true);
         this.consumer = client.consumer(queue, alone, arrivals::add);
         this.ended = consumer.ended();
@@ -72,6 +72,47 @@ public final class Checkpoint implements AutoCloseable {
         return id;
     }
 
+    /**
+     * Makes a checkpoint again, with an empty value, if the queue has lost it by a restore or a purge.
+     *
+     * @return whether it was gone
+     * @throws SluiceException {@code ALREADY_EXISTS} while another client holds it
+     */
+    public static boolean createIfGone(SluiceClient client, String queue, String id) throws InterruptedException {
+        try (Checkpoint probe = new Checkpoint(client, queue, id, id + ".#")) {
+            Delivery next = probe.arrivals.poll(POLL_MS, TimeUnit.MILLISECONDS);
+            if (next != null && next.key().equals(id)) {
+                return false;
+            }
+            // Keys take turns. So a checkpoint that is only slow arrives before another key has arrived three times.
+            String marker = id + ".probe";
+            for (int turn = 0; turn < 3 && (next == null || !next.key().equals(id)); turn++) {
+                confirm(acking(client, next)
+                        .publish(queue, Message.of("?").withKey(marker))
+                        .commit());
+                next = probe.nextAfter(next);
+            }
+            boolean gone = next != null && next.key().equals(marker);
+            Transaction last =
+                    acking(client, next).publish(queue, Message.of("").withKey(marker));
+            confirm((gone ? last.publish(queue, Message.of(token() + " ").withKey(id)) : last).commit());
+            return gone;
+        }
+    }
+
+    private static Transaction acking(SluiceClient client, @Nullable Delivery delivery) {
+        return delivery == null ? client.transaction() : client.transaction().ack(delivery);
+    }
+
+    /** The next message of the same subscription. */
+    private Delivery nextAfter(@Nullable Delivery before) throws InterruptedException {
+        Delivery next = next();
+        if (next == null || (before != null && before.generation() != next.generation())) {
+            throw new SluiceException(ErrorCode.UNAVAILABLE, queue + " stopped delivering: resume it if it is paused");
+        }
+        return next;
+    }
+
     /** Deletes a checkpoint that nobody holds or will open again. */
     public static void delete(SluiceClient client, String queue, String id) throws InterruptedException {
         confirm(client.transaction().publish(queue, Message.of("").withKey(id)).commit());
@@ -83,7 +124,7 @@ public final class Checkpoint implements AutoCloseable {
      * @throws SluiceException {@code ALREADY_EXISTS} while another client holds it, {@code NOT_FOUND} if it is gone
      */
     public static Checkpoint open(SluiceClient client, String queue, String id) throws InterruptedException {
-        Checkpoint checkpoint = new Checkpoint(client, queue, id);
+        Checkpoint checkpoint = new Checkpoint(client, queue, id, id);
         try {
             Delivery first = checkpoint.next();
             if (first == null) {

@@ -125,16 +125,33 @@ final class PublishingProcessor extends AbstractProcessor {
     @Override
     protected void restoreFromSnapshot(Object key, Object value) {
         Unpublished saved = (Unpublished) value;
-        List<SluiceRecord> records = saved.records();
-        if (!records.isEmpty()) {
-            MemberClient.restartable(() -> {
-                try (Checkpoint old = Checkpoint.open(client.get(), positions, (String) key)) {
-                    long done = Math.min(records.size(), count(old) - saved.publishedCount());
-                    publish(records.subList((int) done, records.size()), old);
-                }
-            });
-        }
+        MemberClient.restartable(() -> finish((String) key, saved));
         retired.add((String) key);
+    }
+
+    /** Publishes those of the saved records that the checkpoint has not counted. */
+    private void finish(String id, Unpublished saved) throws InterruptedException {
+        List<SluiceRecord> records = saved.records();
+        boolean gone = Checkpoint.createIfGone(client.get(), positions, id);
+        try (Checkpoint old = Checkpoint.open(client.get(), positions, id)) {
+            long lostCount = saved.publishedCount() - count(old);
+            if (gone) {
+                getLogger()
+                        .warning(positions + " has lost checkpoint " + id + ". If Sluice was restored, " + queue
+                                + " lacks at least " + lostCount + " records. After a purge, or from an old snapshot, "
+                                + records.size() + " may be repeats");
+            } else if (lostCount > 0) {
+                getLogger()
+                        .warning("Sluice went back in time, and " + queue + " lacks " + lostCount
+                                + " records that are older than the job's snapshot");
+            }
+            if (lostCount > 0) {
+                old.commit(client.get().transaction(), String.valueOf(saved.publishedCount()));
+                old.await();
+            }
+            long done = Math.min(records.size(), count(old) - saved.publishedCount());
+            publish(records.subList((int) done, records.size()), old);
+        }
     }
 
     /** Publishes the oldest records that it holds. */

@@ -11,11 +11,15 @@ import com.hazelcast.jet.core.EventTimePolicy;
 import io.sluice.client.Consumer;
 import io.sluice.client.ConsumerOptions;
 import io.sluice.client.Delivery;
+import io.sluice.client.SluiceException;
+import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.StartPosition;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** Emits the messages of a stream, whose offset it saves, or of a work queue, which it acks after a snapshot. */
@@ -23,6 +27,7 @@ final class ReadingProcessor extends AbstractProcessor {
     private static final int PREFETCH_COUNT = 10_000;
     private static final int PREFETCH_BYTES = 4 << 20;
     private static final int TURN_COUNT = 1_024;
+    private static final long UNKNOWN = -1;
 
     private final MemberClient client;
     private final String queue;
@@ -38,6 +43,11 @@ final class ReadingProcessor extends AbstractProcessor {
     private ProcessingGuarantee guarantee = ProcessingGuarantee.NONE;
     private @Nullable Consumer consumer;
     private long lastOffset;
+
+    /** Of the message at {@link #lastOffset}, to recognise the stream by. Snapshots of format 3 have none. */
+    private long lastChecksum = UNKNOWN;
+
+    private long lastTag;
     private int coveredCount;
     private long bytesSinceSnapshot;
 
@@ -65,16 +75,22 @@ final class ReadingProcessor extends AbstractProcessor {
         if (consumer == null) {
             MemberClient.restartable(this::subscribe);
         } else if (ended.isDone()) {
-            ended.join();
+            try {
+                ended.join();
+            } catch (CompletionException e) {
+                throw e.getCause() instanceof SluiceException refusal ? explained(refusal) : e;
+            }
         }
         for (int i = 0; i < TURN_COUNT && emitFromTraverser(emitting) && !isAhead(); i++) {
             Delivery next = arrivals.poll();
             if (next == null) {
                 emitting = times.flatMapIdle();
                 break;
-            } else if (start != null && next.offset() > 0 && next.offset() <= lastOffset) {
+            } else if (start != null && next.offset() > 0 && (next.offset() < lastOffset || next.tag() <= lastTag)) {
                 // After an outage the client has subscribed again at the old start.
                 MemberClient.restartable(this::subscribe);
+            } else if (start != null && lastOffset > 0 && next.offset() == lastOffset) {
+                recognise(next);
             } else {
                 take(next);
             }
@@ -96,12 +112,47 @@ final class ReadingProcessor extends AbstractProcessor {
                 .withPrefetch(PREFETCH_COUNT, PREFETCH_BYTES)
                 .withCallbacksOnEventLoop(true);
         if (start != null) {
-            options = options.withStart(
-                    lastOffset == 0 ? StartPosition.parse(start) : StartPosition.offset(lastOffset + 1));
+            options =
+                    options.withStart(lastOffset == 0 ? StartPosition.parse(start) : StartPosition.offset(lastOffset));
         }
         arrivals = new ConcurrentLinkedQueue<>();
-        consumer = client.get().consumer(queue, options, arrivals::add);
+        lastTag = 0;
+        try {
+            consumer = client.get().consumer(queue, options, arrivals::add);
+        } catch (SluiceException e) {
+            throw explained(e);
+        }
         ended = consumer.ended();
+    }
+
+    /** An offset beyond the end is refused with the same code as a missing permission. */
+    private RuntimeException explained(SluiceException refusal) {
+        return start == null || lastOffset == 0 || refusal.code() != ErrorCode.FORBIDDEN
+                ? refusal
+                : new JetException(queue + " cannot be read from offset " + lastOffset + " (" + refusal.getMessage()
+                        + "): if it was made again or went back in time, submit a new job");
+    }
+
+    /** Each subscription begins with the last message that was emitted. */
+    private void recognise(Delivery again) {
+        if (lastChecksum != UNKNOWN && lastChecksum != checksum(again)) {
+            throw new JetException(queue + " has another message at offset " + lastOffset
+                    + " than before, so it was made again or went back in time: submit a new job");
+        }
+        remember(again);
+        again.ack();
+    }
+
+    private void remember(Delivery last) {
+        lastOffset = last.offset();
+        lastTag = last.tag();
+        lastChecksum = checksum(last);
+    }
+
+    private static long checksum(Delivery delivery) {
+        CRC32C crc = new CRC32C();
+        crc.update(delivery.bodyView());
+        return (delivery.timestampMs() << Integer.SIZE | crc.getValue()) & Long.MAX_VALUE;
     }
 
     private void take(Delivery next) {
@@ -115,7 +166,9 @@ final class ReadingProcessor extends AbstractProcessor {
                 new SluiceRecord(next.key(), next.body(), next.headers(), next.timestampMs(), next.offset());
         emitting = times.flatMapEvent(record, 0, record.timestampMs());
         bytesSinceSnapshot += record.heapBytes();
-        lastOffset = next.offset();
+        if (start != null) {
+            remember(next);
+        }
         if (start == null && guarantee != ProcessingGuarantee.NONE) {
             unacked.add(next);
         } else {
@@ -128,7 +181,8 @@ final class ReadingProcessor extends AbstractProcessor {
         return emitFromTraverser(emitting)
                 && (start == null
                         || tryEmitToSnapshot(
-                                BroadcastKey.broadcastKey(queue), new long[] {lastOffset, times.getWatermark(0)}));
+                                BroadcastKey.broadcastKey(queue),
+                                new long[] {lastOffset, times.getWatermark(0), lastChecksum}));
     }
 
     @Override
@@ -150,6 +204,7 @@ final class ReadingProcessor extends AbstractProcessor {
     protected void restoreFromSnapshot(Object key, Object value) {
         long[] saved = (long[]) value;
         lastOffset = saved[0];
+        lastChecksum = saved.length > 2 ? saved[2] : UNKNOWN;
         times.restoreWatermark(0, saved[1]);
     }
 
