@@ -77,7 +77,7 @@
     <jackson.version>2.22.4</jackson.version>
     <jackson.annotations.version>2.22</jackson.annotations.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <!-- 1.5 and 8.1: the next encoder needs Jackson 3, which nothing else here uses. -->
+    <!-- 1.5 and 8.1: the next encoder needs Jackson 3, which a node does not have. -->
     <logback.version>1.5.38</logback.version>
     <logstash-encoder.version>8.1</logstash-encoder.version>
     <snakeyaml-engine.version>3.0.1</snakeyaml-engine.version>
@@ -102,6 +102,7 @@
     <mariadb.version>3.5.11</mariadb.version>
     <h2.version>2.5.252</h2.version>
     <spring-boot.version>4.2.0</spring-boot.version>
+    <jackson3.version>3.1.7</jackson3.version>
     <picocli.version>4.7.7</picocli.version>
     <lit-html.version>3.3.2</lit-html.version>
     <uplot.version>1.6.30</uplot.version>
@@ -509,6 +510,16 @@
             <artifactId>*</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework</groupId>
+        <artifactId>spring-messaging</artifactId>
+        <version>${spring.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>tools.jackson.core</groupId>
+        <artifactId>jackson-databind</artifactId>
+        <version>${jackson3.version}</version>
       </dependency>
 
       <!-- What browsers get from the console -->

@@ -64,6 +64,11 @@ public final class Consumer implements AutoCloseable {
         executor.execute(() -> dispatcher.dispatch(run));
     }
 
+    /** Runs a task on the handler's thread, behind the messages that have arrived so far. */
+    void afterWaitingRuns(Runnable task) {
+        executor.execute(task);
+    }
+
     /** Changes how much the server may send ahead. */
     public void prefetch(int count, int bytes) {
         ConsumerOptions checked = ConsumerOptions.DEFAULT.withPrefetch(count, bytes);
@@ -152,6 +157,7 @@ public final class Consumer implements AutoCloseable {
         stop();
         CompletableFuture<Void> handled = new CompletableFuture<>();
         executor.execute(() -> {
+            dispatcher.finish();
             closeAfterCommits();
             handled.complete(null);
         });

@@ -6,6 +6,7 @@ import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.frame.Nack;
 import io.sluice.protocol.frame.Nack.Outcome;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,20 +21,31 @@ final class HandlerRunner {
     private final Callbacks callbacks;
     private final boolean autoAck;
     private final MessageValidator validator;
+    private final @Nullable DeliveryLists lists;
     private boolean stopped;
     private Begun begun = new Begun(0, 0);
 
     /** The last message that a handler has begun with. Each subscription is a generation, and has tags of its own. */
     record Begun(long generation, long tag) {}
 
-    /** @param batch takes several first deliveries at once; null: each goes to {@code single} */
-    record Handlers(DeliveryHandler single, @Nullable BatchHandler batch) {
+    /**
+     * @param batch takes several first deliveries at once; null: each goes to {@code single}
+     * @param lists takes all messages instead of the other two
+     */
+    record Handlers(DeliveryHandler single, @Nullable BatchHandler batch, DeliveryLists.@Nullable Taker lists) {
+        static Handlers of(ListHandler handler, int maxCount) {
+            return new Handlers(
+                    delivery -> handler.onDeliveries(List.of(delivery)),
+                    null,
+                    maxCount == 1 ? null : new DeliveryLists.Taker(handler, maxCount));
+        }
+
         static Handlers of(DeliveryHandler handler) {
-            return new Handlers(handler, null);
+            return new Handlers(handler, null, null);
         }
 
         static Handlers of(BatchHandler handler) {
-            return new Handlers(delivery -> handler.onDeliveries(delivery.asBatch()), handler);
+            return new Handlers(delivery -> handler.onDeliveries(delivery.asBatch()), handler, null);
         }
     }
 
@@ -43,6 +55,15 @@ final class HandlerRunner {
         this.callbacks = callbacks;
         this.autoAck = autoAck;
         this.validator = new MessageValidator(maxMessageBytes, MessageBounds.WIDE);
+        this.lists =
+                handlers.lists() == null ? null : new DeliveryLists(consumer, handlers.lists(), callbacks, autoAck);
+    }
+
+    /** Hands over the messages that were gathered for a list. */
+    void finish() {
+        if (lists != null) {
+            lists.flush();
+        }
     }
 
     /** Any thread: no handler begins with a further message. */
@@ -91,6 +112,8 @@ final class HandlerRunner {
                 return;
             } else if (returned.include(delivery)) {
                 consumer.nack(run.generation(), delivery.tag(), delivery.tag(), Outcome.RELEASE, 0);
+            } else if (lists != null) {
+                lists.add(delivery);
             } else {
                 handle(delivery);
             }

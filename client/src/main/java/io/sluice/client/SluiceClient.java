@@ -154,6 +154,19 @@ public final class SluiceClient implements AutoCloseable {
         return subscribe(queue, consumerOptions, HandlerRunner.Handlers.of(handler));
     }
 
+    /**
+     * As {@link #consumer}, with the messages that have gathered while the handler was busy, however they were
+     * published. No list waits to fill up.
+     *
+     * @param maxCount most messages in a list; the prefetch bounds it too
+     */
+    public Consumer listConsumer(String queue, ConsumerOptions consumerOptions, int maxCount, ListHandler handler) {
+        if (maxCount < 1) {
+            throw new IllegalArgumentException("maxCount: must be at least 1, is " + maxCount);
+        }
+        return subscribe(queue, consumerOptions, HandlerRunner.Handlers.of(handler, maxCount));
+    }
+
     private Consumer subscribe(String queue, ConsumerOptions consumerOptions, HandlerRunner.Handlers handlers) {
         String address = QueueAddress.of(queue).toString();
         Consumer consumer = new Consumer(session, address, consumerOptions, handlers);

@@ -20,7 +20,11 @@ final class ClientWatch implements ClientListener {
 
     @Override
     public void onError(Throwable error) {
-        LOG.warn("Sluice: {}", error.getMessage(), error instanceof SluiceException ? null : error);
+        if (error instanceof SluiceException) {
+            LOG.warn("Sluice: {}", error.getMessage());
+        } else {
+            LOG.warn("Sluice: {}", error.toString(), error);
+        }
     }
 
     ClientState state() {

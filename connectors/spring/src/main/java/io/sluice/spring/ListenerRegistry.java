@@ -1,7 +1,6 @@
 package io.sluice.spring;
 
 import io.sluice.client.Consumer;
-import io.sluice.client.SluiceClient;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +8,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
@@ -36,8 +34,7 @@ final class ListenerRegistry implements BeanPostProcessor, SmartLifecycle {
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         listenersOf(AopProxyUtils.ultimateTargetClass(bean))
-                .forEach((method, settings) -> add(
-                        new ListenerMethod(bean, AopUtils.selectInvocableMethod(method, bean.getClass()), settings)));
+                .forEach((method, settings) -> add(new ListenerMethod(bean, method, settings)));
         return bean;
     }
 
@@ -49,11 +46,7 @@ final class ListenerRegistry implements BeanPostProcessor, SmartLifecycle {
     }
 
     private void subscribe(ListenerMethod method) {
-        for (int i = 0; i < method.settings().concurrency(); i++) {
-            Consumer consumer = method.subscribe(
-                    context.getBean(SluiceClient.class), context.getEnvironment()::resolveRequiredPlaceholders);
-            consumers.put(consumer, consumer.ended());
-        }
+        method.subscribe(context).forEach(consumer -> consumers.put(consumer, consumer.ended()));
     }
 
     @Override

@@ -32,8 +32,8 @@ public final class SluiceAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    SluiceTemplate sluiceTemplate(SluiceClient client, SluiceProperties properties) {
-        return new SluiceTemplate(client, properties.sendTimeout());
+    SluiceTemplate sluiceTemplate(SluiceClient client, SluiceProperties properties, ApplicationContext context) {
+        return new SluiceTemplate(client, properties.sendTimeout(), new BodyConverter(context));
     }
 
     @Bean

@@ -10,8 +10,9 @@ import java.lang.annotation.Target;
  * Calls a method of a singleton bean for each message of a queue. The message is acked when the method returns, and has
  * failed if it throws.
  *
- * <p>The method returns {@code void}. Its parameters are the body as {@code String} or {@code byte[]}, or the {@link
- * io.sluice.client.Delivery}. Texts may have property placeholders.
+ * <p>A parameter is the body as {@code String}, {@code byte[]} or any type that JSON can fill, a header with Spring's
+ * {@code @Header}, or the {@link io.sluice.client.Delivery}. A result answers a request; for other messages it goes to
+ * the queues of Spring's {@code @SendTo}. Texts may have property placeholders.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -32,9 +33,15 @@ public @interface SluiceListener {
     /** Where a new subscription of a stream begins. */
     String start() default "";
 
-    /** Consumers that call the method at once. Outside a work queue they need a {@link #subscription} to share. */
+    /** Consumers that call the method at once. They share the messages, in a queue of any form. */
     int concurrency() default 1;
 
-    /** Most unacked messages of each consumer. */
+    /** Most unacked messages of each consumer. It is raised to twice the {@link #batchSize}. */
     int prefetch() default 100;
+
+    /** Above 0, the method gets up to so many messages at once, and each of its parameters is a {@code List}. */
+    int batchSize() default 0;
+
+    /** The name of a {@link SluiceErrorHandler} bean. The default is {@code sluiceErrorHandler}, if that exists. */
+    String errorHandler() default "";
 }

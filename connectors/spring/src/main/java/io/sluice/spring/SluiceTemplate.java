@@ -3,7 +3,9 @@ package io.sluice.spring;
 import io.sluice.client.Confirmation;
 import io.sluice.client.PublishRejectedException;
 import io.sluice.client.Publisher;
+import io.sluice.client.ReplyMessage;
 import io.sluice.client.SluiceClient;
+import io.sluice.client.SluiceException;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.QueueAddress;
@@ -13,14 +15,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Publishes to any queue of the tenant, named as {@code group/queue}. Safe for any thread. */
 public final class SluiceTemplate {
     private final SluiceClient client;
     private final Duration timeout;
+    private final BodyConverter bodies;
     private final Map<String, Publisher> publishers = new ConcurrentHashMap<>();
 
+    /** Uses Jackson's default mapper. The starter's own template uses the application's. */
     public SluiceTemplate(SluiceClient client, Duration timeout) {
+        this(client, timeout, new BodyConverter());
+    }
+
+    SluiceTemplate(SluiceClient client, Duration timeout, BodyConverter bodies) {
+        this.bodies = bodies;
         this.client = client;
         this.timeout = timeout;
     }
@@ -51,9 +61,47 @@ public final class SluiceTemplate {
         }
     }
 
+    /** As {@link #send(String, Message)}, for the message that {@link #convert} makes. */
+    public void convertAndSend(String queue, Object body) {
+        send(queue, convert(body));
+    }
+
+    /** Makes a message, to which you can add a key or headers. All but texts, bytes and messages become JSON. */
+    public Message convert(Object body) {
+        return bodies.write(body);
+    }
+
+    /**
+     * Sends a request, and waits for the first reply as long as {@link #send(String, Message)} waits for a confirm.
+     *
+     * @return null if JSON is expected, and the reply is empty
+     * @throws PublishRejectedException if the request is rejected
+     * @throws SluiceException {@code UNAVAILABLE} if no reply comes; the request may still be handled
+     */
+    public <T> @Nullable T request(String queue, Object body, Class<T> replyType) {
+        QueueAddress address = QueueAddress.of(queue);
+        try {
+            ReplyMessage reply = publisher(address)
+                    .request(address.queue(), convert(body), timeout.toMillis())
+                    .join();
+            return replyType.cast(bodies.read(reply.body(), replyType));
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException refusal
+                    ? refusal
+                    : new SluiceException(
+                            ErrorCode.UNAVAILABLE,
+                            "no reply from " + queue + " within " + timeout.toMillis()
+                                    + " ms: start a listener, or raise sluice.send-timeout");
+        }
+    }
+
     /** Blocks only to open a group, and while too many messages are unconfirmed. */
     public CompletableFuture<Confirmation> sendAsync(String queue, Message message) {
         QueueAddress address = QueueAddress.of(queue);
-        return publishers.computeIfAbsent(address.group(), client::publisher).publish(address.queue(), message);
+        return publisher(address).publish(address.queue(), message);
+    }
+
+    private Publisher publisher(QueueAddress address) {
+        return publishers.computeIfAbsent(address.group(), client::publisher);
     }
 }

@@ -1,0 +1,74 @@
+package io.sluice.client;
+
+import io.sluice.protocol.frame.Nack.Outcome;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * Gathers the messages that wait in a consumer into lists. No list waits to fill up.
+ *
+ * <p><em>Confined to:</em> the consumer's serial executor.
+ */
+final class DeliveryLists {
+    private final Consumer consumer;
+    private final Taker taker;
+    private final Callbacks callbacks;
+    private final boolean autoAck;
+    private final List<Delivery> gathered = new ArrayList<>();
+    private boolean flushIsDue;
+
+    record Taker(ListHandler handler, int maxCount) {}
+
+    DeliveryLists(Consumer consumer, Taker taker, Callbacks callbacks, boolean autoAck) {
+        this.consumer = consumer;
+        this.taker = taker;
+        this.callbacks = callbacks;
+        this.autoAck = autoAck;
+    }
+
+    void add(Delivery delivery) {
+        // The messages of a list that failed come again one by one, so that the one at fault shows.
+        boolean alone = delivery.deliveryCount() > 1;
+        if (alone) {
+            flush();
+        }
+        gathered.add(delivery);
+        if (alone || gathered.size() == taker.maxCount()) {
+            flush();
+        } else if (!flushIsDue) {
+            flushIsDue = true;
+            consumer.afterWaitingRuns(() -> {
+                flushIsDue = false;
+                flush();
+            });
+        }
+    }
+
+    void flush() {
+        List<Delivery> held = new ArrayList<>();
+        for (Delivery delivery : gathered) {
+            if (consumer.returnedKeys().include(delivery)) {
+                consumer.nack(delivery.generation(), delivery.tag(), delivery.tag(), Outcome.RELEASE, 0);
+            } else if (consumer.holds(delivery.asBatch().run())) {
+                held.add(delivery);
+            }
+        }
+        gathered.clear();
+        if (!held.isEmpty()) {
+            handle(Collections.unmodifiableList(held));
+        }
+    }
+
+    private void handle(List<Delivery> list) {
+        try {
+            taker.handler().onDeliveries(list);
+            if (autoAck) {
+                list.forEach(Delivery::ack);
+            }
+        } catch (Exception | Error e) {
+            list.forEach(list.size() == 1 ? Delivery::failUndecided : Delivery::release);
+            callbacks.error(e);
+        }
+    }
+}
