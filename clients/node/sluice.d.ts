@@ -128,6 +128,31 @@ export interface Message {
   release(): void;
 }
 
+export interface ReceiveOptions
+  extends Pick<ConsumeOptions, "subscription" | "filter" | "where" | "start" | "expireAfterMs"> {
+  /** 1 if not given. */
+  maxMessages?: number;
+  /** How long to wait for the first message: 0 if not given, Infinity for no limit. */
+  waitMs?: number;
+  /** A message that is not settled within this time has failed, and comes again. 30,000 if not given. */
+  leaseMs?: number;
+}
+
+/**
+ * A message of `receive`. Each decision gives true once it is on disk. It gives false if the message was settled
+ * before, perhaps by the same call over a lost connection, or if somebody else has it by now.
+ */
+export interface ReceivedMessage extends Message {
+  /** Lets another process settle it, over HTTP or with another client. */
+  readonly receipt: string;
+  ack(): Promise<boolean>;
+  nack(options?: { delayMs?: number }): Promise<boolean>;
+  discard(): Promise<boolean>;
+  release(): Promise<boolean>;
+  /** Ends the lease so long from now. */
+  extend(leaseMs: number): Promise<boolean>;
+}
+
 export interface Consumer {
   /**
    * Begins with no further message, and leaves once the handler is through. The rest goes back to the queue. Do not
@@ -153,7 +178,7 @@ export interface RequestOptions extends PublishOptions {
 }
 
 export interface Transaction {
-  /** Messages whose handlers are still running. Their queues must be in one shard. */
+  /** Messages of handlers, loops or receives that are not settled yet. Their queues must be in one shard. */
   ack?: Message[];
   /** Fails with NO_ROUTE if no subscription wants one of the messages. All queues must be in one shard. */
   mandatory?: boolean;
@@ -182,7 +207,7 @@ export interface Client {
   durability(group: string): "memory" | "disk" | "majority" | "unknown";
   /**
    * Acks and publishes all, or nothing. Fulfilled once that is on disk. If it fails, the messages to ack come again:
-   * as released after `CONFLICT`, as failed after any other error.
+   * as released after `CONFLICT`, as failed after any other error. Those of `receive` stay leased.
    */
   transaction(transaction: Transaction): Promise<number>;
   /** Fulfilled once nothing waits to be sent: await it in a loop that may be faster than the server. */
@@ -193,6 +218,19 @@ export interface Client {
    * A message is acked when its handler returns. If the handler throws, the message has failed and comes again.
    */
   consume(queue: string, handler: (message: Message) => unknown, options?: ConsumeOptions): Promise<Consumer>;
+  /**
+   * The messages of `group/queue`, for one `for await` loop. Await the result first to get its consumer.
+   *
+   * A message is acked when the loop asks for the next one. Leaving the loop closes the consumer, and the current
+   * message has failed unless it was settled: so ack it before a `break`, or before you await a `close`. The loop ends
+   * when consumer or client is closed, and throws if the consumer cannot go on.
+   */
+  messages(
+    queue: string,
+    options?: Omit<ConsumeOptions, "concurrency">,
+  ): AsyncIterable<Message> & Promise<Consumer & AsyncIterable<Message>>;
+  /** Leases messages of `group/queue`; none if none came in time. Settle each of them yourself. */
+  receive(queue: string, options?: ReceiveOptions): Promise<ReceivedMessage[]>;
   /**
    * Lets handlers finish what they have begun, waits for the outcome of each publish, and leaves. What has no outcome
    * after the time (30 s if not given, Infinity for no limit) fails. Do not await it in a handler, which it waits for.

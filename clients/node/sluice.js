@@ -24,11 +24,23 @@ const PUBLISH_OVERHEAD_BYTES = 200;
 const MAX_ACKS = 1_000;
 const MAX_REPLIES = 10_000;
 const MAX_BODY_BYTES = 64 * 1024 * 1024;
+const MAX_WAIT_MS = 60_000;
+/** No answer to a receive is late before this time. With a very short lease, all of them would be. */
+const LEAST_ANSWER_MS = 2_000;
+
+const CALLBACK_OPTIONS = ["onError", "onThrottled", "onStateChange"];
+const CONNECT_OPTIONS = ["url", "tenant", "key", "name", "producer", "maxInFlight", "WebSocket", ...CALLBACK_OPTIONS];
+const MESSAGE_OPTIONS = ["key", "headers", "ttlMs", "delayMs", "priority"];
+const PUBLISH_OPTIONS = [...MESSAGE_OPTIONS, "overRate", "mandatory"];
+const SOURCE_OPTIONS = ["subscription", "filter", "where", "start", "expireAfterMs"];
+const LOOP_OPTIONS = [...SOURCE_OPTIONS, "prefetch", "durable", "seek", "exclusive"];
 
 const utf8 = new TextEncoder();
 const doNothing = () => {};
 /** Message → what a transaction needs to ack it. */
 const deliveries = new WeakMap();
+/** Unknown options that got their warning. */
+const warned = new Set();
 
 /** Something that Sluice refused, or that failed. `code` is one of the codes in docs/reference/protocol.md. */
 export class SluiceError extends Error {
@@ -46,6 +58,7 @@ export class SluiceError extends Error {
 /** Connects to Sluice. Fails if no address answers or the key is refused; later losses are repaired by themselves. */
 export async function connect(options) {
   options = typeof options === "object" ? options : { url: options };
+  warnOfUnknown("connect", options, CONNECT_OPTIONS);
   if (/^\s*sluices?:\//i.test(options.url)) {
     const { url, tenant, key } = parseSluiceUrl(String(options.url));
     options = { ...options, url, tenant: options.tenant ?? tenant, key: options.key ?? key };
@@ -89,20 +102,28 @@ class Client {
     this.inFlightBytes = 0;
     this.waiters = new Set();
     this.requests = new Requests(this);
+    this.pulls = new Pulls(this);
     this.durabilities = new Map();
   }
 
   /** Publishes a message. Fulfilled once it is on disk. */
   async publish(queue, body, options = {}) {
+    warnOfUnknown("publish", options, PUBLISH_OPTIONS);
+    return this.produce(queue, body, options);
+  }
+
+  async produce(queue, body, options) {
     this.needs({ mandatory: options.mandatory });
     return this.producerOf(queue).publish({ ...options, op: "publish", queue, ...bodyFields(body) });
   }
 
   /** Acks and publishes all, or nothing. Fulfilled once that is on disk. */
-  async transaction({ ack = [], publish = [], mandatory = false }) {
+  async transaction({ ack = [], publish = [], mandatory = false, ...rest }) {
+    warnOfUnknown("transaction", rest, ["ack", "publish", "mandatory"]);
+    publish.forEach((each) => warnOfUnknown("a transaction's message", each, ["queue", "body", ...MESSAGE_OPTIONS]));
     const acked = ack.map((message) => deliveries.get(message));
     if (acked.some((delivery) => delivery?.client !== this)) {
-      throw new TypeError("ack must list messages that this client gave to a handler");
+      throw new TypeError("ack must list messages that this client gave to a handler, a loop or a receive");
     }
     const outcome = this.commit(ack[0]?.queue ?? publish[0]?.queue, acked, publish, mandatory);
     acked.forEach((delivery) => delivery.claim(outcome));
@@ -117,7 +138,10 @@ class Client {
     }
     const publish = messages.map(({ body, ...options }) => ({ ...options, ...bodyFields(body) }));
     const producer = this.producerOf(home);
-    return producer.publish({ op: "transaction", group: producer.group, settle: acked, publish, mandatory });
+    const settle = acked.filter(({ receipt }) => !receipt);
+    const receipts = acked.flatMap(({ receipt }) => receipt ?? []);
+    const ack = receipts.length ? receipts : undefined;
+    return producer.publish({ op: "transaction", group: producer.group, settle, ack, publish, mandatory });
   }
 
   producerOf(queue) {
@@ -154,17 +178,19 @@ class Client {
 
   /** Publishes a request. Fulfilled with `count` replies, or with those that came when the time is over. */
   async requestMany(queue, body, { count = MAX_REPLIES, timeoutMs = 5_000, ...options } = {}) {
+    warnOfUnknown("request", options, [...PUBLISH_OPTIONS, "timeoutMs", "count"]);
     if (this.ended) {
       throw this.ended;
     } else if (!(count >= 1 && count <= MAX_REPLIES && timeoutMs > 0 && timeoutMs <= 86_400_000)) {
       throw new RangeError(`count must be 1 to ${MAX_REPLIES}, and timeoutMs above 0 and at most a day`);
     }
-    const publish = (to) => this.publish(queue, body, { ...options, headers: { ...options.headers, "reply-to": to } });
+    const publish = (to) => this.produce(queue, body, { ...options, headers: { ...options.headers, "reply-to": to } });
     return this.requests.ask(publish, count, timeoutMs);
   }
 
   /** Answers a request, at most once. */
-  reply(request, body, { key, headers } = {}) {
+  reply(request, body, { key, headers, ...rest } = {}) {
+    warnOfUnknown("reply", rest, ["key", "headers"]);
     const to = request.headers["reply-to"];
     const text = JSON.stringify({ op: "reply", to, key, headers, ...bodyFields(body) });
     if (!to) {
@@ -209,6 +235,38 @@ class Client {
 
   /** Gives each message of the queue to the handler. Fulfilled once the server has accepted the subscription. */
   async consume(queue, handler, options = {}) {
+    if (typeof handler !== "function") {
+      throw new TypeError("consume needs a function as its second argument: for a loop, use messages(queue, options)");
+    }
+    warnOfUnknown("consume", options, [...LOOP_OPTIONS, "concurrency"]);
+    return this.subscribe(queue, handler, options);
+  }
+
+  /** The messages of a queue, for `for await`. It is also a promise of the consumer. */
+  messages(queue, options = {}) {
+    warnOfUnknown("messages", options, LOOP_OPTIONS);
+    const subscribed = this.subscribe(queue, null, { ...options, concurrency: 1 });
+    subscribed.catch(doNothing); // The loop throws it, and may begin later.
+    return Object.assign(subscribed, {
+      async *[Symbol.asyncIterator]() {
+        yield* await subscribed;
+      },
+    });
+  }
+
+  /** Leases up to `maxMessages`, and waits up to `waitMs` for the first one. */
+  async receive(queue, { maxMessages = 1, waitMs = 0, leaseMs = 30_000, ...of } = {}) {
+    warnOfUnknown("receive", of, ["maxMessages", "waitMs", "leaseMs", ...SOURCE_OPTIONS]);
+    if (!(typeof waitMs === "number" && waitMs >= 0 && leaseMs >= 1)) {
+      throw new RangeError(`waitMs must be a number from 0, and leaseMs from 1: they are ${waitMs} and ${leaseMs}`);
+    }
+    const { subscription, filter, where, start, expireAfterMs } = of;
+    const options = { filter, where, start, expireAfterMs };
+    this.needs(options);
+    return this.pulls.receive({ queue, maxMessages, leaseMs, subscription, ...options }, waitMs);
+  }
+
+  async subscribe(queue, handler, options) {
     if (this.ended) {
       throw this.ended;
     }
@@ -221,7 +279,8 @@ class Client {
   }
 
   /** Lets handlers finish what they have begun, waits for the outcome of each publish, and leaves. */
-  close({ timeoutMs = 30_000 } = {}) {
+  close({ timeoutMs = 30_000, ...rest } = {}) {
+    warnOfUnknown("close", rest, ["timeoutMs"]);
     this.closing ??= this.ended ? Promise.resolve() : this.leave(timeoutMs);
     return this.closing;
   }
@@ -230,6 +289,7 @@ class Client {
     const timeout = this.pause(Math.min(timeoutMs, MOST_TIMEOUT_MS));
     await Promise.race([timeout, Promise.all([...this.consumers.values()].map((consumer) => consumer.close()))]);
     await Promise.race([timeout, this.when((producer) => producer.isFlushed() && producer.sent.size === 0)]);
+    await Promise.race([timeout, Promise.allSettled(this.pulls.settling)]);
     if (this.socket) {
       const left = new Promise((done) => (this.left = done));
       this.producers.forEach((producer) => producer.leave());
@@ -331,6 +391,7 @@ class Client {
       this.socket = null;
       this.consumersByHandle.clear();
       this.requests.disconnected();
+      this.pulls.disconnected();
       this.producers.forEach((producer) => producer.disconnected());
       this.consumers.forEach((consumer) => consumer.disconnected());
     }
@@ -388,8 +449,11 @@ class Client {
   }
 
   received(message) {
-    // Ids are "publish GROUP SEQUENCE", "open GROUP" and "subscribe NUMBER".
+    // Ids are "publish GROUP SEQUENCE", "open GROUP", "subscribe NUMBER" and "pull NUMBER".
     const [request, name, number] = String(message.id ?? "").split(" ");
+    if (request === "pull") {
+      return this.pulls.answered(message);
+    }
     const producer = this.producers.get(message.group ?? name);
     const consumer = this.consumersByHandle.get(message.consumer) ?? this.consumers.get(Number(name));
     const error = message.code && errorOf(message);
@@ -506,6 +570,89 @@ class Requests {
   failAll(error) {
     this.opening = false;
     this.waiting.forEach(({ finish }) => finish(error));
+  }
+}
+
+/** Pull receives and their settlements. Both belong to no connection, so they are repeated over the next one. */
+class Pulls {
+  constructor(client) {
+    Object.assign(this, { client, waiting: new Map(), settling: new Set(), lastNumber: 0 });
+  }
+
+  /** A lease begins at the server, so an answer that took longer than the lease may hold messages of others. */
+  async receive(fields, waitMs) {
+    const untilMs = performance.now() + waitMs;
+    const withinMs = Math.max(fields.leaseMs, LEAST_ANSWER_MS);
+    const attempt = async () => {
+      const sentMs = performance.now();
+      const partMs = Math.ceil(Math.max(0, Math.min(untilMs - sentMs, MAX_WAIT_MS, withinMs * 0.75)));
+      const { messages } = await this.ask({ op: "receive", ...fields, waitMs: partMs });
+      if (messages.length && performance.now() - sentMs >= withinMs) {
+        await this.ask({ op: "settleReceipts", action: "release", receipts: messages.map(({ receipt }) => receipt) });
+        throw new SluiceError("UNAVAILABLE", "the answer took longer than the lease lasts: raise leaseMs");
+      }
+      return messages;
+    };
+    let messages;
+    do {
+      messages = await this.retry(attempt, untilMs);
+    } while (!messages.length && performance.now() < untilMs);
+    return messages.map((message) => this.leased({ ...message, queue: fields.queue }));
+  }
+
+  leased(fields) {
+    const { receipt } = fields;
+    const settle = (action, delayMs) => this.settle({ op: "settleReceipts", action, delayMs, receipts: [receipt] });
+    const message = new Message(fields, settle);
+    deliveries.set(message, { client: this.client, receipt, isSettled: () => false, claim: doNothing });
+    return Object.assign(message, { receipt, extend: (leaseMs) => settle("extend", leaseMs) });
+  }
+
+  settle(request) {
+    const outcome = this.retry(() => this.ask(request), performance.now())
+      .then(({ states: [state] }) => {
+        if (state === "invalid") {
+          throw new SluiceError("FORBIDDEN", "the receipt is not valid: check that the key may consume its queue");
+        }
+        return state === "done";
+      })
+      .finally(() => this.settling.delete(outcome));
+    this.settling.add(outcome);
+    return outcome;
+  }
+
+  /** Repeats an attempt whose failure may pass, until some time after `untilMs`. */
+  async retry(attempt, untilMs) {
+    for (let failures = 0; ; failures++) {
+      try {
+        return await attempt();
+      } catch (error) {
+        if (this.client.ended || !error.retryable || performance.now() > untilMs + CONNECT_TIMEOUT_MS) {
+          throw this.client.ended ?? error;
+        }
+        // The client's own timers end with it, and would leave the caller waiting.
+        await new Promise((done) => setTimeout(done, backoffMs(Math.min(failures, 4), error)));
+      }
+    }
+  }
+
+  ask(request) {
+    return new Promise((resolve, reject) => {
+      const id = `pull ${++this.lastNumber}`;
+      this.waiting.set(id, { resolve, reject });
+      this.client.socket ? this.client.send({ ...request, id }) : this.disconnected();
+    });
+  }
+
+  answered(answer) {
+    const asked = this.waiting.get(answer.id);
+    this.waiting.delete(answer.id);
+    answer.op === "error" ? asked?.reject(errorOf(answer)) : asked?.resolve(answer);
+  }
+
+  disconnected() {
+    this.waiting.forEach(({ reject }) => reject(new SluiceError("UNAVAILABLE", "there is no connection to a server")));
+    this.waiting.clear();
   }
 }
 
@@ -729,6 +876,8 @@ class Consumer {
     this.of = { subscription: of.subscription, filter: of.filter, durable: of.durable, ...subscriptionOptions(of) };
     this.running = 0;
     this.busyKeys = new Set();
+    /** Without a handler: takes the next message, while a loop waits for it. */
+    this.asking = null;
     this.failures = 0;
     /** What the server calls it on this connection, and what it can be resumed by on the next one. */
     this.handle = null;
@@ -852,7 +1001,7 @@ class Consumer {
     // Without a connection others may get what this consumer holds.
     while (this.handle && !this.renewing && !this.stopped && this.running < this.concurrency) {
       const next = this.buffer.findIndex(({ key }) => !this.busyKeys.has(key));
-      if (next < 0) {
+      if (next < 0 || !(this.handler || this.asking)) {
         return;
       }
       void this.run(this.buffer.splice(next, 1)[0]);
@@ -863,11 +1012,13 @@ class Consumer {
     const { key } = fields;
     const { generation } = this;
     let settled = false;
+    let decided = doNothing;
     const message = new Message(fields, (outcome, delayMs) => {
       if (!settled && generation === this.generation) {
         this.settle(fields, outcome, delayMs);
       }
       settled = true;
+      decided();
     });
     let committed;
     deliveries.set(message, {
@@ -890,7 +1041,13 @@ class Consumer {
       this.busyKeys.add(key);
     }
     try {
-      await this.handler(message);
+      if (this.handler) {
+        await this.handler(message);
+      } else {
+        this.asking(message);
+        this.asking = null;
+        await new Promise((done) => (decided = done));
+      }
       message.ack();
     } catch (error) {
       message.nack();
@@ -903,6 +1060,35 @@ class Consumer {
     this.busyKeys.delete(key);
     this.pump();
     this.leaveWhenDone();
+  }
+
+  /** An iterator cannot tell `break` from an exception, so a loop that is left has not finished its message. */
+  async *[Symbol.asyncIterator]() {
+    if (this.handler || this.looping) {
+      throw new TypeError("this consumer has had a handler or a loop: call messages() for each loop");
+    }
+    this.looping = true;
+    let message;
+    try {
+      while ((message = await this.next())) {
+        yield message;
+        message.ack();
+      }
+    } finally {
+      message?.nack();
+      await this.close();
+    }
+    const reason = await this.closed;
+    if (reason && !this.client.closing) {
+      throw reason;
+    }
+  }
+
+  next() {
+    return new Promise((take) => {
+      this.asking = take;
+      this.ended ? take() : this.pump();
+    });
   }
 
   settle({ tag, key }, outcome, delayMs) {
@@ -1005,6 +1191,7 @@ class Consumer {
     this.client.consumers.delete(this.number);
     this.fail(error ?? new SluiceError("UNAVAILABLE", "the consumer was closed"));
     this.finish(error);
+    this.asking?.();
   }
 }
 
@@ -1038,19 +1225,32 @@ class Message {
   }
 
   ack() {
-    this.#settle("ack");
+    return this.#settle("ack");
   }
 
-  nack({ delayMs } = {}) {
-    this.#settle("requeue", delayMs);
+  nack({ delayMs, ...rest } = {}) {
+    warnOfUnknown("nack", rest, ["delayMs"]);
+    return this.#settle("requeue", delayMs);
   }
 
   discard() {
-    this.#settle("discard");
+    return this.#settle("discard");
   }
 
   release() {
-    this.#settle("release");
+    return this.#settle("release");
+  }
+}
+
+/** Warns once for each name. It does not throw, since programs that pass other fields along must go on working. */
+function warnOfUnknown(call, options, known) {
+  for (const name of Object.keys(options ?? {})) {
+    if (!known.includes(name) && !warned.has(`${call} ${name}`)) {
+      warned.add(`${call} ${name}`);
+      const near = known.find((each) => each.toLowerCase().startsWith(name.toLowerCase().replaceAll("_", "")));
+      const remedy = near ? `did you mean "${near}"?` : `it takes ${known.join(", ")}`;
+      console.warn(`sluice: ${call} ignores the unknown option "${name}": ${remedy}`);
+    }
   }
 }
 

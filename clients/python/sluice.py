@@ -1,4 +1,4 @@
-"""Client for the Sluice message queue, for asyncio: WebSocket and JSON, in one file.
+"""Client for the Sluice message queue: WebSocket and JSON, in one file.
 
 It needs the package ``websockets``. docs/reference/protocol.md of Sluice describes the protocol.
 
@@ -6,28 +6,48 @@ It needs the package ``websockets``. docs/reference/protocol.md of Sluice descri
     await client.consume("orders/created", handler)
     await client.publish("orders/created", "order 4711")
     await client.close()
+
+``connect_blocking`` gives the same client without asyncio.
 """
 
 from __future__ import annotations
 
 import asyncio
+import atexit
 import base64
+import concurrent.futures
 import inspect
 import json
 import logging
+import math
+import os
 import random
 import re
 import secrets
+import threading
 import time
 from collections import deque
-from collections.abc import Callable, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Generator, Iterator, Sequence
 from datetime import datetime
 from types import SimpleNamespace
+from typing import Any
 from urllib.parse import unquote, urlsplit, urlunsplit
 
 import websockets
 
-__all__ = ["Client", "Consumer", "Message", "Reply", "SluiceError", "connect"]
+__all__ = [
+    "BlockingClient",
+    "BlockingConsumer",
+    "Client",
+    "Consumer",
+    "Message",
+    "Messages",
+    "ReceivedMessage",
+    "Reply",
+    "SluiceError",
+    "connect",
+    "connect_blocking",
+]
 __version__ = "0.1.0"
 
 SUBPROTOCOL = "sluice.v1.json"
@@ -47,6 +67,10 @@ PUBLISH_OVERHEAD_BYTES = 200
 MAX_ACKS = 1_000
 MAX_REPLIES = 10_000
 MAX_BODY_BYTES = 64 * 1024 * 1024
+MAX_WAIT_S = 60
+# No answer to a receive is late before this time. With a very short lease, all of them would be.
+LEAST_ANSWER_S = 2
+MAX_HANDLER_THREADS = 1_000
 
 log = logging.getLogger("sluice")
 
@@ -136,6 +160,7 @@ class Client:
         self._in_flight_bytes = 0
         self._waiters = []
         self._requests = _Requests(self)
+        self._pulls = _Pulls(self)
         self._durabilities: dict[str, str] = {}
 
     async def __aenter__(self):
@@ -177,29 +202,34 @@ class Client:
         return self._produce(group, fields)
 
     def transaction(
-        self, *, ack: Sequence[Message] = (), publish: Sequence[dict] = (), mandatory: bool = False
+        self, *, ack: Sequence[Message | ReceivedMessage] = (), publish: Sequence[dict] = (), mandatory: bool = False
     ) -> asyncio.Future:
         """Acks and publishes all, or nothing. The future is done once that is on disk.
 
         If it fails, the messages to ack come again: as released after CONFLICT, as failed after any other error.
+        Those of ``receive`` stay leased.
 
-        :param ack: messages whose handlers are still running; their queues must be in one shard
+        :param ack: messages that are not settled yet; their queues must be in one shard
         :param publish: each with queue and body, and if wanted key, headers, ttl_ms, delay_ms and priority
         :param mandatory: fail with NO_ROUTE if no subscription wants a result; all queues must be in one shard
         """
         if not ack and not publish:
             raise SluiceError("BAD_FRAME", "the transaction is empty: ack or publish a message in it")
-        if any(message._consumer._client is not self for message in ack):
-            raise ValueError("ack must list messages that this client gave to a handler")
+        if any(message._client is not self for message in ack):
+            raise ValueError("ack must list messages that this client gave to a handler, a loop or a receive")
         results = [_result_fields(**result) for result in publish]
         group = (ack[0].queue if ack else results[0]["queue"]).partition("/")[0]
-        if any(message._settled for message in ack):
+        receipts = [message.receipt for message in ack if isinstance(message, ReceivedMessage)]
+        pushed = [message for message in ack if isinstance(message, Message)]
+        if any(message._settled for message in pushed):
             done = self._loop.create_future()
             done.set_exception(SluiceError("CONFLICT", "nothing was stored: a message to ack was settled before"))
         else:
-            request = {"op": "transaction", "group": group, "settle": [*ack], "publish": results}
+            request = {"op": "transaction", "group": group, "settle": pushed, "publish": results}
+            if receipts:
+                request["ack"] = receipts
             done = self._produce(group, {**request, "mandatory": mandatory})
-        for message in ack:
+        for message in pushed:
             message._claim(done)
         return asyncio.shield(done)
 
@@ -312,14 +342,56 @@ class Client:
             raise self._ended
         self._last_consumer += 1
         of = {"subscription": subscription, "filter": filter, "durable": durable}
-        place = start.astimezone().isoformat() if isinstance(start, datetime) else str(start)
+        place = _place(start)
         of.update(self._supported(where=where, start=place, expireAfterMs=expire_after_ms, exclusive=exclusive))
         of.update(self._supported(seek=seek))
         consumer = Consumer(self, self._last_consumer, queue, handler, prefetch, concurrency, of)
         self._consumers[self._last_consumer] = consumer
         consumer._connected()
-        await consumer._subscribed
+        try:
+            await consumer._subscribed
+        except asyncio.CancelledError:
+            consumer._leave()
+            raise
         return consumer
+
+    def messages(self, queue: str, **options: Any) -> Messages:
+        """The messages of a queue, for one ``async for`` loop. Await the result first to get its consumer.
+
+        A message is acked when the loop asks for the next one. Leaving the loop closes the consumer, and the current
+        message has failed unless it was settled: so ack it before a ``break``, or before you await a ``close``. The
+        loop ends when consumer or client is closed, and raises if the consumer cannot go on.
+
+        :param options: those of ``consume``, except ``concurrency``
+        """
+        if "concurrency" in options:
+            raise TypeError("a loop takes one message at a time: for concurrency, use consume")
+        return Messages(self._spawn(self.consume(queue, None, **options)))
+
+    async def receive(
+        self,
+        queue: str,
+        *,
+        max_messages: int = 1,
+        wait_ms: float = 0,
+        lease_ms: int = 30_000,
+        subscription: str = "",
+        filter: str = "",
+        where: str = "",
+        start: str | int | datetime = "",
+        expire_after_ms: int = 0,
+    ) -> list[ReceivedMessage]:
+        """Leases messages of a queue; none if none came in time. Settle each of them yourself.
+
+        :param wait_ms: how long to wait for the first message; ``math.inf`` for no limit
+        :param lease_ms: a message that is not settled within this time has failed, and comes again
+        :param subscription: a durable one. Any of the further options, which are those of ``consume``, makes it
+        """
+        if not (wait_ms >= 0 and lease_ms >= 1):
+            raise ValueError(f"wait_ms must be at least 0, and lease_ms at least 1: they are {wait_ms} and {lease_ms}")
+        fields = {"queue": queue, "maxMessages": max_messages, "leaseMs": lease_ms, "subscription": subscription}
+        fields.update(self._supported(filter=filter, where=where, start=_place(start), expireAfterMs=expire_after_ms))
+        return [ReceivedMessage(self, {**each, "queue": queue}) for each in await self._pulls.receive(fields, wait_ms)]
 
     def _supported(self, **options: object) -> dict[str, object]:
         """Those of the options that are set. Refuses them if the server would ignore them."""
@@ -357,6 +429,8 @@ class Client:
     async def _finish_work(self):
         await asyncio.gather(*[consumer.close() for consumer in self._consumers.values()])
         await self._when(lambda producer: producer.is_flushed() and not producer.sent)
+        if self._pulls.settling:
+            await asyncio.wait(self._pulls.settling)
 
     # The connection
 
@@ -472,6 +546,7 @@ class Client:
             self._socket = None
             self._consumers_by_handle.clear()
             self._requests.disconnected()
+            self._pulls.disconnected()
             for producer in self._producers.values():
                 producer.disconnected()
             for consumer in [*self._consumers.values()]:
@@ -526,7 +601,7 @@ class Client:
             self._outbox.put_nowait(message if isinstance(message, str) else json.dumps(message))
 
     def _received(self, message):
-        # Ids are "publish GROUP SEQUENCE", "open GROUP" and "subscribe NUMBER".
+        # Ids are "publish GROUP SEQUENCE", "open GROUP", "subscribe NUMBER" and "pull NUMBER".
         op = message["op"]
         request, name, number = (str(message.get("id", "")).split(" ") + ["", ""])[:3]
         error = _error_of(message) if "code" in message else None
@@ -552,6 +627,8 @@ class Client:
             consumer._unsubscribed(error)
         elif op == "replied" or request == "replies":
             self._requests.received(message)
+        elif request == "pull":
+            self._pulls.answered(message)
         elif op == "durability":
             self._durabilities[message["group"]] = message["durability"]
         elif op == "throttled":
@@ -651,6 +728,93 @@ class _Requests:
         self.opening = False
         for request in self.waiting.values():
             _fail(request.done, error)
+
+
+class _Pulls:
+    """Pull receives and their settlements. Both belong to no connection, so they are repeated over the next one."""
+
+    def __init__(self, client: Client) -> None:
+        self.client = client
+        self.waiting: dict[str, asyncio.Future] = {}
+        self.settling: set[asyncio.Task] = set()
+        self.last_number = 0
+
+    async def receive(self, fields: dict, wait_ms: float) -> list[dict]:
+        until_s = time.monotonic() + wait_ms / 1000
+        while True:
+            messages = await self.retry(lambda: self.receive_once(fields, until_s), until_s)
+            if messages or time.monotonic() >= until_s:
+                return messages
+
+    async def receive_once(self, fields: dict, until_s: float) -> list[dict]:
+        """A lease begins at the server, so an answer that took longer than the lease may hold messages of others."""
+        sent_s = time.monotonic()
+        within_s = max(fields["leaseMs"] / 1000, LEAST_ANSWER_S)
+        wait_s = max(0, min(until_s - sent_s, MAX_WAIT_S, within_s * 0.75))
+        answer = await self.ask({"op": "receive", **fields, "waitMs": math.ceil(wait_s * 1000)})
+        if answer["messages"] and time.monotonic() - sent_s >= within_s:
+            self.release(answer)
+            raise SluiceError("UNAVAILABLE", "the answer took longer than the lease lasts: raise lease_ms")
+        return answer["messages"]
+
+    def release(self, answer: dict) -> None:
+        if receipts := [message["receipt"] for message in answer.get("messages", ())]:
+            self.client._send({"op": "settleReceipts", "id": "pull 0", "action": "release", "receipts": receipts})
+
+    def settle(self, fields: dict) -> asyncio.Task:
+        async def outcome() -> bool:
+            answer = await self.retry(lambda: self.ask({"op": "settleReceipts", **fields}), time.monotonic())
+            if answer["states"] == ["invalid"]:
+                raise SluiceError("FORBIDDEN", "the receipt is not valid: check that the key may consume its queue")
+            return answer["states"] == ["done"]
+
+        task = asyncio.create_task(outcome())
+        self.settling.add(task)
+        task.add_done_callback(self.settling.discard)
+        return task
+
+    async def retry(self, attempt: Callable[[], Awaitable], until_s: float) -> Any:
+        """Repeats an attempt whose failure may pass, until some time after ``until_s``."""
+        failures = 0
+        while True:
+            try:
+                return await attempt()
+            except SluiceError as error:
+                if self.client._ended or not error.retryable or time.monotonic() > until_s + CONNECT_TIMEOUT_S:
+                    raise self.client._ended or error from None
+                await asyncio.sleep(_backoff_s(min(failures, 4), error))
+                failures += 1
+
+    async def ask(self, request: dict) -> dict:
+        self.last_number += 1
+        name = f"pull {self.last_number}"
+        self.client._send({**request, "id": name})
+        self.waiting[name] = answer = self.client._loop.create_future()
+        if not self.client._socket:
+            self.disconnected()
+        try:
+            return await answer
+        except asyncio.CancelledError:
+            if answer.cancelled():
+                self.client._send({"op": "cancelReceive", "id": name})
+            elif not answer.exception():
+                self.release(answer.result())
+            raise
+        finally:
+            del self.waiting[name]
+
+    def answered(self, answer: dict) -> None:
+        asked = self.waiting.get(answer["id"])
+        if asked is None or asked.done():
+            self.release(answer)
+        elif answer["op"] == "error":
+            asked.set_exception(_error_of(answer))
+        else:
+            asked.set_result(answer)
+
+    def disconnected(self) -> None:
+        for asked in self.waiting.values():
+            _fail(asked, SluiceError("UNAVAILABLE", "there is no connection to a server"))
 
 
 class _Producer:
@@ -859,6 +1023,10 @@ class Consumer:
         self._concurrency = concurrency
         self._running = 0
         self._busy_keys = set()
+        # Without a handler: the loop's wait for the next message, and the message that it has.
+        self._asking: asyncio.Future | None = None
+        self._current: Message | None = None
+        self._looping = False
         self._failures = 0
         # What the server calls it on this connection, and what it can be resumed by on the next one.
         self._handle = None
@@ -910,6 +1078,46 @@ class Consumer:
     async def closed(self) -> SluiceError | None:
         """Returns once this consumer has ended: why, unless it was closed."""
         return await asyncio.shield(self._closed)
+
+    # Loops
+
+    async def __aiter__(self) -> AsyncIterator[Message]:
+        self._begin_loop()
+        try:
+            while message := await self._next():
+                yield message
+        finally:
+            self._leave()
+
+    def _begin_loop(self) -> None:
+        if self._handler is not None or self._looping:
+            raise TypeError("this consumer has had a handler or a loop: call messages() for each loop")
+        self._looping = True
+
+    async def _next(self) -> Message | None:
+        """Acks the loop's message, and waits for the next one."""
+        if self._current:
+            self._current.ack()
+        self._current = None
+        if not self._ended:
+            self._asking = self._client._loop.create_future()
+            self._pump()
+            try:
+                await self._asking
+            except asyncio.CancelledError:
+                if self._current:
+                    self._current.release()
+                raise
+        if not self._current and self._closed.result() and not self._client._closing:
+            raise self._closed.result()
+        return self._current
+
+    def _leave(self) -> None:
+        """An iterator cannot tell ``break`` from an exception, so a loop that is left has not finished its message."""
+        self._stopped = True
+        if self._current:
+            self._current.nack()
+        self._leave_when_done()
 
     # Subscribing
 
@@ -1009,6 +1217,12 @@ class Consumer:
             message = next((message for message in self._buffer if message.key not in self._busy_keys), None)
             if message is None:
                 return
+            if self._handler is None:
+                if not self._asking or self._asking.done():
+                    return
+                message._decided = self._client._loop.create_future()
+                self._current = message
+                _finish(self._asking)
             self._buffer.remove(message)
             self._running += 1
             if message.key is not None:
@@ -1017,7 +1231,9 @@ class Consumer:
 
     async def _run(self, message):
         try:
-            if inspect.iscoroutinefunction(self._handler):
+            if message._decided:
+                await message._decided
+            elif inspect.iscoroutinefunction(self._handler):
                 await self._handler(message)
             else:
                 outcome = await asyncio.to_thread(self._handler, message)
@@ -1039,6 +1255,8 @@ class Consumer:
             self._leave_when_done()
 
     def _settle(self, message, outcome, delay_ms=None):
+        if message._decided:
+            _finish(message._decided)
         if message._settled or message._generation != self._generation:
             return
         message._settled = True
@@ -1109,12 +1327,28 @@ class Consumer:
         self._client._consumers.pop(self._number, None)
         _fail(self._subscribed, error or SluiceError("UNAVAILABLE", "the consumer was closed"))
         _finish(self._closed, error)
+        if self._asking:
+            _finish(self._asking)
 
 
-class Message:
-    """A delivered message. If the handler decides nothing, it is acked when the handler returns."""
+class Messages:
+    """The result of ``Client.messages``: loop over it, or await it for its consumer and loop over that."""
 
-    def __init__(self, consumer, fields):
+    def __init__(self, subscribed: asyncio.Task[Consumer]) -> None:
+        self._subscribed = subscribed
+
+    def __await__(self) -> Generator[Any, None, Consumer]:
+        return self._subscribed.__await__()
+
+    async def __aiter__(self) -> AsyncIterator[Message]:
+        async for message in await self._subscribed:
+            yield message
+
+
+class _Content:
+    """What a message says, whether it was delivered or received."""
+
+    def __init__(self, client: Client, fields: dict) -> None:
         self.queue: str = fields["queue"]
         self.key: str | None = fields.get("key")
         self.headers: dict[str, str] = fields.get("headers", {})
@@ -1127,11 +1361,7 @@ class Message:
         # In a stream: its place there, from 1 on.
         self.offset: int | None = fields.get("offset")
         self._fields = fields
-        self._consumer = consumer
-        self._generation = consumer._generation
-        self._tag = fields["tag"]
-        self._settled = False
-        self._commit: asyncio.Future | None = None
+        self._client = client
 
     @property
     def text(self) -> str:
@@ -1146,6 +1376,20 @@ class Message:
 
     def json(self):
         return json.loads(self.text)
+
+
+class Message(_Content):
+    """A delivered message. If the handler decides nothing, it is acked when the handler returns."""
+
+    def __init__(self, consumer, fields):
+        super().__init__(consumer._client, fields)
+        self._consumer = consumer
+        self._generation = consumer._generation
+        self._tag = fields["tag"]
+        self._settled = False
+        self._commit: asyncio.Future | None = None
+        # In a loop: done once the loop has settled it.
+        self._decided: asyncio.Future | None = None
 
     def ack(self) -> None:
         """It is done."""
@@ -1188,11 +1432,45 @@ class Message:
             on_loop = False
         if on_loop:
             self._consumer._settle(self, *decision)
-        else:
+        elif not loop.is_closed():
             loop.call_soon_threadsafe(self._consumer._settle, self, *decision)
 
     def __repr__(self):
         return f"<Message of {self.queue}, delivery {self.delivery_count}>"
+
+
+class ReceivedMessage(_Content):
+    """A message of ``receive``. Its decisions mean what those of a ``Message`` mean.
+
+    Each gives True once it is on disk: as a future, or directly with a blocking client. It gives False if the message
+    was settled before, perhaps by the same call over a lost connection, or if somebody else has it by now.
+    """
+
+    def __init__(self, client: Client, fields: dict) -> None:
+        super().__init__(client, fields)
+        # Lets another process settle it, over HTTP or with another client.
+        self.receipt: str = fields["receipt"]
+        self._settle: Callable[[dict], Any] = client._pulls.settle
+
+    def ack(self) -> Any:
+        return self._decide("ack")
+
+    def nack(self, delay_ms: int | None = None) -> Any:
+        return self._decide("requeue", delay_ms)
+
+    def discard(self) -> Any:
+        return self._decide("discard")
+
+    def release(self) -> Any:
+        return self._decide("release")
+
+    def extend(self, lease_ms: int) -> Any:
+        """Ends the lease so long from now."""
+        return self._decide("extend", lease_ms)
+
+    def _decide(self, action: str, delay_ms: int | None = None) -> Any:
+        delay = {} if delay_ms is None else {"delayMs": delay_ms}
+        return self._settle({"action": action, "receipts": [self.receipt], **delay})
 
 
 class Reply:
@@ -1206,6 +1484,185 @@ class Reply:
     text = Message.text
     body = Message.body
     json = Message.json
+
+
+def connect_blocking(url: str | Sequence[str] = "ws://127.0.0.1:7611/ws", **options: Any) -> BlockingClient:
+    """As ``connect``, for code without asyncio. Callbacks run on the client's thread, and must not block."""
+    thread = _LoopThread()
+    try:
+        return BlockingClient(thread, thread.call(lambda: connect(url, **options)))
+    except BaseException:
+        thread.stop()
+        raise
+
+
+class BlockingClient:
+    """A ``Client`` whose methods wait for their results, and take the same options. Any thread may use it.
+
+    A thread of its own serves the connection, so the application may take any time between two calls.
+    """
+
+    def __init__(self, thread: _LoopThread, client: Client) -> None:
+        self._thread = thread
+        self._client = client
+        # Otherwise the last acks of a program that does not close would be lost.
+        atexit.register(self.close, CLOSE_TIMEOUT_S)
+
+    def __enter__(self) -> BlockingClient:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def publish(self, queue: str, body: str | bytes, **options: Any) -> int:
+        """Returns the message's number once it is on disk."""
+        return self._thread.call(lambda: self._client.publish(queue, body, **options))
+
+    def publish_nowait(self, queue: str, body: str | bytes, **options: Any) -> concurrent.futures.Future[int]:
+        """Does not wait for the confirm. In a loop that may be faster than the server, call ``ready`` too."""
+        return self._thread.submit(lambda: self._client.publish(queue, body, **options))
+
+    def ready(self) -> None:
+        self._thread.call(self._client.ready)
+
+    def transaction(self, **parts: Any) -> int:
+        return self._thread.call(lambda: self._client.transaction(**parts))
+
+    def request(self, queue: str, body: str | bytes, **options: Any) -> Reply:
+        return self._thread.call(lambda: self._client.request(queue, body, **options))
+
+    def request_many(self, queue: str, body: str | bytes, **options: Any) -> list[Reply]:
+        return self._thread.call(lambda: self._client.request_many(queue, body, **options))
+
+    def reply(self, request: Message, body: str | bytes, **options: Any) -> None:
+        self._thread.call(lambda: self._client.reply(request, body, **options))
+
+    def durability(self, group: str) -> str:
+        return self._client.durability(group)
+
+    def consume(self, queue: str, handler: Callable[[Message], object], **options: Any) -> BlockingConsumer:
+        """Returns once it is subscribed. The handler runs on other threads, and may use this client."""
+        consumer = self._thread.call(lambda: self._client.consume(queue, handler, **options))
+        return BlockingConsumer(self._thread, consumer)
+
+    def messages(self, queue: str, **options: Any) -> BlockingConsumer:
+        """Subscribes, and returns the consumer for one ``for`` loop."""
+        return BlockingConsumer(self._thread, self._thread.call(lambda: self._client.messages(queue, **options)))
+
+    def receive(self, queue: str, **options: Any) -> list[ReceivedMessage]:
+        messages = self._thread.call(lambda: self._client.receive(queue, **options))
+        for message in messages:
+            message._settle = self._settle
+        return messages
+
+    def _settle(self, fields: dict) -> bool:
+        return self._thread.call(lambda: self._client._pulls.settle(fields))
+
+    def close(self, timeout: float | None = 30) -> None:
+        self._thread.call_unless_stopped(lambda: self._client.close(timeout))
+        self._thread.stop()
+        atexit.unregister(self.close)
+
+
+class BlockingConsumer:
+    """A ``Consumer`` whose methods wait for their results."""
+
+    def __init__(self, thread: _LoopThread, consumer: Consumer) -> None:
+        self.queue: str = consumer.queue
+        self._thread = thread
+        self._consumer = consumer
+
+    def __iter__(self) -> Iterator[Message]:
+        self._consumer._begin_loop()
+        try:
+            while message := self._thread.call_unless_stopped(self._consumer._next):
+                yield message
+        finally:
+            # The garbage collector may run this, on any thread, so it must not wait.
+            if self._thread.is_running():
+                self._thread.submit(self._consumer._leave)
+
+    def close(self) -> None:
+        self._thread.call_unless_stopped(self._consumer.close)
+
+    def close_and_delete(self) -> None:
+        self._thread.call(self._consumer.close_and_delete)
+
+    def closed(self) -> SluiceError | None:
+        """Waits until this consumer has ended, and returns why, unless it was closed."""
+        return self._thread.call_unless_stopped(self._consumer.closed)
+
+
+class _LoopThread:
+    """An event loop on a thread of its own. Each task gets an outcome, also when the loop stops first."""
+
+    def __init__(self) -> None:
+        self.loop = asyncio.new_event_loop()
+        # The usual pool has a few threads for each core, which would bound the concurrency of handlers.
+        self.loop.set_default_executor(concurrent.futures.ThreadPoolExecutor(MAX_HANDLER_THREADS, "sluice-handler"))
+        self.process_id = os.getpid()
+        self.lock = threading.RLock()
+        self.stopped = False
+        self.thread = threading.Thread(target=self.run, name="sluice", daemon=True)
+        self.thread.start()
+
+    def run(self) -> None:
+        self.loop.run_forever()
+        while tasks := asyncio.all_tasks(self.loop):
+            for task in tasks:
+                task.cancel()
+            self.loop.run_until_complete(asyncio.wait(tasks))
+        # Tasks that have just ended pass their outcomes on in the next turn.
+        self.loop.run_until_complete(self.loop.shutdown_asyncgens())
+        self.loop.close()
+
+    def is_running(self) -> bool:
+        return not self.stopped and self.process_id == os.getpid()
+
+    def submit(self, task: Callable[[], Any]) -> concurrent.futures.Future:
+        async def outcome() -> Any:
+            result = task()
+            return await result if inspect.isawaitable(result) else result
+
+        if self.process_id != os.getpid():
+            raise RuntimeError("this client belongs to the parent process: connect after the fork")
+        with self.lock:
+            if not self.stopped:
+                return asyncio.run_coroutine_threadsafe(outcome(), self.loop)
+        refused: concurrent.futures.Future = concurrent.futures.Future()
+        refused.set_exception(SluiceError("UNAVAILABLE", "the client was closed"))
+        return refused
+
+    def call(self, task: Callable[[], Any]) -> Any:
+        if threading.current_thread() is self.thread:
+            raise RuntimeError("a callback or async handler cannot wait for its own client: use another thread")
+        outcome = self.submit(task)
+        try:
+            return outcome.result()
+        except concurrent.futures.CancelledError:
+            raise SluiceError("UNAVAILABLE", "the client was closed") from None
+        finally:
+            outcome.cancel()  # After Ctrl-C.
+
+    def call_unless_stopped(self, task: Callable[[], Any]) -> Any:
+        try:
+            return self.call(task) if self.is_running() else None
+        except SluiceError:
+            if self.is_running():
+                raise
+            return None
+
+    def stop(self) -> None:
+        if self.is_running():
+            with self.lock:
+                if not self.stopped:
+                    self.stopped = True
+                    self.loop.call_soon_threadsafe(self.loop.stop)
+            self.thread.join()
+
+
+def _place(start: str | int | datetime) -> str:
+    return start.astimezone().isoformat() if isinstance(start, datetime) else str(start)
 
 
 def _body_fields(body: str | bytes) -> dict[str, str]:

@@ -1,7 +1,7 @@
-// Publishes each line of a file:  SLUICE_TENANT=acme SLUICE_KEY=slk_… node import.js orders/created lines.txt
+// Publishes each line of a file:  SLUICE_URL=sluice://acme:slk_…@HOST node import.js orders/created lines.txt
 import { createReadStream } from "node:fs";
 import { createInterface } from "node:readline";
-import { connect } from "../sluice.js";
+import { connect } from "sluice-client";
 
 const [queue, file] = process.argv.slice(2);
 const client = await connect({

@@ -1,5 +1,5 @@
-// Handles the messages of a queue until Ctrl-C:  SLUICE_TENANT=acme SLUICE_KEY=slk_… node worker.js orders/created
-import { connect } from "../sluice.js";
+// Handles the messages of a queue until Ctrl-C:  SLUICE_URL=sluice://acme:slk_…@HOST node worker.js orders/created
+import { connect } from "sluice-client";
 
 const [queue = "orders/created"] = process.argv.slice(2);
 const client = await connect({

@@ -1,4 +1,4 @@
-"""Publishes each line of a file:  SLUICE_TENANT=acme SLUICE_KEY=slk_… python3 import_lines.py orders/created FILE"""
+"""Publishes each line of a file:  SLUICE_URL=sluice://acme:slk_…@HOST python3 import_lines.py orders/created FILE"""
 
 import asyncio
 import os
@@ -16,8 +16,8 @@ def held_back(throttle):
 async def main(queue, file):
     client = await sluice.connect(
         os.environ.get("SLUICE_URL", "ws://127.0.0.1:7611"),
-        tenant=os.environ["SLUICE_TENANT"],
-        key=os.environ["SLUICE_KEY"],
+        tenant=os.environ.get("SLUICE_TENANT"),
+        key=os.environ.get("SLUICE_KEY"),
         name="import",
         on_throttled=held_back,
     )

@@ -1,6 +1,6 @@
 """Handles the messages of a queue until Ctrl-C:
 
-SLUICE_TENANT=acme SLUICE_KEY=slk_… python3 worker.py orders/created
+SLUICE_URL=sluice://acme:slk_…@HOST python3 worker.py orders/created
 """
 
 import asyncio
@@ -23,8 +23,8 @@ async def main():
     queue = sys.argv[1] if len(sys.argv) > 1 else "orders/created"
     client = await sluice.connect(
         os.environ.get("SLUICE_URL", "ws://127.0.0.1:7611"),
-        tenant=os.environ["SLUICE_TENANT"],
-        key=os.environ["SLUICE_KEY"],
+        tenant=os.environ.get("SLUICE_TENANT"),
+        key=os.environ.get("SLUICE_KEY"),
         name="worker",
     )
     consumer = await client.consume(queue, handle, concurrency=4)

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The clients in {@code clients/} against a real node, where their languages are installed. */
@@ -71,6 +72,24 @@ class ClientsIT {
                     .allMatch(line -> line.startsWith("url: ") && !line.contains("secret"));
         }
         node.awaitHeld(tenant.name(), "g/work", 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NODE, loops", "PYTHON, loops", "PYTHON, blocking"})
+    void loopsAndReceivesSettleEachMessage(Language language, String name, Tenant tenant) throws Exception {
+        language.assumeInstalled();
+        tenant.createQueue("g/dead");
+        tenant.createQueue("g/work", "{\"maxDeliveries\": 1, \"deadLetterQueue\": \"dead\"}");
+        tenant.createQueue("g/log", "{\"form\": \"stream\"}");
+        tenant.createQueue("g/doomed");
+        try (ClientScript script = new ClientScript(language, name, Map.of("SLUICE_URL", tenant.url()))) {
+            script.await("subscribed");
+            node.local().admin("DELETE", "/v1/tenants/" + tenant.name() + "/groups/g/queues/doomed", "");
+            assertThat(script.awaitEnd()).containsExactly("subscribed", "closed");
+            assertThat(script.exitCode()).isZero();
+        }
+        node.awaitEmpty(tenant.name(), "g/work");
+        node.awaitEmpty(tenant.name(), "g/dead");
     }
 
     private static ClientScript script(Language language, String name, int publishRate) throws Exception {
