@@ -1,0 +1,106 @@
+#!/usr/bin/env bash
+# Installs the clients and the Spring starter outside the checkout, as the manual says, and runs a worker with each.
+# Usage: run.sh [FOLDER], where the folder has the jars of a node. The default is the one that `./mvnw verify` leaves.
+# Needs npm, curl, and Debian's python3-venv, python3-setuptools, python3-wheel and python3-websockets.
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+
+JARS=$(realpath -m "${1:-verification/nodes/target/lib}")
+[ -d "$JARS" ] || { echo "there is no folder $JARS: run ./mvnw -B verify first" >&2 && exit 2; }
+# Maven installs here, and only reads the user's own repository.
+REPOSITORY=$PWD/target/installed-repository
+WORK=$(mktemp -d)
+SOURCE=$WORK/checkout
+JAVA=(java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx512m)
+started=()
+
+finish() {
+  local status=$?
+  kill -9 "${started[@]}" 2>/dev/null || true
+  wait 2>/dev/null
+  ((status == 0)) || tail -n 30 "$WORK"/*.log || true
+  rm -rf "$WORK"
+}
+trap finish EXIT
+
+# start NAME COMMAND… runs a command in the background, with its output in NAME.log.
+start() {
+  "${@:2}" >"$WORK/$1.log" 2>&1 &
+  started+=($!)
+}
+
+# await NAME TEXT waits until that log has the text.
+await() {
+  local end=$((SECONDS + 120)) process
+  until grep -qsF "$2" "$WORK/$1.log"; do
+    for process in "${started[@]}"; do kill -0 "$process"; done
+    ((SECONDS < end)) || { echo "$1 did not print: $2" >&2 && return 1; }
+    sleep 0.2
+  done
+}
+
+maven() {
+  "$SOURCE/mvnw" -B -q "-Dmaven.repo.local=$REPOSITORY" "-Dmaven.repo.local.tail=$HOME/.m2/repository" "$@"
+}
+
+# element NAME FILE prints the text of the first XML element with that name.
+element() { grep -m1 -oP "(?<=<$1>)[^<]+" "$SOURCE/$2"; }
+
+# field NAME prints a string of the JSON on its input.
+field() { grep -m1 -oP "\"$1\" *: *\"\\K[^\"]+"; }
+
+install_clients() {
+  rm -rf "$REPOSITORY/io/sluice"
+  (cd "$SOURCE" && maven install -Dquick -Ppublish -pl connectors/spring -am)
+  cp "$SOURCE"/build/installed/{pom.xml,*.java} "$SOURCE"/clients/*/examples/* .
+  local kind
+  for kind in java spring; do
+    maven "-P$kind" "-Dmdep.outputFile=$kind.path" "-Dsluice.version=$(element version bom/pom.xml)" \
+      "-Dspring-boot.version=$(element spring-boot.version pom.xml)"
+  done
+  javac -proc:none -cp "$(<spring.path)" ./*.java
+
+  echo '{"type": "module"}' >package.json
+  npm install --loglevel=error --no-audit --no-fund --no-update-notifier "$SOURCE/clients/node"
+
+  # Debian's packages stand in for those of PyPI.
+  /usr/bin/python3 -m venv --system-site-packages venv
+  venv/bin/pip install --quiet --no-index --no-build-isolation "$SOURCE/clients/python"
+}
+
+start_node() {
+  local ready http key
+  start server "${JAVA[@]}" -cp "$JARS/*" io.sluice.app.Main up --data "$WORK/data" --{tcp,http,raft,bus,grid}-port=0
+  await server 'ready {'
+  ready=$(grep '^ready {' "$WORK/server.log")
+  http=$(field http <<<"$ready")
+  key=$(curl -fsS -X PUT "$http/v1/tenants/acme" -H "Authorization: Bearer $(<"$WORK/data/admin.token")" \
+    -H 'Content-Type: application/json' -d '{"groups": [{"name": "orders", "queues":
+      [{"name": "node"}, {"name": "python"}, {"name": "spring"}, {"name": "java"}]}],
+      "keys": [{"name": "app", "permissions": ["publish:orders/*", "consume:orders/*"]}]}' | field key)
+  SLUICE_URL="sluice://acme:$key@$(field tcp <<<"$ready")?http=${http##*:}"
+  export SLUICE_URL
+}
+
+run_workers() {
+  echo '{"id":4711}' >orders.txt
+  timeout 120 node import.js orders/python orders.txt
+  timeout 120 node import.js orders/spring orders.txt
+  timeout 120 venv/bin/python import_lines.py orders/node orders.txt
+  start node node worker.js orders/node
+  start python venv/bin/python -u worker.py orders/python
+  await node 'handling {"id":4711}'
+  await python 'handling {"id":4711}'
+  start java "${JAVA[@]}" -cp ".:$(<java.path)" Worker orders/java
+  start spring "${JAVA[@]}" -cp ".:$(<spring.path)" SpringWorker
+  await java 'handling {"order":4711}'
+}
+
+unset "${!SLUICE_@}"
+mkdir "$SOURCE" "$WORK/application"
+git ls-files -z --cached --others --exclude-standard | tar --null -T - --ignore-failed-read -c | tar -x -C "$SOURCE"
+cd "$WORK/application"
+install_clients
+start_node
+run_workers
+echo 'the installed clients for Java, Spring, Node.js and Python work'
