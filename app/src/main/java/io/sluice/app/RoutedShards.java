@@ -4,6 +4,7 @@ import io.sluice.config.SluiceConfig.GroupSettings;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.GroupImages;
 import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.ExportAsk;
 import io.sluice.queuegroups.api.ExportPart;
 import io.sluice.queuegroups.api.ForeignImage;
@@ -41,7 +42,6 @@ import io.sluice.queuegroups.api.command.SeekCommand;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.ReplyException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -212,6 +212,11 @@ final class RoutedShards implements DataShards {
     }
 
     @Override
+    public Future<ExpiryPage> expiry(int shard, ExpiryPage.Query query) {
+        return ask(router -> router.expiry(shard, query));
+    }
+
+    @Override
     public Future<QueueSurvey> survey(int shard, QueueSurvey.Query query) {
         return ask(router -> router.survey(shard, query));
     }
@@ -242,7 +247,7 @@ final class RoutedShards implements DataShards {
     }
 
     @Override
-    public ByteBuffer localize(ForeignImage image) {
+    public ForeignImage.Localized localize(ForeignImage image) {
         return GroupImages.localize(image);
     }
 }

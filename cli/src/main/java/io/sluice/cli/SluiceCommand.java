@@ -32,6 +32,7 @@ import io.sluice.cli.queues.LocalQueueCommand;
 import io.sluice.cli.queues.PolicyCommand;
 import io.sluice.cli.queues.PresenceCommand;
 import io.sluice.cli.queues.QueueCommand;
+import io.sluice.cli.tenants.ExpiryCommand;
 import io.sluice.cli.tenants.LimitsCommand;
 import io.sluice.cli.tenants.PlanCommand;
 import io.sluice.cli.tenants.TenantCommand;
@@ -70,6 +71,7 @@ final class SluiceCommand implements Runnable {
             ApplyCommand.class,
             ExportCommand.class,
             BackupCommand.class,
+            ExpiryCommand.class,
             ClusterNodeCommand.class,
             VersionCommand.class,
             TopCommand.class,

@@ -68,6 +68,8 @@ public enum FormatFeature {
     IDLE_CLOCK(4),
     /** Messages do not expire while their tenant is suspended, or while an operator holds their expiry. */
     EXPIRY_HOLDS(4),
+    /** An export says how much heap its tenant held. */
+    SIZED_EXPORTS(4),
     /** A full queue refuses only its own copy, and dead letters wait for each full queue apart. */
     SEPARATE_COPIES(4),
     /** Headers exchanges match the history of a dead letter. */

@@ -2,7 +2,6 @@ package io.sluice.queuegroups;
 
 import io.sluice.queuegroups.api.ForeignImage;
 import io.sluice.queuegroups.machine.move.DetachedGroup;
-import java.nio.ByteBuffer;
 
 /** Prepares exported groups for their adoption. Safe for any thread. */
 public final class GroupImages {
@@ -13,7 +12,7 @@ public final class GroupImages {
      *
      * @throws RuntimeException if it cannot be read, or breaks an invariant
      */
-    public static ByteBuffer localize(ForeignImage image) {
-        return DetachedGroup.localize(image).slice(0, Integer.MAX_VALUE);
+    public static ForeignImage.Localized localize(ForeignImage image) {
+        return DetachedGroup.localize(image);
     }
 }

@@ -111,7 +111,7 @@ public final class TenantManager implements AutoCloseable {
         this.versions = new VersionList(lists);
         this.heap = new HeapList(lists, parts.cluster().self(), parts.heap(), control.directory());
         heap.serve(parts.meters());
-        this.transfers = new TenantTransfers(control, parts);
+        this.transfers = new TenantTransfers(control, parts, heap);
         this.backups = new Backups(parts, control.state());
         control.directory().onRevokedKey(this::revokedKeyUsed);
         control.directory().onChange(admission::changed);

@@ -236,6 +236,7 @@ paths:
           description: Another name for it.
           schema:
             $ref: "#/components/schemas/Name"
+        - $ref: "#/components/parameters/HoldExpiry"
       responses:
         "200":
           $ref: "#/components/responses/TenantChanged"
@@ -325,6 +326,7 @@ paths:
           schema:
             $ref: "#/components/schemas/Name"
         - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/HoldExpiry"
       requestBody:
         required: true
         content:
@@ -358,9 +360,49 @@ paths:
       summary: Let a suspended tenant in again
       parameters:
         - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/HoldExpiry"
       responses:
         "200":
           $ref: "#/components/responses/TenantChanged"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/expiry:
+    get:
+      operationId: getExpiry
+      x-permission: operator
+      summary: The queues that have messages past their time, or whose expiry is held
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/OneQueue"
+      responses:
+        "200":
+          $ref: "#/components/responses/ExpiryReport"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/expiry/hold:
+    post:
+      operationId: holdExpiry
+      x-permission: operator
+      summary: Stop expiry in the queues that have messages which can expire
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/OneQueue"
+      responses:
+        "200":
+          $ref: "#/components/responses/ExpiryReport"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/expiry/release:
+    post:
+      operationId: releaseExpiry
+      x-permission: operator
+      summary: Let the original times count again, and answer with the state before
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/OneQueue"
+      responses:
+        "200":
+          $ref: "#/components/responses/ExpiryReport"
         default:
           $ref: "#/components/responses/Problem"
   /v1/tenants/{tenant}/placement:
@@ -2074,6 +2116,19 @@ components:
       schema:
         type: string
         pattern: "^[A-Za-z0-9_-]{1,64}$"
+    HoldExpiry:
+      name: holdExpiry
+      in: query
+      description: Keep messages that are past their time, until an operator releases their expiry.
+      schema:
+        type: boolean
+    OneQueue:
+      name: queue
+      in: query
+      description: Only this queue, as `group/queue`.
+      schema:
+        type: string
+        maxLength: 400
     BackupNode:
       name: node
       in: query
@@ -2427,6 +2482,12 @@ components:
         application/json:
           schema:
             $ref: "#/components/schemas/TenantView"
+    ExpiryReport:
+      description: What is past its time.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/ExpiryReport"
     FormerTenantPage:
       description: One page.
       content:
@@ -2451,6 +2512,8 @@ components:
                 type: integer
               bytes:
                 type: integer
+              expiry:
+                $ref: "#/components/schemas/ExpiryReport"
               notes:
                 description: What was left out or changed.
                 type: array
@@ -4241,6 +4304,43 @@ components:
       allOf:
         - $ref: "#/components/schemas/TenantView"
         - $ref: "#/components/schemas/Changes"
+        - type: object
+          properties:
+            expiry:
+              $ref: "#/components/schemas/ExpiryReport"
+    ExpiryReport:
+      type: object
+      required: [overdue, expiring, heldQueues, complete, queues]
+      properties:
+        overdue:
+          type: integer
+          description: Messages that are past their original time.
+        expiring:
+          type: integer
+          description: Those of them that expire as soon as their queue is in service.
+        heldQueues:
+          type: integer
+        complete:
+          type: boolean
+          description: False if a shard did not answer in time.
+        queues:
+          type: array
+          description: The 1,000 with the most overdue messages.
+          items:
+            type: object
+            required: [queue, overdue, expiring, held, exact]
+            properties:
+              queue:
+                type: string
+              overdue:
+                type: integer
+              expiring:
+                type: integer
+              held:
+                type: boolean
+              exact:
+                type: boolean
+                description: False if the counts of a deep backlog are estimated.
     Protection:
       type: object
       additionalProperties: false

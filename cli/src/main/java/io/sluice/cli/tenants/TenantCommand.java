@@ -12,6 +12,7 @@ import io.sluice.cli.options.Addresses;
 import io.sluice.cli.options.ChangeOptions;
 import io.sluice.cli.options.CommandGroup;
 import io.sluice.cli.options.Durations;
+import io.sluice.cli.options.HoldExpiry;
 import io.sluice.cli.options.KeyValues;
 import io.sluice.cli.options.TenantItem;
 import io.sluice.cli.queues.GroupCommand;
@@ -91,8 +92,9 @@ public final class TenantCommand extends CommandGroup {
     }
 
     @Command(description = "Let a suspended tenant in again.", mixinStandardHelpOptions = true)
-    void resume(@Mixin AdminOptions admin, @Parameters(paramLabel = "TENANT") String tenant) {
-        admin.done(admin.api().post(AdminApi.path("tenants", tenant, "resume"), null), "resumed " + tenant);
+    void resume(@Mixin AdminOptions admin, @Parameters(paramLabel = "TENANT") String tenant, @Mixin HoldExpiry hold) {
+        JsonNode answer = admin.api().post(hold.addTo(AdminApi.path("tenants", tenant, "resume")), null);
+        admin.done(answer, "resumed " + tenant + HoldExpiry.describe(answer));
     }
 
     @Command(
@@ -157,9 +159,10 @@ public final class TenantCommand extends CommandGroup {
             @Mixin AdminOptions admin,
             @Mixin DeletedTenantOptions which,
             @Option(names = "--as", paramLabel = "NAME", description = "another name, if its own is taken") @Nullable
-                    String as) {
-        JsonNode answer = admin.api().post(which.path("undelete", as), null);
-        admin.done(answer, "undeleted " + answer.path("tenant").asText());
+                    String as,
+            @Mixin HoldExpiry hold) {
+        JsonNode answer = admin.api().post(hold.addTo(which.path("undelete", as)), null);
+        admin.done(answer, "undeleted " + answer.path("tenant").asText() + HoldExpiry.describe(answer));
     }
 
     @Command(description = "Destroy the data of a deleted tenant now.", mixinStandardHelpOptions = true)

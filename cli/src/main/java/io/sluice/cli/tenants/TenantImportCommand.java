@@ -2,6 +2,7 @@ package io.sluice.cli.tenants;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sluice.cli.access.AdminOptions;
+import io.sluice.cli.options.HoldExpiry;
 import io.sluice.cli.terminal.CliException;
 import io.sluice.cli.terminal.Printer;
 import io.sluice.cli.terminal.ProgressLine;
@@ -30,6 +31,9 @@ final class TenantImportCommand implements Runnable {
     @Mixin
     private AdminOptions admin;
 
+    @Mixin
+    private HoldExpiry hold;
+
     @Option(names = "--file", required = true, paramLabel = "FILE", description = "the archive")
     private Path file = Path.of("");
 
@@ -49,7 +53,9 @@ final class TenantImportCommand implements Runnable {
         }
         JsonNode checked = upload(true);
         JsonNode summary = dryRun ? checked : upload(false);
-        admin.done(summary, ArchiveProgress.describe(dryRun ? "would import" : "imported", summary));
+        admin.done(
+                summary,
+                ArchiveProgress.describe(dryRun ? "would import" : "imported", summary) + HoldExpiry.describe(summary));
     }
 
     private JsonNode upload(boolean onlyCheck) {
@@ -58,7 +64,7 @@ final class TenantImportCommand implements Runnable {
         try (InputStream in = Files.newInputStream(file)) {
             return admin.api()
                     .upload(
-                            "/v1/imports?dryRun=" + onlyCheck + as,
+                            hold.addTo("/v1/imports?dryRun=" + onlyCheck + as),
                             new ArchiveProgress(in, line, onlyCheck ? "checking" : "importing", Files.size(file)));
         } catch (IOException e) {
             throw new CliException("cannot read " + file + ": check its permissions (" + e + ")");

@@ -4,6 +4,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.Contention;
+import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.ExportAsk;
 import io.sluice.queuegroups.api.ExportPart;
 import io.sluice.queuegroups.api.LocalsPage;
@@ -335,6 +336,11 @@ public final class FakeShards implements ShardRouter {
     @Override
     public Future<UsagePage> usage(int shard, UsagePage.Query query) {
         return Future.succeededFuture(UsagePage.empty(query));
+    }
+
+    @Override
+    public Future<ExpiryPage> expiry(int shard, ExpiryPage.Query query) {
+        return Future.succeededFuture(ExpiryPage.EMPTY);
     }
 
     @Override

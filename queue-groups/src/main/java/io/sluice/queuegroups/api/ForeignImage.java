@@ -1,6 +1,8 @@
 package io.sluice.queuegroups.api;
 
+import io.sluice.queuegroups.api.command.GroupState;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -9,5 +11,17 @@ import java.util.Map;
  * @param groupId its new id
  * @param newIds of all groups and queues of its tenant, by their old ids
  * @param latestMs an image of a later time is refused, since it would put the clock of its shard forward
+ * @param nowMs by which messages count as overdue
+ * @param holdExpiry raises an older image to the format that has holds
  */
-public record ForeignImage(int version, ByteBuffer bytes, long groupId, Map<Long, Long> newIds, long latestMs) {}
+public record ForeignImage(
+        int version,
+        ByteBuffer bytes,
+        long groupId,
+        Map<Long, Long> newIds,
+        long latestMs,
+        long nowMs,
+        boolean holdExpiry) {
+    /** The image for this cluster, and its queues that are overdue or held. */
+    public record Localized(GroupState state, ByteBuffer bytes, List<ExpiryPage.Row> expiry) {}
+}

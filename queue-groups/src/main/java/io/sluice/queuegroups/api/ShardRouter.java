@@ -53,6 +53,9 @@ public interface ShardRouter {
     /** Presences or local queues of a group. */
     Future<LocalsPage> locals(int shard, LocalsPage.Query query);
 
+    /** What is past its time in a group. Only from format version 4 on. */
+    Future<ExpiryPage> expiry(int shard, ExpiryPage.Query query);
+
     /** Rows for the usage records. Only from format version 3 on. */
     Future<UsagePage> usage(int shard, UsagePage.Query query);
 

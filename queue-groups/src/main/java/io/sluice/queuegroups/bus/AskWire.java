@@ -27,6 +27,7 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
     private static final byte LOCALS = 8;
     private static final byte USED = 20;
     private static final byte EXPORTING = 21;
+    private static final byte OVERDUE = 22;
 
     @Override
     public void write(Buffer target, ShardAsk ask) {
@@ -49,6 +50,8 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
             RecordWire.POLICY_QUERY.write(target.appendByte(POLICIES), policies.query());
         } else if (ask instanceof ShardAsk.Exporting exporting) {
             RecordWire.EXPORT_ASK.write(target.appendByte(EXPORTING), exporting.step());
+        } else if (ask instanceof ShardAsk.Overdue overdue) {
+            RecordWire.EXPIRY_QUERY.write(target.appendByte(OVERDUE), overdue.query());
         } else if (ask instanceof ShardAsk.Used used) {
             RecordWire.USAGE_QUERY.write(target.appendByte(USED), used.query());
         } else if (ask instanceof ShardAsk.Versions) {
@@ -84,6 +87,7 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
             case ROUTINGS -> new ShardAsk.Routings(RecordWire.ROUTING_WANTED.read(source, position + 2));
             case POLICIES -> new ShardAsk.OfPolicies(RecordWire.POLICY_QUERY.read(source, position + 2));
             case EXPORTING -> new ShardAsk.Exporting(RecordWire.EXPORT_ASK.read(source, position + 2));
+            case OVERDUE -> new ShardAsk.Overdue(RecordWire.EXPIRY_QUERY.read(source, position + 2));
             case USED -> new ShardAsk.Used(RecordWire.USAGE_QUERY.read(source, position + 2));
             case VERSIONS -> new ShardAsk.Versions();
             case MOVE -> new ShardAsk.Move(order(source, position + 2));

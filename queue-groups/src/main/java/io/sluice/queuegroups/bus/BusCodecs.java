@@ -19,6 +19,7 @@ public final class BusCodecs {
     private static final String ROUTING = "sluice.routing";
     private static final String LOCALS = "sluice.locals";
     private static final String USAGE = "sluice.usage-page";
+    private static final String EXPIRY = "sluice.expiry-page";
     private static final String EXPORT = "sluice.export";
     private static final String SUBSCRIPTIONS = "sluice.subscriptions";
 
@@ -38,6 +39,7 @@ public final class BusCodecs {
         bus.registerCodec(new LocalCodec<>(ROUTING, RecordWire.ROUTING));
         bus.registerCodec(new LocalCodec<>(LOCALS, RecordWire.LOCALS));
         bus.registerCodec(new LocalCodec<>(USAGE, RecordWire.USAGE));
+        bus.registerCodec(new LocalCodec<>(EXPIRY, RecordWire.EXPIRY));
         bus.registerCodec(new LocalCodec<>(EXPORT, RecordWire.EXPORT_PART));
         bus.registerCodec(new LocalCodec<>(SUBSCRIPTIONS, new SubscriptionsWire()));
     }
@@ -59,6 +61,7 @@ public final class BusCodecs {
                         EXPORT,
                         LOCALS,
                         USAGE,
+                        EXPIRY,
                         SUBSCRIPTIONS)
                 .forEach(bus::unregisterCodec);
     }
@@ -136,5 +139,10 @@ public final class BusCodecs {
     /** Options for a reply of {@link io.sluice.queuegroups.api.UsagePage}. */
     public static DeliveryOptions forUsage() {
         return new DeliveryOptions().setCodecName(USAGE);
+    }
+
+    /** Options for a reply of {@link io.sluice.queuegroups.api.ExpiryPage}. */
+    public static DeliveryOptions forExpiry() {
+        return new DeliveryOptions().setCodecName(EXPIRY);
     }
 }

@@ -3,6 +3,7 @@ package io.sluice.queuegroups.bus;
 import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.Contention;
+import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.ExportAsk;
 import io.sluice.queuegroups.api.ExportPart;
 import io.sluice.queuegroups.api.LocalsPage;
@@ -133,6 +134,14 @@ public final class BusRouter implements ShardRouter {
         return ask(
                 shard,
                 new ShardAsk.Used(query),
+                nowMs() + (ShardNumbers.isMemoryShard(shard) ? 0 : REQUEST_TIMEOUT_MS));
+    }
+
+    @Override
+    public Future<ExpiryPage> expiry(int shard, ExpiryPage.Query query) {
+        return ask(
+                shard,
+                new ShardAsk.Overdue(query),
                 nowMs() + (ShardNumbers.isMemoryShard(shard) ? 0 : REQUEST_TIMEOUT_MS));
     }
 

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.bus;
 
+import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.ExportAsk;
 import io.sluice.queuegroups.api.ExportPart;
 import io.sluice.queuegroups.api.LocalsPage;
@@ -24,6 +25,8 @@ final class RecordWire<T> implements LocalCodec.WireForm<T> {
     static final RecordWire<ExportPart> EXPORT_PART = new RecordWire<>(ExportPart.class);
     static final RecordWire<UsagePage.Query> USAGE_QUERY = new RecordWire<>(UsagePage.Query.class);
     static final RecordWire<UsagePage> USAGE = new RecordWire<>(UsagePage.class);
+    static final RecordWire<ExpiryPage.Query> EXPIRY_QUERY = new RecordWire<>(ExpiryPage.Query.class);
+    static final RecordWire<ExpiryPage> EXPIRY = new RecordWire<>(ExpiryPage.class);
     static final RecordWire<MoveStatus> MOVE_STATUS = new RecordWire<>(MoveStatus.class);
     static final RecordWire<MoveProgress> MOVE_PROGRESS = new RecordWire<>(MoveProgress.class);
     static final RecordWire<RouteProbe> ROUTE_PROBE = new RecordWire<>(RouteProbe.class);

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.bus;
 
+import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.ExportAsk;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveOrder;
@@ -45,6 +46,9 @@ public sealed interface ShardAsk {
 
     /** The reply is a {@link QueueSurvey}. */
     record Surveying(QueueSurvey.Query query) implements ShardAsk {}
+
+    /** The reply is an {@link ExpiryPage}. */
+    record Overdue(ExpiryPage.Query query) implements ShardAsk {}
 
     /** The reply is a {@link LocalsPage}. */
     record Locals(LocalsPage.Query query) implements ShardAsk {}

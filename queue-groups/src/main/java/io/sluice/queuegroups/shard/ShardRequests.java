@@ -5,6 +5,7 @@ import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.Peek;
@@ -110,6 +111,8 @@ final class ShardRequests {
             survey(surveying.query(), message);
         } else if (body instanceof ShardAsk.Locals locals) {
             answer(message, BusCodecs.forLocals(), machine -> machine.locals(locals.query()));
+        } else if (body instanceof ShardAsk.Overdue overdue) {
+            expiry(overdue.query(), message);
         } else if (body instanceof ShardAsk.Used used) {
             usage(used.query(), message);
         } else if (body instanceof ShardAsk.Look look) {
@@ -248,6 +251,12 @@ final class ShardRequests {
     private void survey(QueueSurvey.Query query, Message<Object> message) {
         ask(machine -> machine.survey(query, machine.timeMs() + idleMs(machine)))
                 .onSuccess(page -> message.reply(page, BusCodecs.forSurvey()))
+                .onFailure(failure -> fail(message, failure));
+    }
+
+    private void expiry(ExpiryPage.Query query, Message<Object> message) {
+        ask(machine -> machine.expiry(query, machine.timeMs() + idleMs(machine)))
+                .onSuccess(page -> message.reply(page, BusCodecs.forExpiry()))
                 .onFailure(failure -> fail(message, failure));
     }
 

@@ -44,6 +44,7 @@ class GroupImportTest {
                     assertThat(finish(late.get(i)).state())
                             .isEqualTo(atOnce.get(i).state());
                     compare(late.get(i).summary(), atOnce.get(i));
+                    assertAHoldKeepsAll(late.get(i).summary(), atOnce.get(i));
                     copies++;
                 }
                 assertThat(machine.stateHash()).isEqualTo(step.stateHash());
@@ -58,8 +59,17 @@ class GroupImportTest {
         h.tick(1_000);
         GroupImage image = finish(h.machine.captureGroup(Harness.GROUP));
         ForeignImage early =
-                new ForeignImage(image.state().version(), bytes(image), 1, Map.of(), h.machine.timeMs() - 1);
+                new ForeignImage(image.state().version(), bytes(image), 1, Map.of(), h.machine.timeMs() - 1, 0, false);
         assertThatThrownBy(() -> DetachedGroup.localize(early)).hasMessageContaining("ahead of this cluster's clock");
+    }
+
+    /** It also checks the invariants of the held group. */
+    private static void assertAHoldKeepsAll(ExportPart.CapturedGroup group, GroupImage image) {
+        Map<Long, Long> ids = new HashMap<>(Map.of(group.id(), group.id()));
+        group.queues().forEach(queue -> ids.put(queue.id(), queue.id()));
+        ForeignImage held =
+                new ForeignImage(group.version(), bytes(image), group.id(), ids, Long.MAX_VALUE, 1L << 50, true);
+        assertThat(DetachedGroup.localize(held).expiry()).allMatch(row -> row.held() && row.expiring() == 0);
     }
 
     private static List<GroupCapture> capture(ShardMachine machine) {
@@ -97,8 +107,9 @@ class GroupImportTest {
     /** Figures and messages of the copy's queues, once redrives and wills have had their time. */
     private static List<Object> aMinuteLater(ExportPart.CapturedGroup group, GroupImage image, Map<Long, Long> ids) {
         long groupId = ids.get(group.id());
-        StateReader in = new StateReader(bytes(
-                DetachedGroup.localize(new ForeignImage(group.version(), bytes(image), groupId, ids, Long.MAX_VALUE))));
+        StateReader in = new StateReader(DetachedGroup.localize(
+                        new ForeignImage(group.version(), bytes(image), groupId, ids, Long.MAX_VALUE, 0, false))
+                .bytes());
         in.version(group.version());
         ShardScope scope = new ShardScope(MachineLimits.DEFAULT);
         scope.raise(group.version());

@@ -71,6 +71,11 @@ public final class HeapList {
                         .orElseThrow());
     }
 
+    /** The most that the tenant holds on one node. */
+    public Future<Long> mostHeldBytes(long tenantId) {
+        return ofTenant(tenantId).map(row -> row.getLong(HELD));
+    }
+
     private JsonObject tenantRow(long tenantId) {
         return holding(tenantId)
                 .put(NODE, self)

@@ -38,6 +38,7 @@ import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.QueueList;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.RequestReader;
+import io.sluice.tenantmanager.rest.tenants.ExpiryHandlers;
 import io.sluice.tenantmanager.rest.tenants.OffboardingHandlers;
 import io.sluice.tenantmanager.rest.tenants.TenantAudit;
 import io.sluice.tenantmanager.rest.tenants.TenantHandlers;
@@ -341,6 +342,7 @@ public final class AdminRoutes {
         handlers.put("patchSubscription", subscriptions::patch);
         handlers.put("purgeSubscription", subscriptions::purge);
         handlers.put("seekSubscription", subscriptions::seek);
+        new ExpiryHandlers(state, changes, shards).addTo(handlers);
         new OffboardingHandlers(control, changes, shards).addTo(handlers);
         LocalsHandlers locals = new LocalsHandlers(state, changes, shards);
         handlers.put("listPresences", locals::listPresences);

@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.spi;
 
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.RoutingChange;
+import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.ExportAsk;
 import io.sluice.queuegroups.api.ExportPart;
 import io.sluice.queuegroups.api.ForeignImage;
@@ -27,7 +28,6 @@ import io.sluice.queuegroups.api.command.PickMessagesCommand;
 import io.sluice.queuegroups.api.command.RedriveCommand;
 import io.sluice.queuegroups.api.command.SeekCommand;
 import io.vertx.core.Future;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -111,6 +111,9 @@ public interface DataShards {
     /** Presences or local queues of a group. */
     Future<LocalsPage> locals(int shard, LocalsPage.Query query);
 
+    /** What is past its time in a group. Only from format version 4 on. */
+    Future<ExpiryPage> expiry(int shard, ExpiryPage.Query query);
+
     /** Rows for the usage records. Only from format version 3 on. */
     Future<UsagePage> usage(int shard, UsagePage.Query query);
 
@@ -145,5 +148,5 @@ public interface DataShards {
     Future<ExportPart> export(int shard, ExportAsk step);
 
     /** Returns the image for this cluster. Blocks. @throws RuntimeException if it is not valid */
-    ByteBuffer localize(ForeignImage image);
+    ForeignImage.Localized localize(ForeignImage image);
 }

@@ -3,6 +3,7 @@ package io.sluice.tenantmanager.transfer;
 import io.sluice.archive.ArchiveReader;
 import io.sluice.archive.Item;
 import io.sluice.protocol.MessageFormat;
+import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.ForeignImage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.AdoptGroupCommand;
@@ -10,43 +11,54 @@ import io.sluice.queuegroups.api.command.GroupState;
 import io.sluice.queuegroups.api.command.ImportMessagesCommand;
 import io.sluice.queuegroups.api.command.ImportStateCommand;
 import io.sluice.queuegroups.api.command.MessageRange;
-import io.sluice.tenantmanager.control.command.ControlResult;
-import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.service.ExpiryReport;
 import io.sluice.tenantmanager.spi.DataShards;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the groups of an archive, and turns each into the commands of a move. <em>Confined to:</em> one thread. */
 final class ArchivedGroups {
     /** Fits into the smallest log entry. */
     private static final int STATE_PIECE_BYTES = 96 << 10;
-    /** A decoded image takes several times its bytes, once here and once in its shard. */
-    private static final int HEAP_SHARE = 32;
+
+    private static final long CLOCK_SKEW_MS = 10_000;
 
     private final ArchiveReader archive;
     private final DataShards shards;
-    private final long latestMs;
-
-    private long roomBytes = Runtime.getRuntime().maxMemory() / HEAP_SHARE;
+    private final long nowMs;
+    private final boolean holdExpiry;
+    private final ImportRoom room;
+    private final List<ExpiryPage.Row> expiry = new ArrayList<>();
 
     /** Takes the commands in order. */
     interface Destination {
         void send(GroupRecord group, ShardCommand command) throws IOException;
     }
 
-    /** @param latestMs see {@link ForeignImage} */
-    ArchivedGroups(ArchiveReader archive, DataShards shards, long latestMs) {
+    ArchivedGroups(ArchiveReader archive, DataShards shards, long nowMs, boolean holdExpiry, ImportRoom room)
+            throws IOException {
+        if (archive.timeMs() > nowMs + CLOCK_SKEW_MS) {
+            throw new IOException("the archive is from " + Instant.ofEpochMilli(archive.timeMs())
+                    + ", which is ahead of this cluster's clock: set the clocks, or wait");
+        }
         this.archive = archive;
         this.shards = shards;
-        this.latestMs = latestMs;
+        this.nowMs = nowMs;
+        this.holdExpiry = holdExpiry;
+        this.room = room;
+    }
+
+    /** Of the groups that were read. */
+    ExpiryReport expiry() {
+        return new ExpiryReport(List.copyOf(expiry), true);
     }
 
     /** Reads the rest of the archive. @param copy the tenant with its new ids */
@@ -66,21 +78,40 @@ final class ArchivedGroups {
                 MessageRange last = ranges.get(ranges.size() - 1);
                 from = last.place() + last.count();
             }
-            ByteBuffer image =
-                    localized(group, new ForeignImage(content.format(), image(item), group.id(), ids, latestMs));
-            CRC32C crc = new CRC32C();
-            crc.update(image.duplicate());
-            GroupState state = new GroupState(content.format(), image.remaining(), (int) crc.getValue());
-            for (int at = 0; at < image.limit(); at += STATE_PIECE_BYTES) {
-                ByteBuffer piece = image.slice(at, Math.min(STATE_PIECE_BYTES, image.limit() - at));
-                destination.send(
-                        group, new ImportStateCommand(moveId, state, at, piece).forGroup(copy.id(), group.id()));
-            }
+            // No variable keeps an image while the shard decodes its own copy.
+            GroupState state = sendState(
+                    copy,
+                    group,
+                    localized(
+                            group,
+                            new ForeignImage(
+                                    content.format(),
+                                    image(item, manifest),
+                                    group.id(),
+                                    ids,
+                                    nowMs + CLOCK_SKEW_MS,
+                                    nowMs,
+                                    holdExpiry)),
+                    destination);
             destination.send(group, new AdoptGroupCommand(moveId, state).forGroup(copy.id(), group.id()));
         }
         if (archive.next() != null) {
             throw archive.damaged("it follows the last group");
         }
+    }
+
+    private GroupState sendState(
+            TenantRecord copy, GroupRecord group, ForeignImage.Localized local, Destination destination)
+            throws IOException {
+        local.expiry().forEach(row -> expiry.add(row.in(group.name())));
+        long moveId = ControlState.indexOf(group.id());
+        ByteBuffer image = local.bytes();
+        for (int at = 0; at < image.limit(); at += STATE_PIECE_BYTES) {
+            ByteBuffer piece = image.slice(at, Math.min(STATE_PIECE_BYTES, image.limit() - at));
+            destination.send(
+                    group, new ImportStateCommand(moveId, local.state(), at, piece).forGroup(copy.id(), group.id()));
+        }
+        return local.state();
     }
 
     private List<MessageRange> checked(Item.Bodies bodies) throws IOException {
@@ -106,7 +137,8 @@ final class ArchivedGroups {
         return ranges;
     }
 
-    private ByteBuffer image(@Nullable Item first) throws IOException {
+    private ByteBuffer image(@Nullable Item first, TenantManifest manifest) throws IOException {
+        long imageBytes = 0;
         List<ByteBuffer> parts = new ArrayList<>();
         for (Item item = first; item instanceof Item.ImagePart part; item = archive.next()) {
             if (!part.bytes().hasRemaining()) {
@@ -116,18 +148,13 @@ final class ArchivedGroups {
                 return all.flip();
             }
             parts.add(part.bytes());
-            roomBytes -= part.bytes().remaining();
-            if (roomBytes < 0) {
-                throw new TransferRefused(new Refused(
-                        ControlResult.Reason.QUOTA_EXCEEDED,
-                        "",
-                        "the tenant's state takes more than 1/" + HEAP_SHARE + " of the heap: raise SLUICE_HEAP"));
-            }
+            imageBytes += part.bytes().remaining();
+            room.admit(part.bytes().remaining(), imageBytes, manifest.heapBytes());
         }
         throw archive.damaged("the state of a group is missing");
     }
 
-    private ByteBuffer localized(GroupRecord group, ForeignImage image) throws IOException {
+    private ForeignImage.Localized localized(GroupRecord group, ForeignImage image) throws IOException {
         try {
             return shards.localize(image);
         } catch (RuntimeException e) {

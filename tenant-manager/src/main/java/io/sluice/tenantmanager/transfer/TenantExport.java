@@ -81,7 +81,8 @@ final class TenantExport implements AutoCloseable {
                 tenant,
                 Objects.requireNonNull(state.plan(tenant.plan())),
                 state.identities().trustOf(name),
-                contents);
+                contents,
+                null);
     }
 
     private void requireSettled(TenantRecord tenant) throws TransferRefused {

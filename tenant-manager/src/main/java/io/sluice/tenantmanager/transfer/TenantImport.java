@@ -18,15 +18,15 @@ import io.sluice.tenantmanager.control.tenants.TenantKeys;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.directory.KeyMaterial;
 import io.sluice.tenantmanager.service.ControlService;
+import io.sluice.tenantmanager.service.ExpiryReports;
 import io.sluice.tenantmanager.service.Requester;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Makes a new tenant from an archive. <em>Confined to:</em> one thread, which it blocks; used once. */
 final class TenantImport {
@@ -34,7 +34,6 @@ final class TenantImport {
     private static final int KEY_BATCH_BYTES = 64 * 1024;
 
     private static final long PATIENCE_MS = 30_000;
-    private static final long CLOCK_SKEW_MS = 10_000;
 
     private final ControlService control;
     private final DataShards shards;
@@ -48,25 +47,29 @@ final class TenantImport {
     private final KeyMaterial material = new KeyMaterial();
     private final List<String> notes = new ArrayList<>();
 
-    /** Reads and checks the definitions. @param name null for that in the archive */
-    TenantImport(ControlService control, DataShards shards, String node, ArchiveReader archive, @Nullable String name)
+    /** Reads and checks the definitions. */
+    TenantImport(
+            ControlService control,
+            DataShards shards,
+            String node,
+            ArchiveReader archive,
+            ImportOrder order,
+            ImportRoom room)
             throws IOException {
+        if (order.holdExpiry() && !control.state().has(FormatFeature.EXPIRY_HOLDS)) {
+            throw new TransferRefused(new Refused(ControlResult.Reason.CONFLICT, "", ExpiryReports.TOO_EARLY));
+        }
         this.control = control;
         this.shards = shards;
         this.manifest = TenantManifest.read(archive, control.state().cluster().version());
-        long latestMs = control.nowMs() + CLOCK_SKEW_MS;
-        if (archive.timeMs() > latestMs) {
-            throw new IOException("the archive is from " + Instant.ofEpochMilli(archive.timeMs())
-                    + ", which is ahead of this cluster's clock: set the clocks, or wait");
-        }
-        this.groups = new ArchivedGroups(archive, shards, latestMs);
+        this.groups = new ArchivedGroups(archive, shards, control.nowMs(), order.holdExpiry(), room);
         TenantKeys keys = manifest.tenant().keyTable();
         this.keysApart = FormatFeature.DEVICE_KEYS.isIn(
                         control.state().cluster().version())
                 ? keys.values().stream().filter(key -> key.signing() == null).toList()
                 : List.of();
         this.begin = new ImportStep.BeginImport(
-                name == null ? manifest.tenant().name() : name,
+                Objects.requireNonNullElse(order.name(), manifest.tenant().name()),
                 manifest.tenant()
                         .withKeys(keys.without(keysApart), manifest.tenant().changedMs()),
                 node,
@@ -84,7 +87,7 @@ final class TenantImport {
     TransferSummary check() throws IOException {
         groups.read(manifest, manifest.tenant(), (group, command) -> {});
         finishing(manifest.tenant().id());
-        return manifest.summary(name(), notes);
+        return manifest.summary(name(), notes, groups.expiry());
     }
 
     /** After a failure, {@link TenantTransfers} cancels what has begun. */
@@ -101,7 +104,7 @@ final class TenantImport {
         if (!Waits.on("the shards", control.settled(done.tasks(), PATIENCE_MS).eventually(control::spread))) {
             notes.add("some queues are not ready yet: GET /v1/pending says what they wait for");
         }
-        return manifest.summary(name(), notes);
+        return manifest.summary(name(), notes, groups.expiry());
     }
 
     private void sendKeys(long tenantId, Requester by) throws IOException {

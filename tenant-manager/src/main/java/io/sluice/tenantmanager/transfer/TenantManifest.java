@@ -9,6 +9,7 @@ import io.sluice.tenantmanager.control.limits.Plan;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.GroupStorage;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.service.ExpiryReport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -17,16 +18,27 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The first record of an export. The names of the components are the archive's format: never rename one.
  *
  * @param contents the groups on disk, in the order in which they follow
+ * @param heapBytes the most that the tenant held on one node; null before format 4
  */
-record TenantManifest(TenantRecord tenant, Plan plan, ClientTrust trust, List<GroupContent> contents) {
+record TenantManifest(
+        TenantRecord tenant,
+        Plan plan,
+        ClientTrust trust,
+        List<GroupContent> contents,
+        @Nullable Long heapBytes) {
 
     /** @param format of its image */
     record GroupContent(String group, int format, long messages, long bytes, List<String> localQueues) {}
+
+    TenantManifest withHeap(long bytes) {
+        return new TenantManifest(tenant, plan, trust, contents, bytes);
+    }
 
     Item.Manifest toItem(int clusterFormat) throws IOException {
         int format = contents.stream().mapToInt(GroupContent::format).reduce(clusterFormat, Math::max);
@@ -81,7 +93,7 @@ record TenantManifest(TenantRecord tenant, Plan plan, ClientTrust trust, List<Gr
                 .toList();
     }
 
-    TransferSummary summary(String name, List<String> otherNotes) {
+    TransferSummary summary(String name, List<String> otherNotes, @Nullable ExpiryReport expiry) {
         List<String> notes = new ArrayList<>(otherNotes);
         int inMemory = tenant.groups().size() - contents.size();
         if (inMemory > 0) {
@@ -94,6 +106,7 @@ record TenantManifest(TenantRecord tenant, Plan plan, ClientTrust trust, List<Gr
                 tenant.queueCount(),
                 contents.stream().mapToLong(GroupContent::messages).sum(),
                 contents.stream().mapToLong(GroupContent::bytes).sum(),
-                notes);
+                notes,
+                expiry);
     }
 }

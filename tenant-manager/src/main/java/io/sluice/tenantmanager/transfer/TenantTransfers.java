@@ -9,6 +9,7 @@ import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.ImportStep;
 import io.sluice.tenantmanager.control.state.AuditRecord;
 import io.sluice.tenantmanager.control.tenants.StagedTenant;
+import io.sluice.tenantmanager.lists.HeapList;
 import io.sluice.tenantmanager.service.ControlService;
 import io.sluice.tenantmanager.service.Requester;
 import io.sluice.tenantmanager.spi.TenantManagerEnvironment;
@@ -24,7 +25,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** Runs the exports and imports of this node, and cancels imports that were abandoned. Safe for any thread. */
 public final class TenantTransfers implements AutoCloseable {
@@ -37,6 +37,8 @@ public final class TenantTransfers implements AutoCloseable {
     private final TenantManagerEnvironment parts;
     private final List<String> importing = new CopyOnWriteArrayList<>();
     private final Semaphore places = new Semaphore(MOST_AT_ONCE);
+    private final Semaphore largeImport = new Semaphore(1);
+    private final HeapList heap;
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "sluice-transfer");
         thread.setDaemon(true);
@@ -44,7 +46,8 @@ public final class TenantTransfers implements AutoCloseable {
     });
     private final long sweepTimer;
 
-    public TenantTransfers(ControlService control, TenantManagerEnvironment parts) {
+    public TenantTransfers(ControlService control, TenantManagerEnvironment parts, HeapList heap) {
+        this.heap = heap;
         this.control = control;
         this.parts = parts;
         this.sweepTimer = parts.vertx().setPeriodic(SWEEP_MS, fired -> cancelAbandoned());
@@ -56,7 +59,14 @@ public final class TenantTransfers implements AutoCloseable {
             Waits.done(control.propose(new ControlCommand.Note("export tenant", name, ""), by.who(), by.from()));
             try (TenantExport export = new TenantExport(control.state(), parts.shards())) {
                 TenantManifest manifest = export.capture(name);
-                TransferSummary summary = manifest.summary(name, List.of());
+                List<String> notes = List.of();
+                if (control.state().has(FormatFeature.SIZED_EXPORTS)) {
+                    long heapBytes = Waits.on(
+                            "the nodes", heap.mostHeldBytes(manifest.tenant().id()));
+                    manifest = manifest.withHeap(heapBytes);
+                    notes = ImportRoom.notes(heapBytes, Runtime.getRuntime().maxMemory());
+                }
+                TransferSummary summary = manifest.summary(name, notes, null);
                 export.write(manifest, new ArchiveWriter(target.apply(summary), control.nowMs()));
                 return summary;
             }
@@ -64,23 +74,26 @@ public final class TenantTransfers implements AutoCloseable {
     }
 
     /** Fails with {@link TransferRefused}, or with another IOException that says what is wrong with the archive. */
-    public Future<TransferSummary> importFrom(InputStream source, @Nullable String name, Requester by, boolean dryRun) {
+    public Future<TransferSummary> importFrom(InputStream source, ImportOrder order, Requester by) {
         return start(() -> {
-            ArchiveReader archive =
-                    new ArchiveReader(source, Runtime.getRuntime().maxMemory() / RECORD_HEAP_SHARE);
-            TenantImport work =
-                    new TenantImport(control, parts.shards(), parts.cluster().self(), archive, name);
-            if (dryRun) {
-                return work.check();
-            }
-            importing.add(work.name());
-            try {
-                return work.run(by);
-            } finally {
-                importing.remove(work.name());
-                cancelAbandoned();
+            long maxBytes = Runtime.getRuntime().maxMemory();
+            ArchiveReader archive = new ArchiveReader(source, maxBytes / RECORD_HEAP_SHARE);
+            try (ImportRoom room = new ImportRoom(maxBytes, parts.heap().usedBytes(), largeImport)) {
+                TenantImport work = new TenantImport(
+                        control, parts.shards(), parts.cluster().self(), archive, order, room);
+                return order.dryRun() ? work.check() : run(work, by);
             }
         });
+    }
+
+    private TransferSummary run(TenantImport work, Requester by) throws IOException {
+        importing.add(work.name());
+        try {
+            return work.run(by);
+        } finally {
+            importing.remove(work.name());
+            cancelAbandoned();
+        }
     }
 
     private Future<TransferSummary> start(Waits.Attempt<TransferSummary> transfer) {

@@ -1,11 +1,34 @@
 package io.sluice.tenantmanager.transfer;
 
+import io.sluice.tenantmanager.service.ExpiryReport;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What an archive holds, for people.
  *
  * @param bytes of the messages, about
  * @param notes what was left out or changed
+ * @param expiry only of an import
  */
-public record TransferSummary(String tenant, int groups, int queues, long messages, long bytes, List<String> notes) {}
+public record TransferSummary(
+        String tenant,
+        int groups,
+        int queues,
+        long messages,
+        long bytes,
+        List<String> notes,
+        @Nullable ExpiryReport expiry) {
+    public JsonObject toJson() {
+        JsonObject json = new JsonObject()
+                .put("tenant", tenant)
+                .put("groups", groups)
+                .put("queues", queues)
+                .put("messages", messages)
+                .put("bytes", bytes)
+                .put("notes", new JsonArray(notes));
+        return expiry == null ? json : json.put("expiry", expiry.toJson());
+    }
+}

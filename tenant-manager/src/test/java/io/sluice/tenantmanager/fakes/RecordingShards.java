@@ -13,6 +13,7 @@ import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RedriveState;
 import io.sluice.protocol.RoutingChange;
+import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.ExportAsk;
 import io.sluice.queuegroups.api.ExportPart;
 import io.sluice.queuegroups.api.ForeignImage;
@@ -308,6 +309,11 @@ public final class RecordingShards implements DataShards {
     }
 
     @Override
+    public Future<ExpiryPage> expiry(int shard, ExpiryPage.Query query) {
+        return Future.succeededFuture(ExpiryPage.EMPTY);
+    }
+
+    @Override
     public Future<QueueSurvey> survey(int shard, QueueSurvey.Query query) {
         return failing ? Future.failedFuture("shard has no leader") : Future.succeededFuture(QueueSurvey.EMPTY);
     }
@@ -348,7 +354,7 @@ public final class RecordingShards implements DataShards {
     }
 
     @Override
-    public ByteBuffer localize(ForeignImage image) {
+    public ForeignImage.Localized localize(ForeignImage image) {
         throw new UnsupportedOperationException("these shards have no images");
     }
 }

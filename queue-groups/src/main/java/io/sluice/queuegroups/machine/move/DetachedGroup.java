@@ -1,5 +1,7 @@
 package io.sluice.queuegroups.machine.move;
 
+import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.ForeignImage;
 import io.sluice.queuegroups.machine.context.MachineLimits;
 import io.sluice.queuegroups.machine.context.ShardScope;
@@ -9,8 +11,10 @@ import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.Renumbering;
 import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.store.ExpiryPause;
 import io.sluice.queuegroups.machine.subscription.Pulls;
 import io.sluice.queuegroups.machine.subscription.Subscription;
+import java.util.ArrayList;
 import java.util.List;
 
 /** A group that is read from its image, outside of any shard. <em>Confined to:</em> one thread at a time. */
@@ -31,15 +35,29 @@ public final class DetachedGroup {
     }
 
     /** Returns the image with its new ids, as if all its connections had ended. */
-    public static GroupImage localize(ForeignImage image) {
+    public static ForeignImage.Localized localize(ForeignImage image) {
+        int version =
+                image.holdExpiry() ? Math.max(image.version(), FormatFeature.EXPIRY_HOLDS.since()) : image.version();
+        List<ExpiryPage.Row> expiry = new ArrayList<>();
+        GroupImage local = GroupImage.of(version, rewrite(image, version, expiry));
+        return new ForeignImage.Localized(local.state(), local.slice(0, Integer.MAX_VALUE), expiry);
+    }
+
+    /** A method of its own, so that the decoded group is garbage before its parts are joined. */
+    private static List<byte[]> rewrite(ForeignImage image, int version, List<ExpiryPage.Row> expiry) {
         StateReader in = new StateReader(image.bytes().duplicate(), new Renumbering(image.newIds()));
         DetachedGroup copy = new DetachedGroup(in, image.version(), image.groupId());
         Check.that(copy.scope.nowMs() <= image.latestMs(), "its time is ahead of this cluster's clock");
+        if (image.holdExpiry()) {
+            copy.scope.raise(version);
+            copy.group.expiry().setAll(ExpiryPause.Reason.HELD, true);
+        }
         copy.disconnect();
+        expiry.addAll(copy.group.expiry().all(Math.max(image.nowMs(), copy.scope.nowMs())));
         copy.groups.add(copy.group);
         copy.groups.changed(copy.group);
         copy.groups.verify(pins -> {});
-        return GroupImage.of(copy.group, image.version(), copy.scope.nowMs());
+        return GroupImage.write(copy.group, version, copy.scope.nowMs()).finish();
     }
 
     /** Unacked messages return without a failure. */

@@ -36,12 +36,14 @@ public final class OffboardingHandlers {
     private final ControlService control;
     private final ControlState state;
     private final ChangeResponder changes;
+    private final ExpiryHandlers expiry;
     private final ContentCounter counter;
 
     public OffboardingHandlers(ControlService control, ChangeResponder changes, DataShards shards) {
         this.control = control;
         this.state = control.state();
         this.changes = changes;
+        this.expiry = new ExpiryHandlers(state, changes, shards);
         this.counter = new ContentCounter(shards);
     }
 
@@ -128,8 +130,9 @@ public final class OffboardingHandlers {
         DeletedTenant deleted = find(request);
         if (deleted != null) {
             String name = request.parameter("as", deleted.record().name());
-            changes.run(
+            expiry.letIn(
                     request,
+                    deleted.record(),
                     new OffboardingCommand.UndeleteTenant(name, deleted.record().account()),
                     done -> Views.tenant(state, Objects.requireNonNullElse(state.tenant(name), deleted.record())));
         }

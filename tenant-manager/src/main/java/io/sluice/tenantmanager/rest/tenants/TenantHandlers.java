@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class TenantHandlers {
     private final ControlState state;
     private final ChangeResponder changes;
+    private final ExpiryHandlers expiry;
     private final AdmissionControl admission;
     private final HeapList heap;
     private final DataShards shards;
@@ -53,6 +54,7 @@ public final class TenantHandlers {
             ClusterView cluster) {
         this.state = state;
         this.changes = changes;
+        this.expiry = new ExpiryHandlers(state, changes, shards);
         this.admission = admission;
         this.heap = heap;
         this.shards = shards;
@@ -193,7 +195,8 @@ public final class TenantHandlers {
     }
 
     public void resume(Request request) {
-        changes.run(request, new ControlCommand.SuspendTenant(request.path("tenant"), false), this::now);
+        String name = request.path("tenant");
+        expiry.letIn(request, state.tenant(name), new ControlCommand.SuspendTenant(name, false), this::now);
     }
 
     public void usage(Request request) {

@@ -7,6 +7,7 @@ import io.sluice.tenantmanager.rest.request.Caller;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.RequestReader;
+import io.sluice.tenantmanager.transfer.ImportOrder;
 import io.sluice.tenantmanager.transfer.TenantTransfers;
 import io.sluice.tenantmanager.transfer.TransferRefused;
 import io.sluice.tenantmanager.transfer.TransferSummary;
@@ -19,10 +20,10 @@ import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -75,13 +76,18 @@ public final class TransferHandlers {
         if (problem != null) {
             throw new RequestReader.InvalidRequest("as", problem);
         }
-        if (!request.parameter("dryRun", "false").matches("true|false")) {
-            throw new RequestReader.InvalidRequest("dryRun", "must be true or false");
+        for (String flag : List.of("dryRun", "holdExpiry")) {
+            if (!request.parameter(flag, "false").matches("true|false")) {
+                throw new RequestReader.InvalidRequest(flag, "must be true or false");
+            }
         }
         boolean dryRun = request.dryRun();
         transfers
-                .importFrom(new UploadStream(request.ctx().request()), name, request.requester(), dryRun)
-                .onSuccess(summary -> request.answer(dryRun ? 200 : 201, JsonObject.mapFrom(summary)))
+                .importFrom(
+                        new UploadStream(request.ctx().request()),
+                        new ImportOrder(name, dryRun, request.isTrue("holdExpiry")),
+                        request.requester())
+                .onSuccess(summary -> request.answer(dryRun ? 200 : 201, summary.toJson()))
                 .onFailure(failure -> onLoop(request, () -> failed(request, failure)));
     }
 
@@ -119,9 +125,7 @@ public final class TransferHandlers {
                     response.setChunked(true)
                             .putHeader("Content-Type", "application/octet-stream")
                             .putHeader("Cache-Control", "no-store")
-                            .putHeader(
-                                    "Sluice-Summary",
-                                    JsonObject.mapFrom(summary).encode());
+                            .putHeader("Sluice-Summary", summary.toJson().encode());
                 }
                 return response.closed() ? Future.failedFuture("its connection is closed") : response.write(part);
             }

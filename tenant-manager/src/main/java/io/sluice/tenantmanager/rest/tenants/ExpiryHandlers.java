@@ -1,0 +1,137 @@
+package io.sluice.tenantmanager.rest.tenants;
+
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.MappedNames;
+import io.sluice.queuegroups.api.command.HoldExpiryCommand;
+import io.sluice.tenantmanager.control.command.ControlCommand;
+import io.sluice.tenantmanager.control.command.ControlResult;
+import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueueRecord;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.rest.cluster.NodeHandlers;
+import io.sluice.tenantmanager.rest.request.ChangeResponder;
+import io.sluice.tenantmanager.rest.request.Problem;
+import io.sluice.tenantmanager.rest.request.Request;
+import io.sluice.tenantmanager.rest.request.RequestReader;
+import io.sluice.tenantmanager.service.ExpiryReports;
+import io.sluice.tenantmanager.spi.DataShards;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Reports, holds and releases the expiry of a tenant's messages, also as the tenant returns. */
+public final class ExpiryHandlers {
+    private final ControlState state;
+    private final ChangeResponder changes;
+    private final ExpiryReports reports;
+
+    private record Choice(Collection<GroupRecord> groups, long queueId) {}
+
+    public ExpiryHandlers(ControlState state, ChangeResponder changes, DataShards shards) {
+        this.state = state;
+        this.changes = changes;
+        this.reports = new ExpiryReports(shards, state);
+    }
+
+    public void addTo(Map<String, Consumer<Request>> handlers) {
+        handlers.put("getExpiry", this::get);
+        handlers.put("holdExpiry", request -> change(request, true));
+        handlers.put("releaseExpiry", request -> change(request, false));
+    }
+
+    /** Runs a command that lets a tenant in again, after the hold that the request asks for. */
+    void letIn(
+            Request request,
+            @Nullable TenantRecord tenant,
+            ControlCommand command,
+            Function<ControlResult.Done, JsonObject> view) {
+        boolean hold = request.isTrue("holdExpiry");
+        if (!hold && (tenant == null || !state.has(FormatFeature.EXPIRY_HOLDS))) {
+            changes.run(request, command, view);
+        } else if (tenant == null) {
+            request.refuse(Problem.notFound("there is no tenant '" + command.target() + "'"));
+        } else if (isPossible(request)) {
+            reports.beforeReturn(tenant.id(), tenant.groups().values(), 0, hold)
+                    .onFailure(failure -> unconfirmed(request, failure))
+                    .onSuccess(report -> {
+                        if (hold) {
+                            changes.note(request, "hold expiry", command.target(), "");
+                        }
+                        changes.run(request, command, view.andThen(json -> json.put("expiry", report.toJson())));
+                    });
+        }
+    }
+
+    private void get(Request request) {
+        TenantRecord tenant = request.tenant(state);
+        if (tenant != null && isPossible(request)) {
+            Choice choice = choice(request, tenant);
+            reports.report(choice.groups, choice.queueId).onSuccess(report -> request.answer(200, report.toJson()));
+        }
+    }
+
+    /** A hold answers with the state after it, and a release with the state before it. */
+    private void change(Request request, boolean hold) {
+        TenantRecord tenant = request.tenant(state);
+        if (tenant == null || !isPossible(request)) {
+            return;
+        }
+        Choice choice = choice(request, tenant);
+        HoldExpiryCommand release = new HoldExpiryCommand(choice.queueId, false);
+        reports.beforeReturn(tenant.id(), choice.groups, choice.queueId, hold)
+                .compose(report -> hold
+                        ? Future.succeededFuture(report)
+                        : reports.set(tenant.id(), choice.groups, release).map(report))
+                .onFailure(failure -> unconfirmed(request, failure))
+                .onSuccess(report -> {
+                    if (hold
+                            && choice.queueId != 0
+                            && report.complete()
+                            && report.rows().isEmpty()) {
+                        request.refuse(Problem.notFound("there is no queue " + request.parameter("queue")));
+                        return;
+                    }
+                    changes.note(
+                            request,
+                            hold ? "hold expiry" : "release expiry",
+                            tenant.name(),
+                            request.parameter("queue", ""));
+                    request.answer(200, report.toJson());
+                });
+    }
+
+    private static Choice choice(Request request, TenantRecord tenant) {
+        String address = request.parameter("queue");
+        if (address == null) {
+            return new Choice(tenant.groups().values(), 0);
+        }
+        String[] names = address.split("/", 2);
+        GroupRecord group = tenant.groups().get(names[0]);
+        if (group == null || names.length < 2 || names[1].isEmpty()) {
+            throw new RequestReader.InvalidRequest("queue", "must be GROUP/QUEUE, with a group of this tenant");
+        }
+        String name = MappedNames.queue(names[1]);
+        QueueRecord queue = group.queues().get(name);
+        return new Choice(List.of(group), queue == null ? LocalQueueIds.of(group.id(), name) : queue.id());
+    }
+
+    private boolean isPossible(Request request) {
+        boolean possible = state.has(FormatFeature.EXPIRY_HOLDS);
+        if (!possible) {
+            request.refuse(NodeHandlers.conflict(ExpiryReports.TOO_EARLY));
+        }
+        return possible;
+    }
+
+    private static void unconfirmed(Request request, Throwable failure) {
+        request.refuse(Problem.unavailable(
+                "a shard did not confirm the change of expiry (" + failure.getMessage() + "): send the request again"));
+    }
+}

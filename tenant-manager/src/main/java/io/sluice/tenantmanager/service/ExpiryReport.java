@@ -1,0 +1,38 @@
+package io.sluice.tenantmanager.service;
+
+import io.sluice.queuegroups.api.ExpiryPage;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * What is past its time in some groups, for the admin API. Immutable.
+ *
+ * @param rows named {@code group/queue}
+ * @param complete false if a shard did not answer in time
+ */
+public record ExpiryReport(List<ExpiryPage.Row> rows, boolean complete) {
+    private static final int MOST_ROWS = 1_000;
+
+    public JsonObject toJson() {
+        JsonArray queues = new JsonArray();
+        rows.stream()
+                .sorted(Comparator.comparingLong(ExpiryPage.Row::overdue).reversed())
+                .limit(MOST_ROWS)
+                .forEach(row -> queues.add(new JsonObject()
+                        .put("queue", row.queue())
+                        .put("overdue", row.overdue())
+                        .put("expiring", row.expiring())
+                        .put("held", row.held())
+                        .put("exact", row.exact())));
+        return new JsonObject()
+                .put("overdue", rows.stream().mapToLong(ExpiryPage.Row::overdue).sum())
+                .put(
+                        "expiring",
+                        rows.stream().mapToLong(ExpiryPage.Row::expiring).sum())
+                .put("heldQueues", rows.stream().filter(ExpiryPage.Row::held).count())
+                .put("complete", complete)
+                .put("queues", queues);
+    }
+}
