@@ -58,9 +58,9 @@ signOn:
   clientSecretName: ""
   # The private CA of providers: a secret with the key ca.crt. Empty if Java trusts their certificates.
   caSecretName: ""
-  # Whether people may use their roles at the clients' port, https://HOST:7611/console/. With false, roles need the
-  # operators' ports. The admin token and the tokens of named operators always need those.
-  atClientPort: true
+  # Whether people, also admins, may use their roles at the clients' port, https://HOST:7611/console/. With false,
+  # they sign in behind the network policy, at https://HOST:7616/console/. Operators' tokens never work at 7611.
+  atClientPort: false
 
 networkPolicy:
   # Takes effect only where the cluster's network plugin enforces policies.

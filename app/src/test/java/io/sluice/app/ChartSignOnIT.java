@@ -37,7 +37,7 @@ class ChartSignOnIT {
     private static final String ADMIN = "even.with.dots-it-is-the-admin-token";
     private static final String CLUSTER_SECRET = "k".repeat(43);
     private static final String VALUES = "replicas=1,amqp=false,mqtt=false,clientTls.secretName=tls,"
-            + "signOn.clientSecretName=okta,signOn.caSecretName=corporate";
+            + "signOn.clientSecretName=okta,signOn.caSecretName=corporate,signOn.atClientPort=true";
 
     @TempDir
     Path dir;
