@@ -26,6 +26,7 @@ import io.sluice.cli.monitoring.ConsoleCommand;
 import io.sluice.cli.monitoring.EventsCommand;
 import io.sluice.cli.monitoring.TopCommand;
 import io.sluice.cli.monitoring.UsageRecordsCommand;
+import io.sluice.cli.queues.DeletedCommand;
 import io.sluice.cli.queues.ExchangeCommand;
 import io.sluice.cli.queues.GroupCommand;
 import io.sluice.cli.queues.LocalQueueCommand;
@@ -66,6 +67,7 @@ final class SluiceCommand implements Runnable {
             ConnectionCommand.class,
             PresenceCommand.class,
             LocalQueueCommand.class,
+            DeletedCommand.class,
             LimitsCommand.class,
             PlanCommand.class,
             ApplyCommand.class,

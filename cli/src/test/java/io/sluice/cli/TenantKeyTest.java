@@ -69,7 +69,7 @@ class TenantKeyTest {
                 + ARGUMENTS.getOrDefault(
                         name,
                         command.args().stream()
-                                .filter(ArgSpec::required)
+                                .filter(each -> each.required() || each.equals(command.findOption("--yes")))
                                 .map(TenantKeyTest::argument)
                                 .collect(Collectors.joining(" ")));
     }

@@ -59,6 +59,7 @@ paths:
             `defaultSubscription` stay, and so does what a client declared. No group, queue or key is deleted.
           schema:
             type: boolean
+        - $ref: "#/components/parameters/KeepMessages"
       requestBody:
         required: true
         content:
@@ -92,6 +93,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/KeepMessages"
       requestBody:
         required: true
         content:
@@ -125,6 +127,8 @@ paths:
           description: Keep nothing.
           schema:
             type: boolean
+        - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/KeepMessages"
       responses:
         "200":
           $ref: "#/components/responses/TenantDeleted"
@@ -161,6 +165,7 @@ paths:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/Force"
+        - $ref: "#/components/parameters/KeepMessages"
       requestBody:
         required: true
         content:
@@ -743,6 +748,7 @@ paths:
         - $ref: "#/components/parameters/Group"
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/Force"
+        - $ref: "#/components/parameters/KeepMessages"
       requestBody:
         required: true
         content:
@@ -779,6 +785,7 @@ paths:
         - $ref: "#/components/parameters/Group"
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/Force"
+        - $ref: "#/components/parameters/KeepMessages"
       requestBody:
         required: true
         content:
@@ -795,15 +802,94 @@ paths:
     delete:
       operationId: deleteGroup
       x-permission: manage
-      summary: Delete the group with its queues and messages
+      summary: Delete the group with its queues and messages; it is kept for a grace period
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/KeepMs"
+        - $ref: "#/components/parameters/Purge"
       responses:
         "200":
           $ref: "#/components/responses/GroupDeleted"
         "202":
           $ref: "#/components/responses/GroupDeleted"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/deleted:
+    get:
+      operationId: listDeleted
+      x-permission: tenant
+      summary: Queues and groups that can be undeleted, the newest first
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Limit"
+        - $ref: "#/components/parameters/After"
+      responses:
+        "200":
+          $ref: "#/components/responses/DeletedPage"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/deleted/{id}:
+    delete:
+      operationId: eraseDeleted
+      x-permission: tenant
+      summary: Erase a deleted queue or group now; a key must be allowed to manage it
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/KeepMessages"
+        - name: id
+          in: path
+          required: true
+          schema:
+            type: string
+      responses:
+        "200":
+          $ref: "#/components/responses/DeletionEnded"
+        "202":
+          $ref: "#/components/responses/DeletionEnded"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/undelete:
+    post:
+      operationId: undeleteGroup
+      x-permission: manage
+      summary: Bring a deleted group back, with its queues, messages, exchanges and sessions
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/DeletionId"
+        - $ref: "#/components/parameters/UndeleteAs"
+        - $ref: "#/components/parameters/HoldExpiry"
+        - $ref: "#/components/parameters/DryRun"
+      responses:
+        "200":
+          $ref: "#/components/responses/DeletionEnded"
+        "202":
+          $ref: "#/components/responses/DeletionEnded"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/queues/{queue}/undelete:
+    post:
+      operationId: undeleteQueue
+      x-permission: manage
+      summary: Bring a deleted queue back, with its messages, subscriptions and bindings
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Queue"
+        - $ref: "#/components/parameters/DeletionId"
+        - $ref: "#/components/parameters/UndeleteAs"
+        - $ref: "#/components/parameters/HoldExpiry"
+        - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/Force"
+      responses:
+        "200":
+          $ref: "#/components/responses/DeletionEnded"
+        "202":
+          $ref: "#/components/responses/DeletionEnded"
         default:
           $ref: "#/components/responses/Problem"
   /v1/tenants/{tenant}/groups/{group}/move:
@@ -857,6 +943,7 @@ paths:
         - $ref: "#/components/parameters/Queue"
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/Force"
+        - $ref: "#/components/parameters/KeepMessages"
       requestBody:
         required: true
         content:
@@ -899,6 +986,7 @@ paths:
         - $ref: "#/components/parameters/Queue"
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/Force"
+        - $ref: "#/components/parameters/KeepMessages"
       requestBody:
         required: true
         content:
@@ -915,11 +1003,15 @@ paths:
     delete:
       operationId: deleteQueue
       x-permission: manage
-      summary: Delete the queue with its messages
+      summary: Delete the queue with its messages; it is kept for a grace period
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Group"
         - $ref: "#/components/parameters/Queue"
+        - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/KeepMs"
+        - $ref: "#/components/parameters/Purge"
       responses:
         "200":
           $ref: "#/components/responses/QueueDeleted"
@@ -1085,6 +1177,8 @@ paths:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Group"
         - $ref: "#/components/parameters/Queue"
+        - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/KeepMessages"
       responses:
         "200":
           $ref: "#/components/responses/QueuePurged"
@@ -1115,6 +1209,8 @@ paths:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Group"
         - $ref: "#/components/parameters/Presence"
+        - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/KeepMessages"
       responses:
         "200":
           $ref: "#/components/responses/LocalDeleted"
@@ -1144,6 +1240,8 @@ paths:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Group"
         - $ref: "#/components/parameters/Queue"
+        - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/KeepMessages"
       responses:
         "200":
           $ref: "#/components/responses/LocalDeleted"
@@ -1197,6 +1295,8 @@ paths:
         - $ref: "#/components/parameters/Group"
         - $ref: "#/components/parameters/Queue"
         - $ref: "#/components/parameters/Subscription"
+        - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/KeepMessages"
       responses:
         "200":
           $ref: "#/components/responses/SubscriptionDeleted"
@@ -1212,6 +1312,8 @@ paths:
         - $ref: "#/components/parameters/Group"
         - $ref: "#/components/parameters/Queue"
         - $ref: "#/components/parameters/Subscription"
+        - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/KeepMessages"
       responses:
         "200":
           $ref: "#/components/responses/SubscriptionPurged"
@@ -1260,6 +1362,8 @@ paths:
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/KeepMessages"
       requestBody:
         required: true
         content:
@@ -1279,6 +1383,8 @@ paths:
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/KeepMessages"
       requestBody:
         required: true
         content:
@@ -1331,6 +1437,8 @@ paths:
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/KeepMessages"
       requestBody:
         required: true
         content:
@@ -1407,6 +1515,8 @@ paths:
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/KeepMessages"
       requestBody:
         required: true
         content:
@@ -2204,10 +2314,43 @@ components:
       description: Answer what would change, and change nothing.
       schema:
         type: boolean
+    KeepMessages:
+      name: keepMessages
+      in: query
+      description: Refuse the change with 409 if it drops messages, also if there is a way back.
+      schema:
+        type: boolean
+    KeepMs:
+      name: keepMs
+      in: query
+      description: The grace period, 7 days if not given. With it, what cannot be kept is refused with 409.
+      schema:
+        type: integer
+        minimum: 1
+        maximum: 31536000000
+    Purge:
+      name: purge
+      in: query
+      description: Keep nothing.
+      schema:
+        type: boolean
+    DeletionId:
+      name: id
+      in: query
+      description: Which deletion of that name; else the last one that had messages, or the last one.
+      schema:
+        type: integer
+        minimum: 1
+    UndeleteAs:
+      name: as
+      in: query
+      description: Another name for it.
+      schema:
+        $ref: "#/components/schemas/Name"
     Force:
       name: force
       in: query
-      description: Change the form of a queue even if that drops messages.
+      description: Change the form of a queue, or replace a local queue, even if that drops messages.
       schema:
         type: boolean
     Replace:
@@ -2415,7 +2558,9 @@ components:
       content:
         application/json:
           schema:
-            $ref: "#/components/schemas/RoutingChanged"
+            anyOf:
+              - $ref: "#/components/schemas/RoutingChanged"
+              - $ref: "#/components/schemas/Preview"
     Operators:
       description: The operators.
       content:
@@ -2524,7 +2669,9 @@ components:
       content:
         application/json:
           schema:
-            $ref: "#/components/schemas/TenantDeleted"
+            anyOf:
+              - $ref: "#/components/schemas/TenantDeleted"
+              - $ref: "#/components/schemas/Preview"
     Heap:
       description: The heap account of each node.
       content:
@@ -2592,7 +2739,9 @@ components:
       content:
         application/json:
           schema:
-            $ref: "#/components/schemas/GroupDeleted"
+            anyOf:
+              - $ref: "#/components/schemas/GroupDeleted"
+              - $ref: "#/components/schemas/Preview"
     Definition:
       description: The definition.
       content:
@@ -2699,13 +2848,39 @@ components:
       content:
         application/json:
           schema:
-            $ref: "#/components/schemas/QueueDeleted"
+            anyOf:
+              - $ref: "#/components/schemas/QueueDeleted"
+              - $ref: "#/components/schemas/Preview"
+    DeletedPage:
+      description: One page.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [deleted, next]
+            properties:
+              deleted:
+                type: array
+                items:
+                  $ref: "#/components/schemas/DeletedItem"
+              next:
+                $ref: "#/components/schemas/NextName"
+    DeletionEnded:
+      description: "It is back, or erased; 202: decided, and `see` is where to look for the end."
+      content:
+        application/json:
+          schema:
+            anyOf:
+              - $ref: "#/components/schemas/DeletionEnded"
+              - $ref: "#/components/schemas/Preview"
     QueuePurged:
       description: The queue is purged.
       content:
         application/json:
           schema:
-            $ref: "#/components/schemas/QueuePurged"
+            anyOf:
+              - $ref: "#/components/schemas/QueuePurged"
+              - $ref: "#/components/schemas/Preview"
     PresencePage:
       description: One page.
       content:
@@ -2723,7 +2898,9 @@ components:
       content:
         application/json:
           schema:
-            $ref: "#/components/schemas/LocalDeleted"
+            anyOf:
+              - $ref: "#/components/schemas/LocalDeleted"
+              - $ref: "#/components/schemas/Preview"
     SubscriptionPage:
       description: One page.
       content:
@@ -2735,7 +2912,9 @@ components:
       content:
         application/json:
           schema:
-            $ref: "#/components/schemas/SubscriptionDeleted"
+            anyOf:
+              - $ref: "#/components/schemas/SubscriptionDeleted"
+              - $ref: "#/components/schemas/Preview"
     SubscriptionPatched:
       description: It is paused or resumed.
       content:
@@ -2753,7 +2932,9 @@ components:
       content:
         application/json:
           schema:
-            $ref: "#/components/schemas/SubscriptionPurged"
+            anyOf:
+              - $ref: "#/components/schemas/SubscriptionPurged"
+              - $ref: "#/components/schemas/Preview"
     PlanPage:
       description: One page.
       content:
@@ -3743,6 +3924,8 @@ components:
     RoutingChanged:
       type: object
       properties:
+        consequences:
+          $ref: "#/components/schemas/Consequences"
         group:
           type: string
         done:
@@ -4135,6 +4318,8 @@ components:
       type: object
       required: [changes]
       properties:
+        consequences:
+          $ref: "#/components/schemas/Consequences"
         warnings:
           $ref: "#/components/schemas/Warnings"
         changes:
@@ -4148,11 +4333,74 @@ components:
         see:
           type: string
           description: Path that tells when it is done.
+    Consequences:
+      description: What the change does to messages and clients, as counted just before it.
+      type: array
+      items:
+        type: object
+        required: [what, drops]
+        properties:
+          what:
+            type: string
+          drops:
+            type: boolean
+          messages:
+            type: integer
+            description: How many it drops at most. Missing if it drops none, or if a shard did not answer.
+          wayBack:
+            type: string
+            description: The command that undoes it, if there is one.
+    DeletedItem:
+      description: A queue or group in its grace period.
+      type: object
+      required: [id, kind, group, deleted, deletedBy, keptUntil]
+      properties:
+        id:
+          type: string
+        kind:
+          type: string
+          enum: [queue, group]
+        group:
+          type: string
+        queue:
+          type: string
+        alias:
+          type: string
+        deleted:
+          type: string
+          format: date-time
+        deletedBy:
+          type: string
+        keptUntil:
+          type: string
+          format: date-time
+        messages:
+          type: integer
+        bytes:
+          type: integer
+    DeletionEnded:
+      allOf:
+        - type: object
+          properties:
+            group:
+              type: string
+            queue:
+              type: string
+              description: As `group/queue`.
+            undeleted:
+              $ref: "#/components/schemas/DeletedItem"
+            erased:
+              $ref: "#/components/schemas/DeletedItem"
+            expiry:
+              $ref: "#/components/schemas/ExpiryReport"
+        - $ref: "#/components/schemas/Changes"
     Preview:
       description: The answer to a request with `dryRun=true`.
       type: object
       required: [dryRun, created, changes]
       properties:
+        consequences:
+          $ref: "#/components/schemas/Consequences"
         warnings:
           $ref: "#/components/schemas/Warnings"
         dryRun:
@@ -4163,17 +4411,9 @@ components:
         needsForce:
           type: boolean
           description: Whether the request would be refused without `force=true`.
-        consequences:
-          description: What a change of form, storage or shard would do to messages and clients.
-          type: array
-          items:
-            type: object
-            required: [what, drops]
-            properties:
-              what:
-                type: string
-              drops:
-                type: boolean
+        drops:
+          type: boolean
+          description: Whether the request would be refused with `keepMessages=true`.
         changes:
           type: array
           items:
@@ -4677,6 +4917,8 @@ components:
         - type: object
           required: [group, deleted]
           properties:
+            kept:
+              $ref: "#/components/schemas/DeletedItem"
             group:
               $ref: "#/components/schemas/Name"
             deleted:
@@ -5427,6 +5669,8 @@ components:
         - type: object
           required: [queue, deleted]
           properties:
+            kept:
+              $ref: "#/components/schemas/DeletedItem"
             queue:
               type: string
               description: As `group/queue`.
@@ -5437,6 +5681,8 @@ components:
       type: object
       required: [queue, purged]
       properties:
+        consequences:
+          $ref: "#/components/schemas/Consequences"
         queue:
           type: string
           description: As `group/queue`.
@@ -5526,6 +5772,8 @@ components:
       type: object
       required: [deleted]
       properties:
+        consequences:
+          $ref: "#/components/schemas/Consequences"
         deleted:
           type: boolean
     SubscriptionPage:
@@ -5584,6 +5832,8 @@ components:
       type: object
       required: [queue, subscription, deleted]
       properties:
+        consequences:
+          $ref: "#/components/schemas/Consequences"
         queue:
           type: string
           description: As `group/queue`.
@@ -5633,6 +5883,8 @@ components:
       type: object
       required: [queue, subscription, purged]
       properties:
+        consequences:
+          $ref: "#/components/schemas/Consequences"
         queue:
           type: string
           description: As `group/queue`.

@@ -10,12 +10,17 @@ public final class ChangeOptions {
     @Option(names = "--dry-run", description = DRY_RUN)
     private boolean dryRun;
 
-    @Option(names = "--force", description = "change the form of a queue even if that drops messages")
+    @Option(
+            names = "--force",
+            description = "change the form of a queue, or replace a local queue, even if that drops messages")
     private boolean force;
+
+    @Option(names = "--keep-messages", description = DropOptions.KEEP_MESSAGES)
+    private boolean keepMessages;
 
     /** Names only what is set, since older nodes refuse parameters that they do not know. */
     public String query() {
-        return force ? "?" + parameters() : query(dryRun);
+        return force || keepMessages ? "?" + parameters() : query(dryRun);
     }
 
     public static String query(boolean dryRun) {
@@ -23,6 +28,6 @@ public final class ChangeOptions {
     }
 
     public String parameters() {
-        return "dryRun=" + dryRun + (force ? "&force=true" : "");
+        return "dryRun=" + dryRun + (force ? "&force=true" : "") + (keepMessages ? "&keepMessages=true" : "");
     }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sluice.cli.access.AdminApi;
 import io.sluice.cli.access.AdminOptions;
 import io.sluice.cli.options.CommandGroup;
+import io.sluice.cli.options.DropOptions;
 import io.sluice.cli.options.TenantItem;
 import io.sluice.cli.terminal.CliException;
 import io.sluice.cli.terminal.Printer;
@@ -85,6 +86,7 @@ public final class ExchangeCommand extends CommandGroup {
             mixinStandardHelpOptions = true)
     void delete(
             @Mixin AdminOptions admin,
+            @Mixin DropOptions drop,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = EXCHANGE, hideParamSyntax = true)
                     List<String> words,
             @Option(names = "--if-unused", description = "only if nothing is bound to it") boolean ifUnused) {
@@ -92,7 +94,7 @@ public final class ExchangeCommand extends CommandGroup {
                 post(
                         admin,
                         words,
-                        "/exchanges/delete",
+                        drop.addTo("/exchanges/delete"),
                         "name",
                         AdminApi.JSON.createObjectNode().put("ifUnused", ifUnused)),
                 admin.item(words) + " is gone");

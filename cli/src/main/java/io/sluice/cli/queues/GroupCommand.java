@@ -7,6 +7,8 @@ import io.sluice.cli.access.AdminApi;
 import io.sluice.cli.access.AdminOptions;
 import io.sluice.cli.options.ChangeOptions;
 import io.sluice.cli.options.CommandGroup;
+import io.sluice.cli.options.DropOptions;
+import io.sluice.cli.options.GraceOptions;
 import io.sluice.cli.options.TenantItem;
 import io.sluice.cli.terminal.CliException;
 import io.sluice.cli.terminal.TableColumn;
@@ -93,12 +95,25 @@ public final class GroupCommand extends CommandGroup {
                         JsonNodeFactory.instance.objectNode().put("shard", shard));
     }
 
-    @Command(description = "Delete a group with all its queues and messages.", mixinStandardHelpOptions = true)
+    @Command(
+            description = "Delete a group with all its queues and messages; it is kept for a grace period.",
+            mixinStandardHelpOptions = true)
     void delete(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = GROUP, hideParamSyntax = true) List<String> group,
-            @Option(names = "--yes", required = true, description = "say that you mean it") boolean yes) {
-        admin.done(admin.api().delete(path(admin.item(group))), "deleted " + admin.item(group));
+            @Option(names = "--yes", description = DropOptions.YES) boolean yes,
+            @Mixin DropOptions drop,
+            @Mixin GraceOptions grace) {
+        String path = drop.addTo(grace.addTo(path(admin.item(group))), yes);
+        admin.done(admin.api().delete(path), "deleted " + admin.item(group));
+    }
+
+    @Command(description = "Bring a deleted group back, with its queues and messages.", mixinStandardHelpOptions = true)
+    void undelete(
+            @Mixin AdminOptions admin,
+            @Parameters(index = "0..1", arity = "1..2", paramLabel = GROUP, hideParamSyntax = true) List<String> group,
+            @Mixin UndeleteOptions options) {
+        options.undelete(admin, admin.item(group), path(admin.item(group)) + "/undelete");
     }
 
     private static int shard(String number) {

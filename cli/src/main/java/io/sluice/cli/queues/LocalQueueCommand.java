@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.sluice.cli.access.AdminApi;
 import io.sluice.cli.access.AdminOptions;
 import io.sluice.cli.options.CommandGroup;
+import io.sluice.cli.options.DropOptions;
 import io.sluice.cli.options.TenantItem;
 import io.sluice.cli.terminal.CliException;
 import io.sluice.cli.terminal.TableColumn;
@@ -46,6 +47,7 @@ public final class LocalQueueCommand extends CommandGroup {
             mixinStandardHelpOptions = true)
     void delete(
             @Mixin AdminOptions admin,
+            @Mixin DropOptions drop,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = "[TENANT] GROUP/QUEUE", hideParamSyntax = true)
                     List<String> words) {
         TenantItem item = admin.item(words);
@@ -55,13 +57,13 @@ public final class LocalQueueCommand extends CommandGroup {
         }
         admin.done(
                 admin.api()
-                        .delete(AdminApi.path(
+                        .delete(drop.addTo(AdminApi.path(
                                 "tenants",
                                 item.tenant(),
                                 "groups",
                                 parts[0],
                                 "local-queues",
-                                MappedNames.queue(parts[1]))),
+                                MappedNames.queue(parts[1])))),
                 "deleted " + item);
     }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sluice.cli.access.AdminApi;
 import io.sluice.cli.access.AdminOptions;
 import io.sluice.cli.options.CommandGroup;
+import io.sluice.cli.options.DropOptions;
 import io.sluice.cli.options.TenantItem;
 import io.sluice.cli.terminal.CliException;
 import io.sluice.cli.terminal.Printer;
@@ -49,34 +50,10 @@ public final class PolicyCommand extends CommandGroup {
     void put(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = POLICY, hideParamSyntax = true) List<String> words,
-            @Option(
-                            names = "--pattern",
-                            required = true,
-                            description = "a regular expression that is searched for in names")
-                    String pattern,
-            @Option(
-                            names = "--set",
-                            required = true,
-                            paramLabel = "KEY=VALUE",
-                            description =
-                                    "message-ttl (ms), max-length, max-length-bytes, expires, overflow, dead-letter-exchange,"
-                                            + " dead-letter-routing-key, delivery-limit, max-age, consumer-timeout (ms)"
-                                            + " or alternate-exchange")
-                    Map<String, String> definition,
-            @Option(
-                            names = "--apply-to",
-                            defaultValue = "all",
-                            description = "all, unless queues, exchanges, classic_queues, quorum_queues or streams")
-                    String applyTo,
-            @Option(names = "--priority", description = "the matching policy with the greatest one holds; default: 0")
-                    int priority) {
-        ObjectNode body = AdminApi.JSON
-                .createObjectNode()
-                .put("pattern", pattern)
-                .put("applyTo", applyTo)
-                .put("priority", priority);
-        definition.forEach(body.putObject("definition")::put);
-        admin.done(post(admin, words, "/policies", body), "policy " + admin.item(words) + " is set");
+            @Mixin PolicyOptions policy,
+            @Mixin DropOptions drop) {
+        admin.done(
+                post(admin, words, drop.addTo("/policies"), policy.body()), "policy " + admin.item(words) + " is set");
     }
 
     @Command(
@@ -84,10 +61,11 @@ public final class PolicyCommand extends CommandGroup {
             mixinStandardHelpOptions = true)
     void delete(
             @Mixin AdminOptions admin,
+            @Mixin DropOptions drop,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = POLICY, hideParamSyntax = true)
                     List<String> words) {
         admin.done(
-                post(admin, words, "/policies/delete", AdminApi.JSON.createObjectNode()),
+                post(admin, words, drop.addTo("/policies/delete"), AdminApi.JSON.createObjectNode()),
                 "policy " + admin.item(words) + " is gone");
     }
 
@@ -99,5 +77,42 @@ public final class PolicyCommand extends CommandGroup {
         }
         return admin.api()
                 .post(AdminApi.path("tenants", item.tenant(), "groups", names[0]) + path, body.put("name", names[1]));
+    }
+
+    /** A policy without its name. */
+    static final class PolicyOptions {
+        @Option(
+                names = "--pattern",
+                required = true,
+                description = "a regular expression that is searched for in names")
+        private String pattern;
+
+        @Option(
+                names = "--set",
+                required = true,
+                paramLabel = "KEY=VALUE",
+                description = "message-ttl (ms), max-length, max-length-bytes, expires, overflow, dead-letter-exchange,"
+                        + " dead-letter-routing-key, delivery-limit, max-age, consumer-timeout (ms)"
+                        + " or alternate-exchange")
+        private Map<String, String> definition;
+
+        @Option(
+                names = "--apply-to",
+                defaultValue = "all",
+                description = "all, unless queues, exchanges, classic_queues, quorum_queues or streams")
+        private String applyTo;
+
+        @Option(names = "--priority", description = "the matching policy with the greatest one holds; default: 0")
+        private int priority;
+
+        ObjectNode body() {
+            ObjectNode body = AdminApi.JSON
+                    .createObjectNode()
+                    .put("pattern", pattern)
+                    .put("applyTo", applyTo)
+                    .put("priority", priority);
+            definition.forEach(body.putObject("definition")::put);
+            return body;
+        }
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.sluice.cli.access.AdminApi;
 import io.sluice.cli.access.AdminOptions;
 import io.sluice.cli.options.CommandGroup;
+import io.sluice.cli.options.DropOptions;
 import io.sluice.cli.options.TenantItem;
 import io.sluice.cli.terminal.CliException;
 import io.sluice.cli.terminal.TableColumn;
@@ -45,6 +46,7 @@ public final class PresenceCommand extends CommandGroup {
             mixinStandardHelpOptions = true)
     void delete(
             @Mixin AdminOptions admin,
+            @Mixin DropOptions drop,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = "[TENANT] GROUP/ID", hideParamSyntax = true)
                     List<String> words) {
         TenantItem item = admin.item(words);
@@ -53,7 +55,9 @@ public final class PresenceCommand extends CommandGroup {
             throw CliException.usage("expected GROUP/ID, got " + item.name());
         }
         admin.done(
-                admin.api().delete(AdminApi.path("tenants", item.tenant(), "groups", parts[0], "presences", parts[1])),
+                admin.api()
+                        .delete(drop.addTo(
+                                AdminApi.path("tenants", item.tenant(), "groups", parts[0], "presences", parts[1]))),
                 "deleted " + item);
     }
 }

@@ -9,6 +9,8 @@ import io.sluice.cli.access.AdminOptions;
 import io.sluice.cli.options.Addresses;
 import io.sluice.cli.options.ChangeOptions;
 import io.sluice.cli.options.CommandGroup;
+import io.sluice.cli.options.DropOptions;
+import io.sluice.cli.options.GraceOptions;
 import io.sluice.cli.options.KeyValues;
 import io.sluice.cli.options.TenantItem;
 import io.sluice.cli.terminal.CliException;
@@ -343,20 +345,39 @@ public final class QueueCommand extends CommandGroup {
             @Parameters(index = "0..1", arity = "1..2", paramLabel = QUEUE, hideParamSyntax = true) List<String> queue,
             @Option(names = "--subscription", paramLabel = "NAME", description = SUBSCRIPTION) @Nullable
                     String subscription,
-            @Option(names = "--yes", required = true, description = "say that you mean it") boolean yes) {
+            @Option(names = "--yes", description = DropOptions.YES) boolean yes,
+            @Mixin DropOptions drop) {
         TenantItem item = admin.queue(queue);
-        admin.done(admin.api().post(path(item, subscription) + "/purge", null), "purged " + name(item, subscription));
+        String path = drop.addTo(path(item, subscription) + "/purge", yes);
+        admin.done(admin.api().post(path, null), "purged " + name(item, subscription));
     }
 
-    @Command(description = "Delete a queue with its messages, or one subscription.", mixinStandardHelpOptions = true)
+    @Command(
+            description = "Delete a queue, which is kept for a grace period; or one subscription, which is not.",
+            mixinStandardHelpOptions = true)
     void delete(
             @Mixin AdminOptions admin,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = QUEUE, hideParamSyntax = true) List<String> queue,
             @Option(names = "--subscription", paramLabel = "NAME", description = SUBSCRIPTION) @Nullable
                     String subscription,
-            @Option(names = "--yes", required = true, description = "say that you mean it") boolean yes) {
+            @Option(names = "--yes", description = DropOptions.YES) boolean yes,
+            @Mixin DropOptions drop,
+            @Mixin GraceOptions grace) {
         TenantItem item = admin.queue(queue);
-        admin.done(admin.api().delete(path(item, subscription)), "deleted " + name(item, subscription));
+        String path = drop.addTo(grace.addTo(path(item, subscription)), yes);
+        admin.done(admin.api().delete(path), "deleted " + name(item, subscription));
+    }
+
+    @Command(
+            description = "Bring a deleted queue back, with its messages, subscriptions and bindings.",
+            mixinStandardHelpOptions = true)
+    void undelete(
+            @Mixin AdminOptions admin,
+            @Parameters(index = "0..1", arity = "1..2", paramLabel = QUEUE, hideParamSyntax = true) List<String> queue,
+            @Mixin UndeleteOptions options,
+            @Option(names = "--force", description = "delete a local queue that has its name now") boolean force) {
+        TenantItem item = admin.queue(queue);
+        options.undelete(admin, item, DropOptions.with(path(item) + "/undelete", "force", force));
     }
 
     private static String path(TenantItem queue, @Nullable String subscription) {

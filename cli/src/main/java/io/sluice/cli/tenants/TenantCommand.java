@@ -11,7 +11,8 @@ import io.sluice.cli.definitions.DefinitionFiles;
 import io.sluice.cli.options.Addresses;
 import io.sluice.cli.options.ChangeOptions;
 import io.sluice.cli.options.CommandGroup;
-import io.sluice.cli.options.Durations;
+import io.sluice.cli.options.DropOptions;
+import io.sluice.cli.options.GraceOptions;
 import io.sluice.cli.options.HoldExpiry;
 import io.sluice.cli.options.KeyValues;
 import io.sluice.cli.options.TenantItem;
@@ -135,16 +136,11 @@ public final class TenantCommand extends CommandGroup {
     void delete(
             @Mixin AdminOptions admin,
             @Parameters(paramLabel = "TENANT") String tenant,
-            @Option(names = "--keep", paramLabel = "TIME", description = "the grace period, up to 365d (default: 7d)")
-                    @Nullable
-                    String keep,
-            @Option(names = "--purge", description = "keep nothing; this cannot be undone") boolean purge,
-            @Option(names = "--yes", required = true, description = "say that you mean it") boolean yes) {
-        if (purge && keep != null) {
-            throw CliException.usage("--purge keeps nothing: give --keep or --purge, not both");
-        }
-        String grace = keep == null ? "" : "?keepMs=" + Durations.toMs("--keep", keep);
-        JsonNode answer = admin.api().delete(AdminApi.path("tenants", tenant) + (purge ? "?purge=true" : grace));
+            @Mixin GraceOptions grace,
+            @Option(names = "--yes", description = DropOptions.YES) boolean yes,
+            @Mixin DropOptions drop) {
+        String path = drop.addTo(grace.addTo(AdminApi.path("tenants", tenant)), yes);
+        JsonNode answer = admin.api().delete(path);
         admin.done(answer, DeletedTenantOptions.describe(answer));
     }
 

@@ -24,10 +24,12 @@ public final class Output {
 
     /** A change was made: scripts get the answer, people a line. */
     public void done(JsonNode answer, String line) {
-        if (json) {
+        if (json || answer.path("dryRun").asBoolean()) {
             printer().print(answer);
         } else {
             say(line);
+            Printer.consequences(answer).forEach(this::say);
+            answer.path("warnings").forEach(each -> say("warning: " + Printer.plain(each.asText())));
         }
     }
 

@@ -2,6 +2,7 @@ package io.sluice.cli.terminal;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -27,10 +28,28 @@ public final class Printer {
     public void print(JsonNode node) {
         if (json) {
             out.println(node);
+        } else if (node.path("consequences").isArray()) {
+            block(node.<ObjectNode>deepCopy().without("consequences"), "");
+            consequences(node).forEach(out::println);
         } else {
             block(node, "");
         }
         out.flush();
+    }
+
+    /** What a change does to messages, a line for each. {@code !} marks what drops some. */
+    static List<String> consequences(JsonNode answer) {
+        List<String> lines = new ArrayList<>();
+        for (JsonNode each : answer.path("consequences")) {
+            boolean drops = each.path("drops").asBoolean();
+            String none = drops ? "; only a backup can undo that" : "";
+            lines.add(plain((drops ? "! " : "  ")
+                    + each.path("what").asText()
+                    + (each.has("wayBack")
+                            ? "; way back: " + each.path("wayBack").asText()
+                            : none)));
+        }
+        return lines;
     }
 
     /** One of many results, on one line in either form. */

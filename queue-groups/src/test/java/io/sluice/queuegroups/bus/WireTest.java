@@ -26,6 +26,7 @@ import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.RedriveStatus;
 import io.sluice.queuegroups.api.RouteProbe;
 import io.sluice.queuegroups.api.RoutingPage;
@@ -127,6 +128,18 @@ class WireTest {
         RouteProbe.Result result = new RouteProbe.Result(List.of("a@b"), List.of("later"), "", 3);
         assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
         assertThat(roundTrip(RecordWire.ROUTE, result)).isEqualTo(result);
+    }
+
+    @Test
+    void aSurveyArrivesAsItWasSent() {
+        ByteBuffer bytes = ByteBuffer.wrap(new byte[] {1, 2});
+        ShardAsk sent = new ShardAsk.Surveying(
+                new QueueSurvey.Query(1, 2, List.of(new QueueSurvey.Proposed(3, true, bytes)), bytes, 4));
+        QueueSurvey.Excess excess = new QueueSurvey.Excess(6, 7, 8, true, 9, false);
+        QueueSurvey page =
+                new QueueSurvey(List.of(new QueueSurvey.Surveyed(1, "q", bytes, 2, 3, 4, 5, excess)), 1, 2, 3, true);
+        assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
+        assertThat(roundTrip(RecordWire.SURVEY, page)).isEqualTo(page);
     }
 
     @Test

@@ -6,6 +6,7 @@ import static io.sluice.queuegroups.machine.Harness.only;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueOption;
@@ -18,13 +19,16 @@ import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.PurgeQueueCommand;
+import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes of form to and from {@code state}. The model is the last value of each key. */
 class FormConversionTest {
@@ -96,6 +100,25 @@ class FormConversionTest {
         readAll(ALL);
         assertThat(shards.of(GROUP).machine.details(GROUP, QUEUE))
                 .satisfies(details -> assertThat(details.figures()).doesNotContainKey("refilling"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"WORK STATE", "TOPIC STATE", "STREAM STATE", "TOPIC STATE WORK STATE STREAM"})
+    void aWaitingDeletionArrivesAlsoIfItsValueIsGone(String forms) {
+        shards.of(GROUP).apply(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
+        List<GroupForm> changes =
+                Stream.of(forms.split(" ")).map(GroupForm::valueOf).toList();
+        define(changes.get(0));
+        shards.apply(
+                Harness.publish(PRODUCER, epoch, 1, false, QUEUE, List.of(Messages.Spec.deletion(600_000, "milk"))));
+
+        for (GroupForm form : changes) {
+            define(form);
+            shards.forward(10);
+            shards.of(GROUP).restart();
+        }
+
+        assertThat(readAll(ALL)).containsExactly(600_000L);
     }
 
     static LongStream seeds() {

@@ -24,6 +24,7 @@ import io.sluice.tenantmanager.rest.monitoring.EventHandlers;
 import io.sluice.tenantmanager.rest.monitoring.NowHandlers;
 import io.sluice.tenantmanager.rest.monitoring.TenantMetrics;
 import io.sluice.tenantmanager.rest.monitoring.UsageHandlers;
+import io.sluice.tenantmanager.rest.queues.DeletionHandlers;
 import io.sluice.tenantmanager.rest.queues.GroupHandlers;
 import io.sluice.tenantmanager.rest.queues.LocalsHandlers;
 import io.sluice.tenantmanager.rest.queues.MessageHandlers;
@@ -190,13 +191,11 @@ public final class AdminRoutes {
         handlers.put("getGroup", groups::get);
         handlers.put("putGroup", groups::put);
         handlers.put("patchGroup", groups::patch);
-        handlers.put("deleteGroup", groups::delete);
         handlers.put("moveGroup", groups::move);
         handlers.put("listQueues", groups::listQueues);
         handlers.put("getQueue", groups::getQueue);
         handlers.put("putQueue", groups::putQueue);
         handlers.put("patchQueue", groups::patchQueue);
-        handlers.put("deleteQueue", groups::deleteQueue);
         handlers.put("purgeQueue", groups::purge);
     }
 
@@ -344,6 +343,7 @@ public final class AdminRoutes {
         handlers.put("seekSubscription", subscriptions::seek);
         new ExpiryHandlers(state, changes, shards).addTo(handlers);
         new OffboardingHandlers(control, changes, shards).addTo(handlers);
+        new DeletionHandlers(control, changes, shards).addTo(handlers);
         LocalsHandlers locals = new LocalsHandlers(state, changes, shards);
         handlers.put("listPresences", locals::listPresences);
         handlers.put("deletePresence", locals::deletePresence);

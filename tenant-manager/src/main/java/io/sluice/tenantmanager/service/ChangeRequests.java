@@ -43,12 +43,16 @@ public final class ChangeRequests {
      */
     public record Outcome(ControlResult result, boolean inForce, List<String> notReached) {}
 
+    public Consequences consequences() {
+        return consequences;
+    }
+
     /** What the command would do now; changes nothing. */
     public Future<Forecast> preview(ControlCommand command, Requester requester) {
         return refusal(command, requester)
                 .compose(refused -> refused.isPresent()
                         ? Future.succeededFuture(new Forecast(refused.get(), List.of()))
-                        : consequences.forecast(command, requester));
+                        : consequences.of(command, requester));
     }
 
     /** Fails as {@link ControlService#propose} does. @param waitMs longest wait for data shards */
@@ -72,8 +76,9 @@ public final class ChangeRequests {
 
     private Future<ControlResult> propose(ControlCommand command, Requester requester) {
         return refusal(command, requester)
-                .compose(refused ->
-                        refused.isPresent() ? Future.succeededFuture(refused) : consequences.check(command, requester))
+                .compose(refused -> refused.isPresent()
+                        ? Future.succeededFuture(refused)
+                        : consequences.checkForm(command, requester))
                 .compose(refused -> refused.isPresent()
                         ? Future.succeededFuture(refused.get())
                         : control.propose(command, requester.who(), requester.from()));

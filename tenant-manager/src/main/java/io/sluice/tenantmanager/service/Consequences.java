@@ -1,186 +1,194 @@
 package io.sluice.tenantmanager.service;
 
+import io.sluice.protocol.DelayHeader;
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.QueueOption;
-import io.sluice.queuegroups.api.QueueId;
+import io.sluice.protocol.RoutingChange;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Change;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
-import io.sluice.tenantmanager.control.command.ControlResult.Reason;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
+import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.command.NamedQueues;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.GroupStorage;
-import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /**
- * Asks the data shards what a change of form, storage or shard would do. A shard cannot refuse a definition, so this
- * comes before the change is logged. Safe for any thread.
+ * The one check of what a change does to messages. It asks the data shards before the change is logged, since a shard
+ * cannot refuse a definition. Safe for any thread.
  */
-final class Consequences {
-
-    private static final int MOST_SUBSCRIPTIONS = 1_000;
-    private static final int QUEUES_A_QUESTION = 100;
-
+public final class Consequences {
     private final ControlService control;
-    private final DataShards shards;
+    private final Surveys surveys;
+    private final DeletionQuestions deletions;
+    private final OptionQuestions options;
 
     Consequences(ControlService control, DataShards shards) {
         this.control = control;
-        this.shards = shards;
+        this.surveys = new Surveys(control.state(), shards);
+        this.deletions = new DeletionQuestions(surveys);
+        this.options = new OptionQuestions(surveys);
     }
 
-    private record Question(GroupRecord group, Supplier<Future<List<Consequence>>> ask) {}
+    /** Whether {@link #of} can find a loss for the command. */
+    public boolean mayDrop(ControlCommand command) {
+        boolean defines = command instanceof ControlCommand.PutGroup
+                || command instanceof ControlCommand.PutQueue
+                || command instanceof ControlCommand.PutTenant put
+                        && !put.groups().isEmpty()
+                        && control.state().tenant(put.tenant()) != null;
+        return defines || command instanceof KeepingCommand.UndeleteItem || DeletionQuestions.tenantOf(command) != null;
+    }
 
     /** What the command would do now. */
-    Future<Forecast> forecast(ControlCommand command, Requester requester) {
-        ControlResult result = control.preview(command);
-        List<Question> questions = aboutForms(result);
-        questions.addAll(aboutMoves(result));
-        return ask(result, questions, requester);
+    public Future<Forecast> of(ControlCommand command, Requester requester) {
+        Refused forbidden = requester.refuse(command);
+        ControlResult result = forbidden != null ? forbidden : control.preview(command);
+        TenantRecord after = result instanceof Done done ? done.tenant() : null;
+        String name = after == null ? DeletionQuestions.tenantOf(command) : after.name();
+        TenantRecord before = name == null ? null : control.state().tenant(name);
+        if (!(result instanceof Done done) || before == null) {
+            return Future.succeededFuture(new Forecast(result, List.of()));
+        }
+        List<ShardQuestion> questions =
+                new ArrayList<>(deletions.about(command, before).toList());
+        if (after != null) {
+            questions.addAll(options.about(before, after, command instanceof KeepingCommand.UndeleteItem));
+            questions.addAll(aboutMoves(done, after));
+        }
+        return ask(new Forecast(result, new ArrayList<>(deletions.known(command, before))), questions, requester);
+    }
+
+    /** The same for a valid change of exchanges, bindings or policies. */
+    public Future<Forecast> ofRouting(GroupRecord group, RoutingChange change, Requester requester) {
+        List<ShardQuestion> questions = List.of();
+        if (change instanceof RoutingChange.PutPolicy || change instanceof RoutingChange.DeletePolicy) {
+            questions = List.of(options.ofPolicy(group, change));
+        } else if (change instanceof RoutingChange.DeleteExchange delete
+                && control.state().has(FormatFeature.PLUG_IN_EXCHANGES)) {
+            long delayQueueId = LocalQueueIds.of(group.id(), DelayHeader.queueOf(delete.name()));
+            questions = List.of(
+                    deletions.ofQueue(group, delayQueueId, "delayed exchange " + group.name() + "/" + delete.name()));
+        }
+        return ask(questions, requester);
+    }
+
+    public Future<Forecast> ofDeletingLocal(GroupRecord group, String queue, Requester requester) {
+        return ask(
+                List.of(deletions.ofQueue(group, LocalQueueIds.of(group.id(), queue), group.name() + "/" + queue)),
+                requester);
+    }
+
+    public Future<Forecast> ofEndingPresence(GroupRecord group, long presenceId, Requester requester) {
+        return ask(List.of(deletions.ofPresence(group, presenceId)), requester);
     }
 
     /** Refuses a change of form that drops messages, unless it is forced. */
-    Future<Optional<Refused>> check(ControlCommand command, Requester requester) {
-        if (requester.force()
-                || NamedQueues.of(command).noneMatch(spec -> spec.options().containsKey(QueueOption.FORM.label()))) {
-            return Future.succeededFuture(Optional.empty());
-        }
-        ControlResult result = control.preview(command);
-        List<Question> questions = aboutForms(result);
-        return questions.isEmpty()
+    Future<Optional<Refused>> checkForm(ControlCommand command, Requester requester) {
+        boolean onlyMakes =
+                command instanceof ControlCommand.PutQueue put && put.mode() == ControlCommand.PutQueue.Mode.CREATE;
+        return requester.force()
+                        || onlyMakes
+                        || NamedQueues.of(command)
+                                .noneMatch(spec -> spec.options().containsKey(QueueOption.FORM.label()))
                 ? Future.succeededFuture(Optional.empty())
-                : ask(result, questions, requester).map(Consequences::refusal);
+                : of(command, requester).map(forecast -> forecast.refusal(false, false));
     }
 
-    private static Optional<Refused> refusal(Forecast forecast) {
-        if (forecast.result() instanceof Refused unanswered) {
-            return Optional.of(unanswered);
-        }
-        return forecast.consequences().stream()
-                .filter(Consequence::drops)
-                .findFirst()
-                .map(loss -> new Refused(
-                        Reason.CONFLICT,
-                        "force",
-                        "the change drops messages (" + loss.what()
-                                + "): a dry run lists all that it does, and force=true or --force allows it"));
+    /** For a change that the control shard does not decide. */
+    private static Future<Forecast> ask(List<ShardQuestion> questions, Requester requester) {
+        return ask(
+                new Forecast(new Done(false, null, List.of(), List.of(), List.of(), 0), new ArrayList<>()),
+                questions,
+                requester);
     }
 
-    private static Future<Forecast> ask(ControlResult result, List<Question> questions, Requester requester) {
-        Promise<Forecast> outcome = Promise.promise();
-        askNext(questions.iterator(), new Forecast(result, new ArrayList<>()), requester, outcome);
-        return outcome.future();
+    private static Future<Forecast> ask(Forecast begun, List<ShardQuestion> questions, Requester requester) {
+        return Future.future(outcome -> askNext(new ArrayDeque<>(questions), begun, requester, outcome));
     }
 
-    /** One question at a time: entries of the shard wait for each. */
+    /** One question at a time: entries of the shard wait for each. A silent shard gets no further one. */
     private static void askNext(
-            Iterator<Question> left, Forecast forecast, Requester requester, Promise<Forecast> outcome) {
-        if (!left.hasNext()) {
+            ArrayDeque<ShardQuestion> left, Forecast forecast, Requester requester, Promise<Forecast> outcome) {
+        ShardQuestion next = left.peek();
+        if (next == null) {
             outcome.complete(forecast);
             return;
         }
-        Question next = left.next();
-        next.ask
-                .get()
-                .timeout(ChangeRequests.CONFIRM_WAIT_MS, TimeUnit.MILLISECONDS)
-                .onFailure(
-                        failure -> outcome.complete(new Forecast(requester.unanswered(next.group, failure), List.of())))
-                .onSuccess(found -> {
-                    forecast.consequences().addAll(found);
-                    askNext(left, forecast, requester, outcome);
-                });
-    }
-
-    private List<Question> aboutForms(ControlResult result) {
-        List<Question> questions = new ArrayList<>();
-        TenantRecord after = result instanceof Done done ? done.tenant() : null;
-        TenantRecord before = after == null ? null : control.state().tenant(after.name());
-        if (after == null || before == null) {
-            return questions;
-        }
-        for (GroupRecord group : before.groups().values()) {
-            Map<String, QueueRecord> changed =
-                    after.groups().getOrDefault(group.name(), group).queues();
-            for (QueueRecord queue : group.queues().values()) {
-                QueueRecord next = changed.getOrDefault(queue.name(), queue);
-                if (queue.ready() && next.form() != queue.form()) {
-                    questions.add(new Question(group, () -> ofForm(group, queue, next)));
-                }
+        next.ask().get().onComplete(answer -> {
+            if (answer.succeeded()) {
+                left.remove();
+                forecast.consequences().addAll(answer.result());
+            } else if (!skipShard(next.group().shard(), left, forecast) && !requester.force()) {
+                outcome.complete(new Forecast(requester.unanswered(next.group(), answer.cause()), List.of()));
+                return;
             }
-        }
-        return questions;
+            askNext(left, forecast, requester, outcome);
+        });
     }
 
-    private Future<List<Consequence>> ofForm(GroupRecord group, QueueRecord queue, QueueRecord next) {
-        String address = group.name() + "/" + queue.name();
-        return shards.stats(group.shard(), group.id(), queue.id())
-                .compose(report -> shards.subscriptions(group.shard(), group.id(), queue.id(), "", MOST_SUBSCRIPTIONS)
-                        .map(named -> new FormConsequences(
-                                        address, queue.options(), next.options(), report.details(), named)
-                                .list()));
+    /** Returns whether the change may go ahead without the shard's answers. */
+    private static boolean skipShard(int shard, ArrayDeque<ShardQuestion> left, Forecast forecast) {
+        List<ShardQuestion> skipped =
+                left.stream().filter(each -> each.group().shard() == shard).toList();
+        left.removeIf(each -> each.group().shard() == shard);
+        skipped.stream()
+                .filter(each -> each.ifSilent() != ShardQuestion.IfSilent.PASS)
+                .map(each -> each.group().name())
+                .distinct()
+                .forEach(group -> forecast.consequences()
+                        .add(Consequence.loss(
+                                group + ": did not answer, so what the change drops there is not known",
+                                Consequence.UNCOUNTED)));
+        return skipped.stream().noneMatch(each -> each.ifSilent() == ShardQuestion.IfSilent.REFUSE);
     }
 
-    private List<Question> aboutMoves(ControlResult result) {
-        List<Question> questions = new ArrayList<>();
-        if (result instanceof Done done && done.tenant() != null) {
-            Map<String, String> updates = new TreeMap<>();
-            done.changes().forEach(change -> updates.put(change.what(), change.to()));
-            for (GroupRecord group : done.tenant().groups().values()) {
-                String storage = updates.get(Change.STORAGE_OF + group.name());
-                if (group.ready() && (storage != null || updates.containsKey(Change.SHARD_OF + group.name()))) {
-                    boolean toMemory = GroupStorage.MEMORY.label().equals(storage);
-                    questions.add(new Question(group, () -> ofMove(group, toMemory)));
-                }
+    private List<ShardQuestion> aboutMoves(Done done, TenantRecord tenant) {
+        List<ShardQuestion> questions = new ArrayList<>();
+        Map<String, String> updates = new TreeMap<>();
+        done.changes().forEach(change -> updates.put(change.what(), change.to()));
+        for (GroupRecord group : tenant.groups().values()) {
+            String storage = updates.get(Change.STORAGE_OF + group.name());
+            if (group.ready() && (storage != null || updates.containsKey(Change.SHARD_OF + group.name()))) {
+                boolean toMemory = GroupStorage.MEMORY.label().equals(storage);
+                questions.add(new ShardQuestion(group, () -> ofMove(tenant, group, toMemory)));
             }
         }
         return questions;
     }
 
     /** The size only informs, so a silent shard does not fail the dry run. */
-    private Future<List<Consequence>> ofMove(GroupRecord group, boolean toMemory) {
-        return storedBytes(group)
-                .timeout(ChangeRequests.CONFIRM_WAIT_MS / 2, TimeUnit.MILLISECONDS)
-                .map(bytes -> bytes + " bytes")
+    private Future<List<Consequence>> ofMove(TenantRecord tenant, GroupRecord group, boolean toMemory) {
+        return surveys.all(group)
+                .map(found -> found.queues().stream()
+                                .mapToLong(QueueSurvey.Surveyed::bytes)
+                                .sum() + " bytes")
                 .otherwise("its messages")
                 .map(size -> {
-                    Consequence copy = new Consequence(
-                            group.name() + ": " + size + " are copied, then confirms and deliveries pause briefly",
-                            false);
-                    Consequence risk = new Consequence(
-                            group.name() + ": in memory, each restart or change of leader loses all its messages",
-                            false);
-                    return toMemory ? List.of(copy, risk) : List.of(copy);
+                    List<Consequence> found = new ArrayList<>();
+                    found.add(Consequence.note(
+                            group.name() + ": " + size + " are copied, then confirms and deliveries pause briefly"));
+                    if (toMemory) {
+                        found.add(Consequence.note(
+                                group.name() + ": in memory, each restart or change of leader loses all its messages"));
+                        control.state().offboarding().items().of(tenant.id()).values().stream()
+                                .filter(item -> item.home().id() == group.id())
+                                .forEach(item -> found.add(DeletionQuestions.erased(item)));
+                    }
+                    return found;
                 });
-    }
-
-    private Future<Long> storedBytes(GroupRecord group) {
-        List<QueueId> ids = group.queues().values().stream()
-                .filter(QueueRecord::ready)
-                .map(queue -> new QueueId(group.id(), queue.id()))
-                .toList();
-        Future<Long> total = Future.succeededFuture(0L);
-        for (int from = 0; from < ids.size(); from += QUEUES_A_QUESTION) {
-            List<QueueId> some = ids.subList(from, Math.min(ids.size(), from + QUEUES_A_QUESTION));
-            total = total.compose(sum -> shards.stats(group.shard(), some)
-                    .map(reports -> sum
-                            + reports.values().stream()
-                                    .mapToLong(
-                                            report -> report.details().stats().bytes())
-                                    .sum()));
-        }
-        return total;
     }
 }

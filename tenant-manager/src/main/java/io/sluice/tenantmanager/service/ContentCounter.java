@@ -68,7 +68,7 @@ public final class ContentCounter {
         });
     }
 
-    private static long messages(QueueDetails queue) {
+    static long messages(QueueDetails queue) {
         QueueStats stats = queue.stats();
         Long streamEnd = queue.figures().get("nextOffset");
         return streamEnd != null

@@ -79,7 +79,7 @@ final class EraseChoice {
                 new PriorityQueue<>(Comparator.comparingLong(Holding::size).reversed());
         for (List<DeletedItem> own : byTenant(
                 some.stream().filter(item -> size.applyAsLong(item) > 0).toList())) {
-            own.sort(Comparator.comparing(EraseChoice::mayHaveMessages).thenComparingLong(DeletedItem::id));
+            own.sort(Comparator.comparing(DeletedItem::mayHaveMessages).thenComparingLong(DeletedItem::id));
             tenants.add(new Holding(
                     new ArrayDeque<>(own), own.stream().mapToLong(size).sum()));
         }
@@ -104,10 +104,6 @@ final class EraseChoice {
     /** The largest one is exempt from the bounds on bytes: it fitted while it lived. */
     private static long largest(List<DeletedItem> some) {
         return some.stream().mapToLong(EraseChoice::bytes).max().orElse(0);
-    }
-
-    static boolean mayHaveMessages(DeletedItem item) {
-        return item.contents() == null || item.contents().messages() > 0;
     }
 
     private static long bytes(DeletedItem item) {

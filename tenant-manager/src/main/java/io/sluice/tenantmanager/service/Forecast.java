@@ -1,7 +1,31 @@
 package io.sluice.tenantmanager.service;
 
 import io.sluice.tenantmanager.control.command.ControlResult;
+import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import java.util.List;
+import java.util.Optional;
 
-/** The answer to a dry run: the decision, and what it would do to messages and clients. */
-public record Forecast(ControlResult result, List<Consequence> consequences) {}
+/** The decision on a change, and what the change would do to messages and clients. */
+public record Forecast(ControlResult result, List<Consequence> consequences) {
+    /**
+     * Why the change must not be tried. If only this node's preview refuses it, the log decides, since the node may lag.
+     *
+     * @param keepMessages whether it must drop nothing
+     */
+    public Optional<Refused> refusal(boolean force, boolean keepMessages) {
+        if (result instanceof Refused refused) {
+            return Optional.of(refused)
+                    .filter(any -> keepMessages || refused.reason() == ControlResult.Reason.UNAVAILABLE);
+        }
+        String remedy = keepMessages
+                ? "it needs a request without keepMessages or --keep-messages"
+                : "force=true or --force allows it";
+        return consequences.stream()
+                .filter(each -> keepMessages ? each.drops() : each.needsForce() && !force)
+                .findFirst()
+                .map(loss -> Refused.conflict(
+                        keepMessages ? "keepMessages" : "force",
+                        "the change drops messages (" + loss.what() + "): a dry run lists all that it does, and "
+                                + remedy));
+    }
+}

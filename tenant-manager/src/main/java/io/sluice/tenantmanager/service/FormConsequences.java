@@ -1,5 +1,7 @@
 package io.sluice.tenantmanager.service;
 
+import static io.sluice.tenantmanager.service.Consequence.several;
+
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.KeyFilter;
 import io.sluice.protocol.OverflowPolicy;
@@ -7,6 +9,7 @@ import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,16 +56,14 @@ final class FormConsequences {
         GroupForm from = before.get(QueueOption.FORM);
         GroupForm to = after.get(QueueOption.FORM);
         boolean inPlace = from != GroupForm.STATE && to != GroupForm.STATE;
-        add(
-                false,
-                "changes from " + from + " to " + to + " with " + several(held, "message") + " and "
-                        + several(stats.consumers(), "consumer"));
+        note("changes from " + from + " to " + to + " with " + several(held, "message") + " and "
+                + several(stats.consumers(), "consumer"));
         if (!inPlace) {
-            add(false, "consumers subscribe again, and may get a message a second time");
+            note("consumers subscribe again, and may get a message a second time");
         }
         if (from == GroupForm.WORK) {
-            add(false, "consumers that name no subscription share the durable subscription '" + standard() + "'");
-            add(false, "consumers that have a selector are closed");
+            note("consumers that name no subscription share the durable subscription '" + standard() + "'");
+            note("consumers that have a selector are closed");
         }
         if (to == GroupForm.WORK) {
             deletedSubscriptions();
@@ -70,8 +71,8 @@ final class FormConsequences {
         }
         if (to == GroupForm.STATE) {
             // Also if it is empty at this moment: its producers may fill it before the change arrives.
-            add(true, "messages without a key, and all but the newest of each key, are dropped");
-            add(false, "publishes without a key are rejected, and subscriptions with a selector are deleted");
+            loss(held, "messages without a key, and all but the newest of each key, are dropped");
+            note("publishes without a key are rejected, and subscriptions with a selector are deleted");
         } else if (from == GroupForm.STREAM) {
             releasedHistory(to);
         } else if (from == GroupForm.STATE && to == GroupForm.TOPIC) {
@@ -88,22 +89,27 @@ final class FormConsequences {
 
         others.stream()
                 .limit(MOST_NAMED)
-                .forEach(each -> add(
-                        true,
+                .forEach(each -> loss(
+                        each.lag() + each.unacked(),
                         "subscription '" + each.name() + "' is deleted with "
                                 + several(each.lag() + each.unacked(), "message")));
         if (others.size() > MOST_NAMED) {
-            add(true, "further subscriptions are deleted, at least " + (others.size() - MOST_NAMED));
+            loss(
+                    others.stream()
+                            .skip(MOST_NAMED)
+                            .mapToLong(each -> each.lag() + each.unacked())
+                            .sum(),
+                    "further subscriptions are deleted, at least " + (others.size() - MOST_NAMED));
         }
         long unnamed = stats.consumers()
                 - subscriptions.stream().mapToLong(SubscriptionStats::consumers).sum();
         if (unnamed > 0) {
-            add(true, "the private subscriptions of " + several(unnamed, "consumer") + " are deleted");
+            loss(held, "the private subscriptions of " + several(unnamed, "consumer") + " are deleted");
         }
         // A subscription may be made before the change arrives. Only one that stays and takes all has its messages too.
         if (subscriptions.stream().noneMatch(each -> each.name().equals(standard()) && takesAll(each))) {
-            add(
-                    true,
+            loss(
+                    held,
                     "found no subscription '" + standard() + "' that takes all messages, so those that only others"
                             + " get until the change are dropped: check defaultSubscription");
         }
@@ -114,10 +120,8 @@ final class FormConsequences {
                 .filter(each -> each.name().equals(standard()))
                 .filter(each ->
                         !each.filter().equals(KeyFilter.ALL) || !each.where().isEmpty())
-                .forEach(each -> add(
-                        false,
-                        "subscription '" + each.name()
-                                + "' loses its filter and selector, so its consumers get every message"));
+                .forEach(each -> note("subscription '" + each.name()
+                        + "' loses its filter and selector, so its consumers get every message"));
     }
 
     private void releasedHistory(GroupForm to) {
@@ -128,14 +132,14 @@ final class FormConsequences {
                 .max()
                 .orElse(0);
         if (held > kept) {
-            add(true, "its history of about " + several(held - kept, "message") + " is dropped");
+            loss(held - kept, "its history of about " + several(held - kept, "message") + " is dropped");
         }
     }
 
     private void unroutedValues() {
         boolean taken = subscriptions.stream().anyMatch(each -> each.durable() && takesAll(each));
         if (!taken) {
-            add(true, "values that no durable subscription matches are dropped");
+            loss(held, "values that no durable subscription matches are dropped");
         }
     }
 
@@ -149,7 +153,7 @@ final class FormConsequences {
             exceeds(QueueOption.MAX_MESSAGES, held);
             exceeds(QueueOption.MAX_BYTES, stats.bytes());
             if (before.get(QueueOption.OVERFLOW) != OverflowPolicy.DROP_OLDEST) {
-                add(false, "once it is full, it drops its oldest messages, also unread ones");
+                note("once it is full, it drops its oldest messages, also unread ones");
             }
         }
         exceeds(to == GroupForm.STREAM ? QueueOption.MAX_AGE_MS : QueueOption.TTL_MS, stats.oldestAgeMs());
@@ -157,7 +161,12 @@ final class FormConsequences {
 
     private void exceeds(QueueOption<Long> bound, long now) {
         if (after.get(bound) > 0 && now > after.get(bound)) {
-            add(true, "its oldest messages are dropped, since " + now + " is over " + bound + "=" + after.get(bound));
+            boolean byAge = bound == QueueOption.TTL_MS || bound == QueueOption.MAX_AGE_MS;
+            long count = byAge ? held : QueueSurvey.overflowing(after, held, stats.bytes());
+            loss(
+                    count,
+                    "its oldest messages are dropped, since " + now + " is over " + bound + "=" + after.get(bound)
+                            + ": up to " + count + " of " + held);
         }
     }
 
@@ -165,11 +174,12 @@ final class FormConsequences {
         return after.get(QueueOption.DEFAULT_SUBSCRIPTION);
     }
 
-    private void add(boolean drops, String what) {
-        found.add(new Consequence(address + ": " + what, drops));
+    private void note(String what) {
+        found.add(Consequence.note(address + ": " + what));
     }
 
-    static String several(long count, String noun) {
-        return count + " " + noun + (count == 1 ? "" : "s");
+    /** @param messages how many at most */
+    private void loss(long messages, String what) {
+        found.add(Consequence.loss(address + ": " + what, messages).needingForce());
     }
 }

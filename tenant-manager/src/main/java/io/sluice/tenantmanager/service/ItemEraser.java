@@ -96,7 +96,7 @@ public final class ItemEraser implements AutoCloseable {
     private static ControlCommand command(TenantRecord tenant, List<DeletedItem> items, String reason) {
         if (!reason.equals(EraseChoice.DUE)) {
             items.stream()
-                    .filter(EraseChoice::mayHaveMessages)
+                    .filter(DeletedItem::mayHaveMessages)
                     .forEach(item -> LOG.warn(
                             "erasing deleted {} of tenant {} early: {}", item.describe(), tenant.name(), reason));
         }

@@ -7,6 +7,7 @@ import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlCommand.PutQueue;
 import io.sluice.tenantmanager.control.command.ControlResult.Reason;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
+import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.state.AuditRecord;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,11 @@ public record Requester(@Nullable Principal key, String from, boolean force, Str
     public Requester(@Nullable Principal key, String from) {
         this(key, from, false, ADMIN);
     }
+    /** For a change whose consequences were checked already. */
+    public Requester forcing() {
+        return new Requester(key, from, true, operator);
+    }
+
     /** As the audit log names it. */
     public String who() {
         return key == null ? operator : AuditRecord.KEY + key.label();
@@ -59,6 +65,9 @@ public record Requester(@Nullable Principal key, String from, boolean force, Str
         }
         if (command instanceof ControlCommand.DeleteQueue delete) {
             return refuse(delete.group(), delete.queue());
+        }
+        if (command instanceof KeepingCommand.UndeleteItem undelete) {
+            return refuse(undelete.group(), undelete.queue().isEmpty() ? "*" : undelete.queue());
         }
         if (command instanceof ControlCommand.DropSubscription drop) {
             return refuse(drop.group(), drop.queue());

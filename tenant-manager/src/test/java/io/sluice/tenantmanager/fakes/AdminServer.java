@@ -135,9 +135,18 @@ public final class AdminServer implements AutoCloseable {
         return send("DELETE", path, null, "Bearer " + TOKEN);
     }
 
-    /** Bodies may be written with {@code '} for {@code "}. The body {@code DOWNLOAD} is the last binary answer. */
+    /** Bodies may be written with {@code '} for {@code "}. The body {@code DOWNLOAD} is the last binary answer,
+     * and the id {@code NEWEST} is that of the last deleted queue or group. */
     public Answer send(String method, String path, @Nullable String body, @Nullable String authorization)
             throws IOException, InterruptedException {
+        if (path.endsWith("/deleted/NEWEST")) {
+            String id = get(path.replace("/NEWEST", ""))
+                    .json()
+                    .getJsonArray("deleted")
+                    .getJsonObject(0)
+                    .getString("id");
+            return send(method, path.replace("NEWEST", id), body, authorization);
+        }
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url() + path))
                 .method(
                         method,

@@ -35,11 +35,15 @@ public record QueueSums(Collection<Queue> queues) {
                 .sum();
     }
 
-    /** The bytes of a queue's messages, with the retained ones of MQTT. */
+    /** The bytes of a queue's messages, with the retained ones of MQTT and the unsettled values of a state queue. */
     public static long storedBytes(Queue queue) {
         NamedSubscriptions named = queue.named();
         TopicSessions sessions = named == null ? null : named.sessions();
+        long unsettled = queue.definition().isState() && named instanceof TopicQueue inner
+                ? inner.stats().bytes()
+                : 0;
         return queue.stats().bytes()
+                + unsettled
                 + (sessions == null ? 0 : sessions.retained().table().valueBytes());
     }
 }

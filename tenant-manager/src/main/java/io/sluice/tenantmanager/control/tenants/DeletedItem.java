@@ -25,6 +25,10 @@ public record DeletedItem(
         return queue.isEmpty();
     }
 
+    public boolean mayHaveMessages() {
+        return contents == null || contents.messages() > 0;
+    }
+
     public GroupRecord home() {
         return parts.get(0);
     }

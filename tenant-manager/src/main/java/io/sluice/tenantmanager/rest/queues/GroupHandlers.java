@@ -85,14 +85,6 @@ public final class GroupHandlers {
                         + " consume messages and retry");
     }
 
-    public void delete(Request request) {
-        String name = request.path("group");
-        changes.run(
-                request,
-                new ControlCommand.DeleteGroup(request.path("tenant"), name),
-                done -> new JsonObject().put("group", name).put("deleted", true));
-    }
-
     public void move(Request request) {
         String name = request.path("group");
         int shard = request.body().getInteger("shard");
@@ -152,15 +144,6 @@ public final class GroupHandlers {
         ControlCommand command = new PutQueue(
                 request.path("tenant"), group, new RequestReader(material).queue(name, request.body()), mode);
         changes.run(request, command, done -> queueNow(done, group, name));
-    }
-
-    public void deleteQueue(Request request) {
-        String group = request.path("group");
-        String name = request.path("queue");
-        changes.run(
-                request,
-                new ControlCommand.DeleteQueue(request.path("tenant"), group, name),
-                done -> new JsonObject().put("queue", group + "/" + name).put("deleted", true));
     }
 
     public void purge(Request request) {

@@ -4,9 +4,9 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.queuegroups.api.LocalsPage;
-import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.DeclareCommand;
 import io.sluice.queuegroups.api.command.EndPresenceCommand;
+import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -15,6 +15,7 @@ import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.QueuePath;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.RequestReader;
+import io.sluice.tenantmanager.service.Forecast;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
@@ -22,7 +23,6 @@ import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** The presences and local queues of a group. Only its data shard knows them. */
@@ -145,7 +145,8 @@ public record LocalsHandlers(ControlState state, ChangeResponder changes, DataSh
                 request,
                 "presence",
                 id,
-                (tenantId, groupId) -> new EndPresenceCommand(Long.parseLong(id)).forGroup(tenantId, groupId));
+                new EndPresenceCommand(Long.parseLong(id)),
+                group -> changes.consequences().ofEndingPresence(group, Long.parseLong(id), request.requester()));
     }
 
     public void deleteQueue(Request request) {
@@ -154,24 +155,34 @@ public record LocalsHandlers(ControlState state, ChangeResponder changes, DataSh
                 request,
                 "local queue",
                 name,
-                (tenantId, groupId) -> DeclareCommand.deletion(name).forGroup(tenantId, groupId));
+                DeclareCommand.deletion(name),
+                group -> changes.consequences().ofDeletingLocal(group, name, request.requester()));
     }
 
-    private void delete(Request request, String kind, String name, BiFunction<Long, Long, ShardCommand> command) {
+    private void delete(
+            Request request,
+            String kind,
+            String name,
+            Payload command,
+            Function<GroupRecord, Future<Forecast>> forecast) {
         TenantRecord tenant = request.tenant(state);
         GroupRecord group = tenant == null ? null : QueuePath.group(tenant, request);
         if (tenant == null || group == null) {
             return;
         }
-        await(request, group, shards.tell(group.shard(), command.apply(tenant.id(), group.id())))
-                .onSuccess(refusal -> {
-                    if (refusal.isPresent()) {
-                        request.refuse(
-                                Problem.notFound("group '" + group.name() + "' has no " + kind + " '" + name + "'"));
-                    } else {
-                        changes.note(request, "delete " + kind, tenant.name() + ":" + group.name() + "/" + name, "");
-                        request.answer(200, JsonObject.of("deleted", true));
-                    }
-                });
+        changes.checked(
+                request,
+                forecast.apply(group),
+                told -> await(request, group, shards.tell(group.shard(), command.forGroup(tenant.id(), group.id())))
+                        .onSuccess(refusal -> {
+                            if (refusal.isPresent()) {
+                                request.refuse(Problem.notFound(
+                                        "group '" + group.name() + "' has no " + kind + " '" + name + "'"));
+                            } else {
+                                changes.note(
+                                        request, "delete " + kind, tenant.name() + ":" + group.name() + "/" + name, "");
+                                request.answer(200, told.apply(JsonObject.of("deleted", true)));
+                            }
+                        }));
     }
 }

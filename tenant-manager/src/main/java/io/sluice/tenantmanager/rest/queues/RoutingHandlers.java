@@ -148,6 +148,25 @@ public final class RoutingHandlers {
             request.refuse(problem);
             return;
         }
+        changes.checked(
+                request,
+                changes.consequences().ofRouting(group, change, request.requester()),
+                told -> send(
+                        request,
+                        tenant,
+                        group,
+                        change,
+                        action,
+                        told.apply(JsonObject.of("group", group.name(), "done", action))));
+    }
+
+    private void send(
+            Request request,
+            TenantRecord tenant,
+            GroupRecord group,
+            RoutingChange change,
+            String action,
+            JsonObject answer) {
         await(
                         shards.tell(group.shard(), new ChangeRoutingCommand(change).forGroup(tenant.id(), group.id())),
                         request,
@@ -160,7 +179,7 @@ public final class RoutingHandlers {
                     JsonObject details = request.body().copy();
                     details.remove("arguments");
                     changes.note(request, action, tenant.name() + ":" + group.name(), details.encode());
-                    request.answer(200, JsonObject.of("group", group.name(), "done", action));
+                    request.answer(200, answer);
                 });
     }
 

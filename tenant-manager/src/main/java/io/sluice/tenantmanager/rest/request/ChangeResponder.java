@@ -6,12 +6,15 @@ import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.service.ChangeRequests;
 import io.sluice.tenantmanager.service.Consequence;
+import io.sluice.tenantmanager.service.Consequences;
 import io.sluice.tenantmanager.service.Forecast;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,13 +50,65 @@ public final class ChangeResponder {
             ControlCommand command,
             Function<Done, JsonObject> view,
             Function<Done, @Nullable Problem> flaw) {
-        if (request.dryRun()) {
-            changes.preview(command, request.requester())
-                    .onFailure(failure -> failed(request, failure))
-                    .onSuccess(result -> preview(request, result));
-            return;
+        if (request.dryRun() || consequences().mayDrop(command)) {
+            checked(request, forecast(request, command), told -> perform(request, command, view.andThen(told), flaw));
+        } else {
+            perform(request, command, view, flaw);
         }
-        changes.perform(command, request.requester(), request.asynchronous() ? 1 : ChangeRequests.CONFIRM_WAIT_MS)
+    }
+
+    public Consequences consequences() {
+        return changes.consequences();
+    }
+
+    private Future<Forecast> forecast(Request request, ControlCommand command) {
+        return request.dryRun()
+                ? changes.preview(command, request.requester())
+                : consequences().of(command, request.requester());
+    }
+
+    /**
+     * Answers a dry run, or refuses a change for what it drops, or has it made.
+     *
+     * @param change gets a function that adds the consequences to its answer
+     */
+    public void checked(Request request, Future<Forecast> forecast, Consumer<UnaryOperator<JsonObject>> change) {
+        forecast.compose(found -> request.offLoop(() -> {
+                    if (request.dryRun()) {
+                        preview(request, found);
+                    } else {
+                        found.refusal(request.isTrue("force"), request.isTrue("keepMessages"))
+                                .ifPresentOrElse(
+                                        refused -> request.refuse(Problem.of(refused)),
+                                        () -> change.accept(
+                                                answer -> found.consequences().isEmpty()
+                                                        ? answer
+                                                        : withConsequences(answer, found)));
+                    }
+                    return found;
+                }))
+                .onFailure(failure -> failed(request, failure));
+    }
+
+    private static JsonObject withConsequences(JsonObject answer, Forecast forecast) {
+        return answer.put("consequences", Views.array(forecast.consequences(), each -> {
+            JsonObject view = JsonObject.of("what", each.what(), "drops", each.drops());
+            if (each.drops() && each.messages() != Consequence.UNCOUNTED) {
+                view.put("messages", each.messages());
+            }
+            return each.wayBack().isEmpty() ? view : view.put("wayBack", each.wayBack());
+        }));
+    }
+
+    private void perform(
+            Request request,
+            ControlCommand command,
+            Function<Done, JsonObject> view,
+            Function<Done, @Nullable Problem> flaw) {
+        changes.perform(
+                        command,
+                        request.requester().forcing(),
+                        request.asynchronous() ? 1 : ChangeRequests.CONFIRM_WAIT_MS)
                 .onFailure(failure -> failed(request, failure))
                 .onSuccess(outcome -> {
                     if (outcome.result() instanceof Refused refused) {
@@ -76,12 +131,18 @@ public final class ChangeResponder {
 
     /** Drops the messages of a queue. */
     public void purge(Request request, ControlCommand.PurgeQueue command, JsonObject answer) {
-        answer(request, changes.purge(command, request.requester(), false), answer);
+        checked(
+                request,
+                forecast(request, command),
+                told -> answer(request, changes.purge(command, request.requester(), false), told.apply(answer)));
     }
 
     /** Drops the messages of a subscription, or all of it. */
     public void drop(Request request, ControlCommand.DropSubscription command, JsonObject answer) {
-        answer(request, changes.dropSubscription(command, request.requester()), answer);
+        checked(
+                request,
+                forecast(request, command),
+                told -> answer(request, changes.dropSubscription(command, request.requester()), told.apply(answer)));
     }
 
     private static void answer(Request request, Future<ControlResult> outcome, JsonObject answer) {
@@ -101,18 +162,17 @@ public final class ChangeResponder {
         } else if (result instanceof Done done) {
             request.answer(
                     200,
-                    new JsonObject()
-                            .put("dryRun", true)
-                            .put("created", done.created())
-                            .put("changes", Views.changes(done.changes()))
-                            .put(
-                                    "consequences",
-                                    Views.array(
-                                            forecast.consequences(),
-                                            each -> new JsonObject()
-                                                    .put("what", each.what())
-                                                    .put("drops", each.drops())))
-                            .put("needsForce", forecast.consequences().stream().anyMatch(Consequence::drops)));
+                    withConsequences(
+                                    JsonObject.of(
+                                            "dryRun",
+                                            true,
+                                            "created",
+                                            done.created(),
+                                            "changes",
+                                            Views.changes(done.changes())),
+                                    forecast)
+                            .put("drops", forecast.consequences().stream().anyMatch(Consequence::drops))
+                            .put("needsForce", forecast.consequences().stream().anyMatch(Consequence::needsForce)));
         }
     }
 

@@ -1,0 +1,42 @@
+package io.sluice.cli.queues;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sluice.cli.access.AdminOptions;
+import io.sluice.cli.options.ChangeOptions;
+import io.sluice.cli.options.DropOptions;
+import io.sluice.cli.options.HoldExpiry;
+import io.sluice.cli.options.TenantItem;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Brings a deleted queue or group back. */
+final class UndeleteOptions {
+    @Option(
+            names = "--as",
+            paramLabel = "NAME",
+            description = "another name, if its own is taken; a queue stays in its group")
+    private @Nullable String as;
+
+    @Option(
+            names = "--id",
+            paramLabel = "ID",
+            description = "which one of `deleted list`; else the last one that had messages")
+    private @Nullable Long id;
+
+    @Option(names = "--dry-run", description = ChangeOptions.DRY_RUN)
+    private boolean dryRun;
+
+    @Mixin
+    private HoldExpiry hold;
+
+    void undelete(AdminOptions admin, TenantItem item, String path) {
+        String chosen = DropOptions.with(DropOptions.with(path, "as", as), "id", id);
+        JsonNode answer = admin.api().post(hold.addTo(DropOptions.with(chosen, "dryRun", dryRun)), null);
+        JsonNode messages = answer.at("/undeleted/messages");
+        admin.done(
+                answer,
+                "undeleted " + item + (as == null ? "" : " as " + as)
+                        + (messages.isNumber() ? ", messages: " + messages : "") + HoldExpiry.describe(answer));
+    }
+}

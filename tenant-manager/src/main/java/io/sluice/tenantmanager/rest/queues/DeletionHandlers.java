@@ -1,0 +1,306 @@
+package io.sluice.tenantmanager.rest.queues;
+
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.QueueOption;
+import io.sluice.queuegroups.api.ExpiryPage;
+import io.sluice.queuegroups.api.QueueSurvey;
+import io.sluice.tenantmanager.control.command.ControlCommand;
+import io.sluice.tenantmanager.control.command.ControlResult.Done;
+import io.sluice.tenantmanager.control.command.ControlResult.Refused;
+import io.sluice.tenantmanager.control.command.KeepingCommand;
+import io.sluice.tenantmanager.control.rules.KeepingRules;
+import io.sluice.tenantmanager.control.state.AuditRecord;
+import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.control.tenants.DeletedItem;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.KeptContents;
+import io.sluice.tenantmanager.control.tenants.Offboarding;
+import io.sluice.tenantmanager.control.tenants.PurgeReceipt;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.rest.request.ChangeResponder;
+import io.sluice.tenantmanager.rest.request.Pages;
+import io.sluice.tenantmanager.rest.request.Problem;
+import io.sluice.tenantmanager.rest.request.Request;
+import io.sluice.tenantmanager.rest.request.RequestReader;
+import io.sluice.tenantmanager.rest.request.Views;
+import io.sluice.tenantmanager.service.ControlService;
+import io.sluice.tenantmanager.service.ExpiryReport;
+import io.sluice.tenantmanager.service.ExpiryReports;
+import io.sluice.tenantmanager.service.Surveys;
+import io.sluice.tenantmanager.spi.DataShards;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Deletes queues and groups with a grace period, and lists, undeletes and erases them. */
+public final class DeletionHandlers {
+    private final ControlService control;
+    private final ControlState state;
+    private final ChangeResponder changes;
+    private final Surveys surveys;
+    private final ExpiryReports expiry;
+
+    public DeletionHandlers(ControlService control, ChangeResponder changes, DataShards shards) {
+        this.control = control;
+        this.state = control.state();
+        this.changes = changes;
+        this.surveys = new Surveys(state, shards);
+        this.expiry = new ExpiryReports(shards, state);
+    }
+
+    /** An empty name of a queue stands for the group. */
+    public void addTo(Map<String, Consumer<Request>> handlers) {
+        handlers.put("deleteGroup", request -> delete(request, ""));
+        handlers.put("deleteQueue", request -> delete(request, request.path("queue")));
+        handlers.put("undeleteGroup", request -> undelete(request, ""));
+        handlers.put("undeleteQueue", request -> undelete(request, request.path("queue")));
+        handlers.put("listDeleted", this::list);
+        handlers.put("eraseDeleted", this::erase);
+    }
+
+    private void delete(Request request, String queue) {
+        String group = request.path("group");
+        if (request.isTrue("purge") && request.parameter("keepMs") != null) {
+            throw new RequestReader.InvalidRequest("keepMs", "a purge keeps nothing: give keepMs or purge, not both");
+        }
+        var retire = new KeepingCommand.RetireItem(
+                request.path("tenant"),
+                group,
+                queue,
+                request.longParameter("keepMs", Offboarding.DEFAULT_KEEP_MS),
+                null);
+        Future<ControlCommand> chosen =
+                request.isTrue("purge") ? Future.succeededFuture(retire.forGood()) : keepIfPossible(request, retire);
+        chosen.onFailure(request.ctx()::fail).onSuccess(command -> {
+            if (request.parameter("keepMs") != null && !(command instanceof KeepingCommand)) {
+                request.refuse(Problem.of(Refused.conflict(
+                        "keepMs",
+                        "it cannot be kept: a dry run without keepMs says why, and --purge deletes it for good")));
+                return;
+            }
+            changes.run(request, command, done -> {
+                JsonObject answer = named(group, queue).put("deleted", true);
+                TenantRecord tenant = Objects.requireNonNull(done.tenant());
+                DeletedItem kept = itemsOf(tenant).get(done.index());
+                return kept == null ? answer : answer.put("kept", view(tenant, kept));
+            });
+        });
+    }
+
+    private static JsonObject named(String group, String queue) {
+        return queue.isEmpty() ? JsonObject.of("group", group) : JsonObject.of("queue", group + "/" + queue);
+    }
+
+    /** What cannot be kept is deleted all the same: programs delete queues to get room. */
+    private Future<ControlCommand> keepIfPossible(Request request, KeepingCommand.RetireItem retire) {
+        TenantRecord tenant = state.tenant(retire.tenant());
+        GroupRecord group = tenant == null ? null : tenant.groups().get(retire.group());
+        Function<String, Future<ControlCommand>> forGood = reason -> {
+            request.warn("it cannot be undeleted, since " + reason);
+            return Future.succeededFuture(retire.forGood());
+        };
+        if (!state.has(FormatFeature.KEPT_QUEUES)) {
+            return forGood.apply("that needs format version " + FormatFeature.KEPT_QUEUES.since());
+        }
+        if (tenant == null || group == null) {
+            // The log decides whether it exists, since this replica may lag.
+            return Future.succeededFuture(retire);
+        }
+        if (!KeepingRules.canKeep(state, group)) {
+            return forGood.apply("its messages are in memory");
+        }
+        return Future.all(survey(tenant, retire)).transform(asked -> {
+            if (asked.failed()) {
+                return Future.succeededFuture(retire);
+            }
+            List<QueueSurvey> found = asked.result().list();
+            KeptContents contents = contents(found, retire.queue().isEmpty());
+            ControlCommand counted = new KeepingCommand.RetireItem(
+                    retire.tenant(), retire.group(), retire.queue(), retire.keepMs(), contents);
+            return found.stream().anyMatch(QueueSurvey::quarantined)
+                    ? forGood.apply("the group is quarantined")
+                    : control.eraser()
+                            .hasRoomFor(tenant, contents)
+                            .compose(room -> room
+                                    ? Future.succeededFuture(counted)
+                                    : forGood.apply("the nodes lack the disk space or the memory to keep it"));
+        });
+    }
+
+    private List<Future<QueueSurvey>> survey(TenantRecord tenant, KeepingCommand.RetireItem retire) {
+        return tenant.withSiblings(retire.group()).stream()
+                .flatMap(part -> retire.queue().isEmpty()
+                        ? Stream.of(surveys.all(part))
+                        : Stream.ofNullable(part.queues().get(retire.queue()))
+                                .map(queue -> surveys.one(part, queue.id())))
+                .toList();
+    }
+
+    private static KeptContents contents(List<QueueSurvey> found, boolean withGroups) {
+        long groupBytes = withGroups
+                ? found.stream().mapToLong(QueueSurvey::groupHeapBytes).sum()
+                : 0;
+        return found.stream()
+                .flatMap(survey -> survey.queues().stream())
+                .map(row -> new KeptContents(row.messages(), row.bytes(), row.heapBytes()))
+                .reduce(new KeptContents(0, 0, groupBytes), KeptContents::plus);
+    }
+
+    private NavigableMap<Long, DeletedItem> itemsOf(TenantRecord tenant) {
+        return state.offboarding().items().of(tenant.id());
+    }
+
+    /** The group of a deleted queue may have moved, or returned under another name. */
+    private static GroupRecord present(TenantRecord tenant, GroupRecord part) {
+        return tenant.groups().values().stream()
+                .filter(group -> group.id() == part.id())
+                .findAny()
+                .orElse(part);
+    }
+
+    private void undelete(Request request, String queue) {
+        TenantRecord tenant = request.tenant(state);
+        DeletedItem item = tenant == null ? null : find(request, tenant, queue);
+        if (tenant == null || item == null) {
+            return;
+        }
+        String group = request.path("group");
+        var command = new KeepingCommand.UndeleteItem(
+                tenant.name(),
+                item.id(),
+                item.isGroup() ? request.parameter("as", group) : group,
+                item.isGroup() ? "" : request.parameter("as", queue));
+        boolean hold = request.isTrue("holdExpiry") && !request.dryRun() && control.preview(command) instanceof Done;
+        expiry(tenant, item, hold)
+                .onFailure(
+                        failure -> request.refuse(Problem.of(request.requester().unanswered(item.home(), failure))))
+                .onSuccess(report -> {
+                    if (hold) {
+                        changes.note(request, "hold expiry", command.target(), "");
+                    }
+                    long expired = report.rows().stream()
+                            .mapToLong(ExpiryPage.Row::expiring)
+                            .sum();
+                    if (request.dryRun() && expired > 0) {
+                        request.warn(expired + " messages have expired, and leave their queues without --hold-expiry");
+                    }
+                    changes.run(
+                            request,
+                            command,
+                            done -> named(command.group(), command.queue())
+                                    .put("undeleted", view(tenant, item))
+                                    .put("expiry", report.toJson()));
+                });
+    }
+
+    private Future<ExpiryReport> expiry(TenantRecord tenant, DeletedItem item, boolean hold) {
+        return Future.all(item.parts().stream()
+                        .map(part -> expiry.beforeReturn(
+                                tenant.id(),
+                                List.of(present(tenant, part)),
+                                item.isGroup() ? 0 : item.queueIn(part).id(),
+                                hold))
+                        .toList())
+                .map(all -> all.<ExpiryReport>list())
+                .map(reports -> new ExpiryReport(
+                        reports.stream()
+                                .flatMap(report -> report.rows().stream())
+                                .toList(),
+                        reports.stream().allMatch(ExpiryReport::complete)));
+    }
+
+    /** The last deletion of that name, and rather one with messages. Null if the request was refused. */
+    private @Nullable DeletedItem find(Request request, TenantRecord tenant, String queue) {
+        String group = request.path("group");
+        long id = request.longParameter("id", 0);
+        List<DeletedItem> ofGroup = itemsOf(tenant).values().stream()
+                .filter(item -> item.isGroup() || item.queue().equals(queue))
+                .filter(item -> present(tenant, item.home()).name().equals(group))
+                .toList();
+        Optional<DeletedItem> found = ofGroup.stream()
+                .filter(item -> item.queue().equals(queue) && (id == 0 || item.id() == id))
+                .max(Comparator.comparing(DeletedItem::mayHaveMessages).thenComparingLong(DeletedItem::id));
+        if (found.isEmpty()) {
+            boolean withGroup = ofGroup.stream()
+                    .anyMatch(item -> item.isGroup() && item.home().queues().containsKey(queue));
+            request.refuse(
+                    Problem.notFound(
+                            withGroup
+                                    ? "the queue was deleted with its group: run `sluice group undelete "
+                                            + tenant.name() + " " + group + "`"
+                                    : "no deleted "
+                                            + (queue.isEmpty() ? "group " + group : "queue " + group + "/" + queue)
+                                            + (id == 0 ? "" : " with id " + id)
+                                            + " is kept: `sluice deleted list` shows what is, and the audit log what was erased"));
+        }
+        return found.orElse(null);
+    }
+
+    private void list(Request request) {
+        TenantRecord tenant = request.tenant(state);
+        if (tenant != null) {
+            TreeMap<String, DeletedItem> newestFirst = new TreeMap<>();
+            itemsOf(tenant).forEach((id, item) -> newestFirst.put(Long.toString(Long.MAX_VALUE - id), item));
+            request.answer(200, Pages.byName(request, "deleted", newestFirst, item -> view(tenant, item)));
+        }
+    }
+
+    private void erase(Request request) {
+        TenantRecord tenant = request.tenant(state);
+        if (tenant == null) {
+            return;
+        }
+        String id = request.path("id");
+        DeletedItem item = id.matches("[0-9]{1,18}") ? itemsOf(tenant).get(Long.parseLong(id)) : null;
+        if (item == null) {
+            request.refuse(
+                    Problem.notFound("nothing is kept under the id " + id + ": `sluice deleted list` shows the ids"));
+            return;
+        }
+        Refused denied =
+                request.requester().refuse(present(tenant, item.home()).name(), item.isGroup() ? "*" : item.queue());
+        if (denied != null) {
+            request.refuse(Problem.of(denied));
+        } else {
+            changes.run(
+                    request,
+                    new KeepingCommand.EraseItems(
+                            tenant.name(), tenant.id(), List.of(item.id()), PurgeReceipt.REQUESTED),
+                    done -> JsonObject.of("erased", view(tenant, item)));
+        }
+    }
+
+    private static JsonObject view(TenantRecord tenant, DeletedItem item) {
+        JsonObject view = JsonObject.of(
+                "id",
+                Long.toString(item.id()),
+                "kind",
+                item.isGroup() ? "group" : "queue",
+                "group",
+                present(tenant, item.home()).name());
+        if (!item.isGroup()) {
+            view.put("queue", item.queue());
+            Optional.of(item.queueIn(item.home()).options().get(QueueOption.ALIAS))
+                    .filter(alias -> !alias.isEmpty())
+                    .ifPresent(alias -> view.put("alias", alias));
+        }
+        // Tenants see this, so it names no operator. The audit log does.
+        view.put("deleted", Views.time(item.deletedMs()))
+                .put("deletedBy", item.deletedBy().startsWith(AuditRecord.KEY) ? item.deletedBy() : "operator")
+                .put("keptUntil", Views.time(item.eraseMs()));
+        KeptContents contents = item.contents();
+        return contents == null
+                ? view
+                : view.put("messages", contents.messages()).put("bytes", contents.bytes());
+    }
+}

@@ -1,0 +1,190 @@
+package io.sluice.tenantmanager.service;
+
+import static io.sluice.tenantmanager.service.Consequence.several;
+
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.RoutingChange;
+import io.sluice.queuegroups.api.QueueSurvey;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueueRecord;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.spi.DataShards;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds what new definitions and policies drop: by form, bounds and TTL, or by replacing a local queue. Safe for any thread. */
+record OptionQuestions(Surveys surveys) {
+    private static final int MOST_SUBSCRIPTIONS = 1_000;
+
+    /** What a client may have declared for its local queue, and relies on. */
+    private static final List<QueueOption<?>> ARGUMENTS = List.of(
+            QueueOption.DEAD_LETTER_EXCHANGE,
+            QueueOption.DEAD_LETTER_KEY,
+            QueueOption.TTL_MS,
+            QueueOption.MAX_MESSAGES,
+            QueueOption.MAX_BYTES,
+            QueueOption.OVERFLOW,
+            QueueOption.PRIORITY,
+            QueueOption.CONSUMER_MODE);
+
+    /** @param undeletes whether the added queues have messages of their own */
+    List<ShardQuestion> about(TenantRecord before, TenantRecord after, boolean undeletes) {
+        List<ShardQuestion> questions = new ArrayList<>();
+        for (GroupRecord group : before.groups().values()) {
+            List<QueueSurvey.Proposed> changed = new ArrayList<>();
+            Map<String, QueueOptions> added = new TreeMap<>();
+            for (QueueRecord next :
+                    after.groups().getOrDefault(group.name(), group).queues().values()) {
+                QueueRecord queue = group.queues().get(next.name());
+                if (queue == null) {
+                    added.put(next.name(), next.options());
+                } else if (queue.ready() && next.form() != queue.form()) {
+                    questions.add(
+                            new ShardQuestion(group, ShardQuestion.IfSilent.REFUSE, () -> ofForm(group, queue, next)));
+                } else if (queue.ready() && differ(queue.options(), next.options())) {
+                    changed.add(QueueSurvey.Proposed.of(queue.id(), next.options()));
+                }
+            }
+            if (!changed.isEmpty()) {
+                questions.add(new ShardQuestion(
+                        group, () -> surveys.some(group, changed).map(found -> excess(group, found))));
+            }
+            if (!added.isEmpty() && group.ready() && !group.holdsPartitions()) {
+                questions.add(
+                        new ShardQuestion(group, ShardQuestion.IfSilent.PASS, () -> ofLocals(group, added, undeletes)));
+            }
+        }
+        return questions;
+    }
+
+    /** Many options decide which policy a queue gets. A pause never does. */
+    private static boolean differ(QueueOptions before, QueueOptions after) {
+        return !before.equals(after)
+                && !before.with(QueueOption.PAUSED, after.get(QueueOption.PAUSED))
+                        .equals(after);
+    }
+
+    ShardQuestion ofPolicy(GroupRecord group, RoutingChange change) {
+        return new ShardQuestion(group, () -> surveys.after(group, change).map(found -> excess(group, found)));
+    }
+
+    private Future<List<Consequence>> ofForm(GroupRecord group, QueueRecord queue, QueueRecord next) {
+        DataShards shards = surveys.shards();
+        return shards.stats(group.shard(), group.id(), queue.id())
+                .compose(report -> shards.subscriptions(group.shard(), group.id(), queue.id(), "", MOST_SUBSCRIPTIONS)
+                        .map(named -> new FormConsequences(
+                                        group.name() + "/" + queue.name(),
+                                        queue.options(),
+                                        next.options(),
+                                        report.details(),
+                                        named)
+                                .list()))
+                .timeout(ChangeRequests.CONFIRM_WAIT_MS, TimeUnit.MILLISECONDS)
+                .compose(known -> withPolicyOfForm(known, group, next));
+    }
+
+    /** Another policy may hold for the new form. */
+    private Future<List<Consequence>> withPolicyOfForm(List<Consequence> known, GroupRecord group, QueueRecord next) {
+        return !surveys.isExact() || known.stream().anyMatch(Consequence::drops)
+                ? Future.succeededFuture(known)
+                : surveys.some(group, List.of(QueueSurvey.Proposed.of(next.id(), next.options())))
+                        .map(found -> Stream.concat(known.stream(), excess(group, found).stream())
+                                .toList());
+    }
+
+    private Future<List<Consequence>> ofLocals(GroupRecord group, Map<String, QueueOptions> added, boolean undeletes) {
+        List<QueueSurvey.Proposed> namesakes = added.entrySet().stream()
+                .map(each -> QueueSurvey.Proposed.of(LocalQueueIds.of(group.id(), each.getKey()), each.getValue()))
+                .toList();
+        return surveys.some(group, namesakes)
+                .map(found -> found.queues().stream()
+                        .flatMap(local ->
+                                replaced(group, local, Objects.requireNonNull(added.get(local.name())), undeletes)
+                                        .stream())
+                        .toList());
+    }
+
+    private List<Consequence> replaced(
+            GroupRecord group, QueueSurvey.Surveyed local, QueueOptions defined, boolean undeletes) {
+        String subject = address(group, local) + ": ";
+        String held =
+                "the local queue of that name, with " + several(local.messages(), "message") + " and its bindings";
+        QueueOptions own = local.ownOptions();
+        if (undeletes
+                || !surveys.state().has(FormatFeature.LOCAL_QUEUE_TAKEOVER)
+                || !QueueSurvey.canTakeOver(own, defined)) {
+            String remedy = undeletes
+                    ? "--as keeps both"
+                    : "a definition keeps them from format 4 on, if it has the same form, keySyntax and orderBy";
+            return List.of(Consequence.loss(subject + "deletes " + held + "; " + remedy, local.messages())
+                    .needingForce());
+        }
+        List<Consequence> found = new ArrayList<>(excess(group, local));
+        found.add(
+                0,
+                Consequence.note(subject + "takes over " + held
+                        + "; it no longer ends by itself, and its consumers must subscribe again"));
+        String lost = ARGUMENTS.stream()
+                .filter(option -> isSet(own, option) && !isSet(defined, option))
+                .map(option -> option.label() + "=" + own.json(option))
+                .collect(Collectors.joining(", "));
+        if (!lost.isEmpty()) {
+            found.add(Consequence.note(
+                            subject + "loses " + lost + ", which its client has declared; add that to the definition")
+                    .needingForce());
+        }
+        return found;
+    }
+
+    private static boolean isSet(QueueOptions options, QueueOption<?> option) {
+        return !options.json(option).equals(QueueOptions.DEFAULT.json(option));
+    }
+
+    private static String address(GroupRecord group, QueueSurvey.Surveyed queue) {
+        String alias = queue.ownOptions().get(QueueOption.ALIAS);
+        return group.name() + "/" + (alias.isEmpty() ? queue.name() : alias);
+    }
+
+    private static List<Consequence> excess(GroupRecord group, QueueSurvey survey) {
+        return survey.queues().stream()
+                .flatMap(queue -> excess(group, queue).stream())
+                .toList();
+    }
+
+    /** Bounds and TTL both take the oldest messages, so the greater count includes the other. */
+    private static List<Consequence> excess(GroupRecord group, QueueSurvey.Surveyed queue) {
+        QueueSurvey.Excess excess = queue.excess();
+        List<Consequence> found = new ArrayList<>();
+        long count = Math.max(excess.expiring(), excess.overflowing());
+        if (count > 0) {
+            String cause = address(group, queue) + ": "
+                    + (count == excess.expiring() ? "a time to live of " + excess.lifeMs() + " ms" : "its new bound");
+            String part = (excess.counted() ? "" : "up to ") + count + " of " + several(queue.messages(), "message");
+            found.add(
+                    excess.deadLettered()
+                            ? Consequence.loss(
+                                    cause + " sends " + part
+                                            + " to the dead-letter exchange, which drops those that it cannot route",
+                                    count)
+                            : Consequence.loss(cause + " drops " + part, count));
+        }
+        if (excess.idleMs() > 0 && count < queue.messages()) {
+            found.add(Consequence.loss(
+                    address(group, queue) + ": has no consumer, and ends with "
+                            + several(queue.messages() - count, "message") + " after " + excess.idleMs()
+                            + " ms without use",
+                    queue.messages() - count));
+        }
+        return found;
+    }
+}

@@ -1,0 +1,209 @@
+package io.sluice.tenantmanager.service;
+
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.RoutingChange;
+import io.sluice.queuegroups.api.LocalsPage;
+import io.sluice.queuegroups.api.QueueDetails;
+import io.sluice.queuegroups.api.QueueId;
+import io.sluice.queuegroups.api.QueueReports;
+import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.api.QueueSurvey;
+import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueueRecord;
+import io.sluice.tenantmanager.spi.DataShards;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Gathers the pages of a {@link QueueSurvey}. Before format version 4 it estimates them from the figures of the queues,
+ * and errs towards a loss. Safe for any thread.
+ */
+public record Surveys(ControlState state, DataShards shards) {
+    private static final int QUEUES_A_QUESTION = 100;
+    private static final long PAGE_WAIT_MS = 3_000;
+
+    boolean isExact() {
+        return state.has(FormatFeature.KEPT_QUEUES);
+    }
+
+    /** All queues of the group, also local and hidden ones. */
+    public Future<QueueSurvey> all(GroupRecord group) {
+        return isExact()
+                ? pages(group, List.of(), new byte[0], 0)
+                : some(
+                                group,
+                                group.queues().values().stream()
+                                        .map(queue -> QueueSurvey.Proposed.unchanged(queue.id()))
+                                        .toList())
+                        .compose(defined -> locals(group, "", any -> true).map(locals -> join(defined, locals)));
+    }
+
+    /** It has no row if the shard does not know the queue. */
+    public Future<QueueSurvey> one(GroupRecord group, long queueId) {
+        return some(group, List.of(QueueSurvey.Proposed.unchanged(queueId)));
+    }
+
+    /** @param queues only defined ones, or only local ones */
+    Future<QueueSurvey> some(GroupRecord group, List<QueueSurvey.Proposed> queues) {
+        if (!isExact() && queues.stream().anyMatch(queue -> LocalQueueIds.isLocal(queue.queueId()))) {
+            return locals(
+                    group,
+                    "",
+                    queues.stream().map(QueueSurvey.Proposed::queueId).collect(Collectors.toSet())::contains);
+        }
+        List<QueueSurvey.Proposed> byId = queues.stream()
+                .sorted(Comparator.comparingLong(QueueSurvey.Proposed::queueId))
+                .toList();
+        Future<QueueSurvey> all = Future.succeededFuture(QueueSurvey.EMPTY);
+        for (int from = 0; from < byId.size(); from += QUEUES_A_QUESTION) {
+            List<QueueSurvey.Proposed> part = byId.subList(from, Math.min(byId.size(), from + QUEUES_A_QUESTION));
+            all = all.compose(earlier -> (isExact() ? pages(group, part, new byte[0], 0) : estimate(group, part))
+                    .map(more -> join(earlier, more)));
+        }
+        return all;
+    }
+
+    Future<QueueSurvey> after(GroupRecord group, RoutingChange policyChange) {
+        return pages(group, List.of(), policyChange.toBytes(), 0);
+    }
+
+    Future<Long> messagesOfPresence(GroupRecord group, long presenceId) {
+        return isExact()
+                ? pages(group, List.of(), new byte[0], presenceId).map(QueueSurvey::presenceMessages)
+                : Future.succeededFuture(Consequence.UNCOUNTED);
+    }
+
+    private Future<QueueSurvey> pages(
+            GroupRecord group, List<QueueSurvey.Proposed> queues, byte[] change, long presenceId) {
+        return Future.future(done -> nextPage(
+                afterId -> shards.survey(
+                        group.shard(),
+                        new QueueSurvey.Query(group.id(), afterId, queues, ByteBuffer.wrap(change), presenceId)),
+                QueueSurvey.EMPTY,
+                done));
+    }
+
+    private static void nextPage(
+            LongFunction<Future<QueueSurvey>> ask, QueueSurvey earlier, Promise<QueueSurvey> done) {
+        inTime(ask.apply(earlier.nextId())).onFailure(done::fail).onSuccess(page -> {
+            if (page.nextId() == 0) {
+                done.complete(join(earlier, page));
+            } else {
+                nextPage(ask, join(earlier, page), done);
+            }
+        });
+    }
+
+    static <T> Future<T> inTime(Future<T> answer) {
+        return answer.timeout(PAGE_WAIT_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private static QueueSurvey join(QueueSurvey earlier, QueueSurvey page) {
+        return new QueueSurvey(
+                Stream.concat(earlier.queues().stream(), page.queues().stream()).toList(),
+                page.nextId(),
+                page.groupHeapBytes(),
+                page.presenceMessages(),
+                page.quarantined());
+    }
+
+    private Future<QueueSurvey> estimate(GroupRecord group, List<QueueSurvey.Proposed> queues) {
+        Map<Long, QueueSurvey.Proposed> wanted =
+                queues.stream().collect(Collectors.toMap(QueueSurvey.Proposed::queueId, each -> each));
+        return inTime(shards.stats(
+                        group.shard(),
+                        queues.stream()
+                                .map(each -> new QueueId(group.id(), each.queueId()))
+                                .toList()))
+                .map(reports -> {
+                    List<QueueSurvey.Surveyed> rows = new ArrayList<>();
+                    for (QueueRecord queue : group.queues().values()) {
+                        QueueSurvey.Proposed proposed = wanted.get(queue.id());
+                        QueueReports.Report report = reports.get(queue.id());
+                        if (proposed != null && report != null) {
+                            rows.add(estimate(
+                                    queue,
+                                    proposed.changes() ? proposed.decoded() : queue.options(),
+                                    report.details()));
+                        }
+                    }
+                    return new QueueSurvey(rows, 0, 0, 0, false);
+                });
+    }
+
+    private static QueueSurvey.Surveyed estimate(QueueRecord queue, QueueOptions next, QueueDetails details) {
+        QueueStats stats = details.stats();
+        long held = ContentCounter.messages(details) + details.figures().getOrDefault("refilling", 0L);
+        long overflowing = QueueSurvey.overflowing(next, held, stats.bytes())
+                - QueueSurvey.overflowing(queue.options(), held, stats.bytes());
+        boolean expires = QueueSurvey.shortensLife(queue.options(), next)
+                && stats.oldestAgeMs() + QueueSurvey.SOON_MS >= QueueSurvey.lifeMs(next);
+        return new QueueSurvey.Surveyed(
+                queue.id(),
+                queue.name(),
+                ByteBuffer.wrap(queue.options().toBytes()),
+                held,
+                Math.max(stats.ready(), held - stats.unacked()),
+                stats.bytes(),
+                0,
+                new QueueSurvey.Excess(
+                        Math.max(0, overflowing),
+                        expires ? held : 0,
+                        QueueSurvey.lifeMs(next),
+                        false,
+                        0,
+                        !next.get(QueueOption.DEAD_LETTER_EXCHANGE).isEmpty()));
+    }
+
+    private Future<QueueSurvey> locals(GroupRecord group, String after, LongPredicate wanted) {
+        if (!state.has(FormatFeature.LOCAL_QUEUES)) {
+            return Future.succeededFuture(QueueSurvey.EMPTY);
+        }
+        return inTime(shards.locals(
+                        group.shard(), new LocalsPage.Query(group.id(), false, after, 0, QUEUES_A_QUESTION)))
+                .map(LocalsPage::queues)
+                .compose(rows -> {
+                    QueueSurvey page = new QueueSurvey(
+                            rows.stream()
+                                    .map(row -> estimate(group, row))
+                                    .filter(row -> wanted.test(row.queueId()))
+                                    .toList(),
+                            0,
+                            0,
+                            0,
+                            false);
+                    return rows.size() < QUEUES_A_QUESTION
+                            ? Future.succeededFuture(page)
+                            : locals(group, rows.get(rows.size() - 1).name(), wanted)
+                                    .map(rest -> join(page, rest));
+                });
+    }
+
+    private static QueueSurvey.Surveyed estimate(GroupRecord group, LocalsPage.LocalQueueRow row) {
+        ByteBuffer options = ByteBuffer.wrap(
+                QueueOptions.DEFAULT.with(QueueOption.ALIAS, row.alias()).toBytes());
+        return new QueueSurvey.Surveyed(
+                LocalQueueIds.of(group.id(), row.name()),
+                row.name(),
+                options,
+                row.waiting() + row.unacked(),
+                row.waiting(),
+                row.bytes(),
+                0,
+                QueueSurvey.Excess.NONE);
+    }
+}
