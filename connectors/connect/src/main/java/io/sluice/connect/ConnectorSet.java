@@ -8,6 +8,7 @@ import io.sluice.connect.run.ConnectorStatus;
 import io.sluice.connect.run.TableConnector;
 import io.sluice.connect.settings.YamlSection;
 import io.sluice.connect.sink.JdbcSink;
+import io.sluice.connect.sink.SchemaSink;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +49,8 @@ public record ConnectorSet(List<ConnectorRunner> runners) implements AutoCloseab
         return switch (settings.text("type")) {
             case "outbox" -> new OutboxSource(name, settings);
             case "cdc" -> new ChangeSource(name, settings);
-            case "sink" -> new JdbcSink(name, settings);
+            case "sink" ->
+                settings.names().contains("tables") ? new SchemaSink(name, settings) : new JdbcSink(name, settings);
             default -> throw settings.wrong("type", "'" + settings.text("type") + "' is none of outbox, cdc, sink");
         };
     }

@@ -45,7 +45,7 @@ record StatusPages(List<ConnectorStatus> statuses) {
                 request.response().putHeader("Content-Type", "text/plain; version=0.0.4; charset=utf-8");
         switch (String.valueOf(request.path())) {
             case "/metrics" -> response.end(metrics());
-            // Without the reasons, which may quote rows.
+
             case "/health" ->
                 response.setStatusCode(
                                 statuses.stream()
@@ -54,8 +54,7 @@ record StatusPages(List<ConnectorStatus> statuses) {
                                         ? 200
                                         : 503)
                         .end(statuses.stream()
-                                .map(status ->
-                                        status.name() + ": " + status.phase().label() + "\n")
+                                .map(status -> status.summary() + "\n")
                                 .collect(Collectors.joining()));
             default -> response.setStatusCode(404).end("there are /health and /metrics\n");
         }
@@ -63,9 +62,12 @@ record StatusPages(List<ConnectorStatus> statuses) {
 
     private String metrics() {
         StringBuilder text = new StringBuilder();
-        counter(text, "messages", "Messages that were published or written.", ConnectorStatus::messageCount);
-        counter(text, "dead_letters", "Messages that did not fit their table.", ConnectorStatus::deadLetterCount);
-        counter(text, "failures", "Attempts that ended with an error.", ConnectorStatus::failureCount);
+        series(text, "messages_total", "Messages that were published or written.", ConnectorStatus::messageCount);
+        series(text, "dead_letters_total", "Messages that did not fit their table.", ConnectorStatus::deadLetterCount);
+        series(text, "failures_total", "Attempts that ended with an error.", ConnectorStatus::failureCount);
+        series(text, "set_aside_messages", "Dead letters of a sink, in all its runs.", ConnectorStatus::setAsideCount);
+        series(text, "lag_seconds", "Age of the oldest input that is not copied yet.", ConnectorStatus::lagSeconds);
+        series(text, "warnings", "Reasons why a copy may differ; /health names them.", ConnectorStatus::warningCount);
         text.append("# HELP sluice_connect_state 1 for the current state.\n# TYPE sluice_connect_state gauge\n");
         for (ConnectorStatus status : statuses) {
             Phase current = status.phase();
@@ -77,9 +79,10 @@ record StatusPages(List<ConnectorStatus> statuses) {
         return text.toString();
     }
 
-    private void counter(StringBuilder text, String what, String help, ToLongFunction<ConnectorStatus> value) {
-        String name = "sluice_connect_" + what + "_total";
-        text.append("# HELP %s %s\n# TYPE %s counter\n".formatted(name, help, name));
+    private void series(StringBuilder text, String what, String help, ToLongFunction<ConnectorStatus> value) {
+        String name = "sluice_connect_" + what;
+        text.append("# HELP %s %s\n# TYPE %s %s\n"
+                .formatted(name, help, name, what.endsWith("_total") ? "counter" : "gauge"));
         statuses.forEach(status ->
                 text.append("%s{connector=\"%s\"} %s\n".formatted(name, status.name(), value.applyAsLong(status))));
     }

@@ -178,10 +178,12 @@ final class ConnectorsIT {
             connect.await(find("# (to-warehouse: .*)", example), "from-shop: 3 messages");
             String address = find("(http://[\\d.:]+)/health", connect.output());
             assertThat(URI.create(address + "/health").toURL().openStream())
-                    .hasContent("from-shop: active\nto-warehouse: active");
+                    .hasContent("from-shop: active\nto-warehouse: active: 1 dead letter");
             assertThat(URI.create(address + "/metrics").toURL().openStream())
                     .asString(StandardCharsets.UTF_8)
-                    .contains("sluice_connect_messages_total{connector=\"to-warehouse\"} 2");
+                    .contains(
+                            "sluice_connect_messages_total{connector=\"to-warehouse\"} 2",
+                            "sluice_connect_set_aside_messages{connector=\"to-warehouse\"} 1");
             assertThat(connect.output()).doesNotContain(rig.tenant().key());
         }
         assertThat(sql("jdbc:h2:" + folder.resolve("data/example/warehouse"), "SELECT * FROM orders ORDER BY id"))

@@ -41,6 +41,17 @@ public final class PositionRow {
         return SqlTable.find(session, "sluice_positions") != null;
     }
 
+    /** Tries the rights that a connector needs for its row. Changes nothing. */
+    public void checkRights() throws SQLException {
+        if (hasTable()) {
+            String rights = "SELECT, INSERT, UPDATE ON sluice_positions";
+            session.requireRight("INSERT INTO sluice_positions SELECT * FROM sluice_positions WHERE 1 = 0", rights);
+            session.requireRight("UPDATE sluice_positions SET holder = holder, reached = reached WHERE 1 = 0", rights);
+        } else {
+            session.requireCreate("", "sluice_positions");
+        }
+    }
+
     /** Makes the table if need be, and tries the right to insert. */
     public void prepare() throws SQLException {
         if (!hasTable()) {

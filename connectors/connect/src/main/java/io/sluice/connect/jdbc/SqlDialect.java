@@ -2,10 +2,8 @@ package io.sluice.connect.jdbc;
 
 import java.sql.SQLException;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Locale;
-import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.Set;
 
 /** The supported databases, and the statements in which they differ. */
 public enum SqlDialect {
@@ -14,6 +12,7 @@ public enum SqlDialect {
     H2;
 
     private static final int UNKNOWN_THREAD = 1094;
+    private static final Set<Integer> DENIALS_OF_MARIADB = Set.of(1044, 1142, 1143);
 
     static SqlDialect of(String url) {
         return Arrays.stream(values())
@@ -34,7 +33,7 @@ public enum SqlDialect {
         };
     }
 
-    String quote(String name) {
+    public String quote(String name) {
         String mark = this == MARIADB ? "`" : "\"";
         return mark + name.replace(mark, mark + mark) + mark;
     }
@@ -65,38 +64,10 @@ public enum SqlDialect {
         }
     }
 
-    public String insert(SqlTable table, List<SqlColumn> columns) {
-        return "INSERT INTO " + table.sql() + names(columns) + marks(columns);
-    }
-
-    /** Inserts a row, or updates the one with its primary key. */
-    public String upsert(SqlTable table, List<SqlColumn> columns) {
-        return switch (this) {
-            case H2 -> "MERGE INTO " + table.sql() + names(columns) + " KEY" + names(table.key()) + marks(columns);
-            case POSTGRESQL ->
-                insert(table, columns) + " ON CONFLICT" + names(table.key()) + " DO UPDATE SET "
-                        + list(columns, column -> column.sql() + " = EXCLUDED." + column.sql());
-            // Any unique index triggers this update. The NULL makes it fail for a row with another primary key.
-            case MARIADB ->
-                insert(table, columns) + " ON DUPLICATE KEY UPDATE "
-                        + list(
-                                columns,
-                                column -> (table.key().contains(column)
-                                                ? "# = IF(# = VALUES(#), #, NULL)"
-                                                : "# = VALUES(#)")
-                                        .replace("#", column.sql()));
-        };
-    }
-
-    private static String names(List<SqlColumn> columns) {
-        return " (" + list(columns, SqlColumn::sql) + ")";
-    }
-
-    private static String marks(List<SqlColumn> columns) {
-        return " VALUES (" + list(columns, column -> "?") + ")";
-    }
-
-    private static String list(List<SqlColumn> columns, Function<SqlColumn, String> text) {
-        return columns.stream().map(text).collect(Collectors.joining(", "));
+    /** Whether the user lacks a right. */
+    public boolean isDenial(SQLException failure) {
+        return this == MARIADB
+                ? DENIALS_OF_MARIADB.contains(failure.getErrorCode())
+                : "42501".equals(failure.getSQLState());
     }
 }

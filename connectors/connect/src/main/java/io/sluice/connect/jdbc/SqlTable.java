@@ -40,7 +40,8 @@ public record SqlTable(String schema, String name, String sql, List<SqlColumn> c
                 : describe(session, upper ? given.toUpperCase(Locale.ROOT) : given.toLowerCase(Locale.ROOT));
     }
 
-    private static @Nullable SqlTable describe(SqlSession session, String given) throws SQLException {
+    /** The table of exactly this name, or null. */
+    public static @Nullable SqlTable describe(SqlSession session, String given) throws SQLException {
         Connection connection = session.connection();
         SqlDialect dialect = session.dialect();
         boolean maria = dialect == SqlDialect.MARIADB;
@@ -48,6 +49,7 @@ public record SqlTable(String schema, String name, String sql, List<SqlColumn> c
         String current = Objects.requireNonNullElse(maria ? connection.getCatalog() : connection.getSchema(), "");
         String schema = dot < 0 ? current : given.substring(0, dot);
         String name = given.substring(dot + 1);
+        ColumnCatalogue catalogue = new ColumnCatalogue(session, schema, name);
         DatabaseMetaData meta = connection.getMetaData();
         Map<String, SqlColumn> columns = new LinkedHashMap<>();
         try (ResultSet rows = meta.getColumns(maria ? schema : null, schema, name, "%")) {
@@ -55,7 +57,7 @@ public record SqlTable(String schema, String name, String sql, List<SqlColumn> c
                 // The driver takes the names for patterns.
                 if (name.equals(rows.getString("TABLE_NAME"))
                         && schema.equals(rows.getString(maria ? "TABLE_CAT" : "TABLE_SCHEM"))) {
-                    columns.put(rows.getString("COLUMN_NAME"), columnOf(rows, dialect));
+                    columns.put(rows.getString("COLUMN_NAME"), catalogue.column(rows));
                 }
             }
         }
@@ -79,15 +81,6 @@ public record SqlTable(String schema, String name, String sql, List<SqlColumn> c
         }
         return new SqlTable(
                 schema, name, dialect.quote(schema) + "." + dialect.quote(name), List.copyOf(columns.values()), key);
-    }
-
-    private static SqlColumn columnOf(ResultSet row, SqlDialect dialect) throws SQLException {
-        String name = row.getString("COLUMN_NAME");
-        boolean required = "NO".equals(row.getString("IS_NULLABLE"))
-                && row.getString("COLUMN_DEF") == null
-                && !"YES".equals(row.getString("IS_AUTOINCREMENT"))
-                && !"YES".equals(row.getString("IS_GENERATEDCOLUMN"));
-        return new SqlColumn(name, dialect.quote(name), row.getInt("DATA_TYPE"), row.getString("TYPE_NAME"), required);
     }
 
     /** The column of this name, or else of this name in another case. */

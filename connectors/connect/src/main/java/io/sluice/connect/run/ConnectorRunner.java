@@ -50,6 +50,10 @@ public final class ConnectorRunner implements AutoCloseable {
                 (dead, error) -> status.failed(Phase.FAILING, "restart the process: " + describe(error)));
     }
 
+    public TableConnector connector() {
+        return connector;
+    }
+
     public ConnectorStatus status() {
         return status;
     }
@@ -59,8 +63,10 @@ public final class ConnectorRunner implements AutoCloseable {
         try (SqlSession database = spec.database().open();
                 SluiceClient client = SluiceClient.connect(sluice.get().build())) {
             QueueProbes.requirePositions(client, spec.positions());
+            spec.row(database).checkRights();
             var unused = spec.row(database).checkpointId();
             connector.check(database, client);
+            connector.checkRights(database, client);
             return null;
         } catch (SQLException | RuntimeException e) {
             return describe(e);

@@ -2,7 +2,10 @@ package io.sluice.connect.run;
 
 import io.sluice.client.ClientListener;
 import io.sluice.client.ClientState;
+import java.util.LinkedHashSet;
 import java.util.Locale;
+import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -10,6 +13,9 @@ import org.slf4j.LoggerFactory;
 /** State and counts of one connector. Logs each change of the state. Safe for any thread. */
 public final class ConnectorStatus implements ClientListener {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectorStatus.class);
+
+    private static final int MAX_WARNINGS = 20;
+    private static final long SHOWN_LAG_SECONDS = 10;
 
     private final String name;
     private final AtomicLong messages = new AtomicLong();
@@ -19,7 +25,11 @@ public final class ConnectorStatus implements ClientListener {
     private String detail = "";
     private boolean reconnecting;
     private String logged = "";
+    private String summarized = "";
     private long reportedCount;
+    private final Set<String> warnings = new LinkedHashSet<>();
+    private volatile long setAsideCount;
+    private volatile long behindSinceMs;
 
     /** Waiting passes by itself; failing needs a person. */
     public enum Phase {
@@ -48,16 +58,59 @@ public final class ConnectorStatus implements ClientListener {
         enter(Phase.ACTIVE, "");
     }
 
+    /** The oldest input that is not copied yet dates from this time; 0 if there is none. */
+    public void behindSince(long epochMs) {
+        behindSinceMs = epochMs;
+    }
+
+    public long lagSeconds() {
+        long sinceMs = behindSinceMs;
+        return sinceMs == 0 || phase() == Phase.STANDBY ? 0 : Math.max(0, System.currentTimeMillis() - sinceMs) / 1_000;
+    }
+
+    /** The connector has made so many dead letters, in all its runs. */
+    public void setAside(long count) {
+        setAsideCount = count;
+    }
+
+    public long setAsideCount() {
+        return setAsideCount;
+    }
+
+    /** Notes until the process ends why a copy may differ. @param warning quotes no row, since /health shows it */
+    public synchronized void warn(String warning) {
+        if (warnings.size() < MAX_WARNINGS && warnings.add(warning)) {
+            LOG.warn("{}: {}", name, warning);
+        }
+    }
+
+    public synchronized long warningCount() {
+        return warnings.size();
+    }
+
+    /** The state with dead letters, lag and warnings, but without its reason, which may quote rows. */
+    public synchronized String summary() {
+        StringJoiner notes = new StringJoiner("; ", ": ", "").setEmptyValue("");
+        if (setAsideCount > 0) {
+            notes.add(setAsideCount + (setAsideCount == 1 ? " dead letter" : " dead letters"));
+        }
+        if (lagSeconds() >= SHOWN_LAG_SECONDS) {
+            notes.add(lagSeconds() + " s behind");
+        }
+        warnings.forEach(notes::add);
+        return name + ": " + phase().label() + notes;
+    }
+
     public void deadLettered() {
         deadLetters.incrementAndGet();
     }
 
-    void failed(Phase next, String reason) {
+    public void failed(Phase next, String reason) {
         failures.incrementAndGet();
         enter(next, reason);
     }
 
-    synchronized void enter(Phase next, String reason) {
+    public synchronized void enter(Phase next, String reason) {
         phase = next;
         detail = reason;
         logChange();
@@ -73,16 +126,21 @@ public final class ConnectorStatus implements ClientListener {
         String line = toString();
         if (!line.equals(logged)) {
             logged = line;
+            summarized = line;
             (phase() == Phase.WAITING || phase() == Phase.FAILING ? LOG.atWarn() : LOG.atInfo()).log(line);
         }
     }
 
-    /** Logs the counts if they have changed. */
+    /** Logs the counts and the summary if they have changed. */
     public synchronized void report() {
         long count = messageCount() + deadLetterCount();
         if (count != reportedCount) {
             LOG.info("{}: {} messages copied, {} dead letters", name, messageCount(), deadLetterCount());
             reportedCount = count;
+        }
+        if (phase() == Phase.ACTIVE && !summary().equals(summarized)) {
+            summarized = summary();
+            (summarized.equals(toString()) ? LOG.atInfo() : LOG.atWarn()).log(summarized);
         }
     }
 

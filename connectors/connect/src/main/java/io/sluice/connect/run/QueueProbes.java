@@ -46,6 +46,21 @@ public final class QueueProbes {
         }
     }
 
+    /** A stream lets a subscription seek up to its next offset, whichever messages it still has. */
+    public static boolean canSeek(SluiceClient client, String queue, long offset) {
+        SluiceException refusal = refusal(client, queue, probe().withSeek(StartPosition.offset(offset)));
+        if (refusal != null && refusal.code() != ErrorCode.FORBIDDEN) {
+            throw refusal;
+        }
+        return refusal == null;
+    }
+
+    /** Throws the refusal of a consumer with this prefetch. @param queue a state queue */
+    public static void requirePrefetch(SluiceClient client, String queue, int count) {
+        client.consumer(queue, probe().withPrefetch(count, 1_024), Delivery::ack)
+                .close();
+    }
+
     /** In another form, a consumer without a subscription would miss all that comes while it is away. */
     public static void requireWork(SluiceClient client, String queue) {
         if (refusal(client, queue, probe()) == null) {

@@ -11,6 +11,9 @@ public interface TableConnector {
     /** Tries the settings, changes nothing, and throws the first problem. */
     void check(SqlSession database, SluiceClient client) throws SQLException;
 
+    /** What only {@code --check} tries: rights and quotas that a run may need late, or never. */
+    default void checkRights(SqlSession database, SluiceClient client) throws SQLException {}
+
     /** Copies while {@link Tenure#lasts}. After any exception it is run again, from the stored positions. */
     void run(Tenure tenure) throws Exception;
 }

@@ -33,6 +33,14 @@ final class BodyParser {
         }
     }
 
+    /** An object or an array as its JSON. */
+    static @Nullable String text(JsonNode value) {
+        if (value.isMissingNode() || value.isNull()) {
+            return null;
+        }
+        return value.isContainerNode() ? value.toString() : value.asText();
+    }
+
     Document xml(byte[] body) throws Misfit {
         if (xml == null) {
             xml = newBuilder();

@@ -1,49 +1,45 @@
 package io.sluice.connect.sink;
 
 import io.sluice.client.SluiceClient;
+import io.sluice.connect.compare.CopyTarget;
+import io.sluice.connect.jdbc.RowStatements;
 import io.sluice.connect.jdbc.SqlSession;
 import io.sluice.connect.jdbc.SqlTable;
+import io.sluice.connect.jdbc.TableRules;
 import io.sluice.connect.run.ConnectorSpec;
 import io.sluice.connect.run.QueueProbes;
 import io.sluice.connect.run.TableConnector;
 import io.sluice.connect.run.Tenure;
 import io.sluice.connect.settings.YamlSection;
-import io.sluice.connect.sink.RowMapping.Mode;
+import io.sluice.connect.sink.SinkSettings.Mode;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 
 /** Inserts, updates and deletes rows for the messages of a queue. A stream's messages take effect exactly once. */
-public final class JdbcSink implements TableConnector {
-    private final ConnectorSpec spec;
-    private final Mode mode;
-    private final SinkFeed.Reading reading;
-    private final String deadLetters;
-    private final Map<String, String> columns = new LinkedHashMap<>();
+public final class JdbcSink implements TableConnector, CopyTarget {
+    /** How long a sink relies on what it has read of a table's definition. */
+    static final long DEFINITION_NS = TimeUnit.SECONDS.toNanos(5);
 
-    public JdbcSink(String name, YamlSection settings) {
-        spec = ConnectorSpec.of(name, settings, "mode", "columns", "form", "deadLetters", "skipMissing");
-        mode = Mode.valueOf(
-                settings.choice("mode", "upsert", "insert", "delete").toUpperCase(Locale.ROOT));
-        reading = new SinkFeed.Reading(
-                settings.choice("form", "stream", "state", "topic", "work"),
-                settings.choice("skipMissing", "false", "true").equals("true"));
-        deadLetters = ConnectorSpec.sibling(settings, "deadLetters", "dead");
-        if (mode == Mode.INSERT && !reading.isStream()) {
-            throw settings.wrong(
-                    "mode", "only a stream has the offsets to insert each message once: use one, or upsert");
-        }
-        YamlSection mapping = settings.section("columns");
-        for (String column : mapping.names()) {
-            var unused = mapping.checked(column, () -> ValuePath.parse(mapping.text(column)));
-            columns.put(column, mapping.text(column));
-        }
-        if (columns.isEmpty()) {
-            throw settings.wrong("columns", "name at least one");
-        }
+    private final ConnectorSpec spec;
+    private final SinkSettings settings;
+
+    public JdbcSink(String name, YamlSection section) {
+        spec = ConnectorSpec.of(
+                name,
+                section,
+                "mode",
+                "columns",
+                "form",
+                "deadLetters",
+                "skipMissing",
+                "truncate",
+                "allowMissingFields",
+                "round");
+        settings = SinkSettings.of(section);
     }
 
     @Override
@@ -53,35 +49,80 @@ public final class JdbcSink implements TableConnector {
 
     @Override
     public void check(SqlSession database, SluiceClient client) throws SQLException {
-        var unused = mapping(database);
+        SqlTable table = mapping(database, ColumnValues.Rounding.REFUSE).table();
+        if (settings.mode() == Mode.UPSERT) {
+            new RowStatements(database, table, true).requireUpserts();
+        }
         QueueProbes.requireQueue(client, spec.queue());
-        QueueProbes.requireQueue(client, deadLetters);
-        if (reading.isStream()) {
+        QueueProbes.requireQueue(client, settings.deadLetters());
+        if (settings.readsStream()) {
             QueueProbes.requireStream(client, spec.queue());
-        } else if (reading.form().equals("work")) {
+        } else if (settings.form().equals("work")) {
             QueueProbes.requireWork(client, spec.queue());
         }
     }
 
-    private RowMapping mapping(SqlSession database) throws SQLException {
-        return new RowMapping(database.dialect(), SqlTable.read(database, spec.table()), mode, columns);
+    @Override
+    public void checkRights(SqlSession database, SluiceClient client) throws SQLException {
+        RowMapping mapping = mapping(database, ColumnValues.Rounding.REFUSE);
+        RowStatements statements = new RowStatements(database, mapping.table(), true);
+        if (settings.mode() == Mode.UPSERT) {
+            statements.requireRights(mapping.written(), "INSERT", "UPDATE", "DELETE");
+        } else {
+            statements.requireRights(mapping.written(), settings.mode().name());
+        }
+        SinkFeed.requirePrefetch(client, spec);
     }
 
+    /** Only the columns that take a whole field are copies. */
+    @Override
+    public Copy copyOf(SqlSession target, SqlTable source) throws SQLException {
+        Map<String, String> columns = new LinkedHashMap<>();
+        settings.columns().forEach((column, path) -> {
+            String field = ValuePath.field(path);
+            if (field != null && ValuePath.JSON_STEP.matcher(path).results().count() == 1) {
+                columns.put(column, field);
+            }
+        });
+        return new Copy(SqlTable.read(target, spec.table()), columns);
+    }
+
+    private RowMapping mapping(SqlSession database, ColumnValues.Rounding rounding) throws SQLException {
+        return new RowMapping(database.dialect(), SqlTable.read(database, spec.table()), settings, rounding);
+    }
+
+    /** Also returns when the table's definition has changed, and is then run again. */
     @Override
     public void run(Tenure tenure) throws SQLException, InterruptedException, ExecutionException {
-        RowMapping mapping = mapping(tenure.database());
-        TableWriter writer = new TableWriter(tenure, spec, deadLetters, mapping);
-        SinkFeed feed = new SinkFeed(tenure, spec, reading, mapping);
+        SqlSession database = tenure.database();
+
+        RowMapping mapping =
+                mapping(database, ColumnValues.Rounding.of(settings.round(), tenure.status(), spec.table()));
+        RowStatements statements = new RowStatements(database, mapping.table(), true);
+        SinkProgress progress = new SinkProgress(tenure, spec, settings);
+        TableWriter writer = new TableWriter(tenure, spec, settings, mapping, statements, progress);
+        SinkFeed<RowChange> feed = new SinkFeed<>(tenure, spec, settings.form(), progress, mapping::map);
+        long readNs = System.nanoTime();
         while (tenure.lasts()) {
             List<RowChange> batch = feed.next();
             if (batch.isEmpty()) {
                 // So the health check shows a database that is away, also without messages.
                 var unused = tenure.position().read();
-                tenure.status().copied(0);
+                feed.reportIdle();
             } else {
+                if (System.nanoTime() - readNs > DEFINITION_NS) {
+                    if (!SqlTable.read(database, spec.table()).equals(mapping.table())
+                            || !TableRules.read(database, mapping.table()).equals(statements.rules())) {
+                        break;
+                    }
+                    readNs = System.nanoTime();
+                }
+                tenure.status().behindSince(batch.get(0).delivery().timestampMs());
                 writer.write(batch);
             }
             feed.ack();
+            progress.witnessIfDue();
         }
+        progress.witness();
     }
 }

@@ -2,6 +2,7 @@ package io.sluice.connect.sink;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sluice.client.Delivery;
+import io.sluice.connect.change.OlderSpelling;
 import org.jspecify.annotations.Nullable;
 import org.w3c.dom.Document;
 
@@ -30,6 +31,11 @@ final class MessageContent {
     JsonNode json() throws Misfit {
         if (json == null) {
             json = BodyParser.json(body);
+            try {
+                OlderSpelling.restore(delivery.headers(), json);
+            } catch (IllegalArgumentException e) {
+                throw new Misfit("the header spelling does not fit the body: " + e.getMessage());
+            }
         }
         return json;
     }

@@ -8,12 +8,19 @@ import org.jspecify.annotations.Nullable;
  * What one message does to the table.
  *
  * @param values of the mapped columns, or for a deletion of the primary key
- * @param bodyBytes after decompression
- * @param misfit why the message does not fit, or null
+ * @param reason why the message is set aside or stops the sink; otherwise empty
  */
-record RowChange(
-        Delivery delivery,
-        boolean deletes,
-        List<@Nullable Object> values,
-        int bodyBytes,
-        @Nullable String misfit) {}
+record RowChange(Delivery delivery, Effect effect, List<@Nullable Object> values, int bodyBytes, String reason)
+        implements SinkFeed.Mapped {
+    enum Effect {
+        WRITE,
+        DELETE,
+        TRUNCATE,
+        SET_ASIDE,
+        STOP
+    }
+
+    static RowChange without(Delivery delivery, Effect effect, String reason) {
+        return new RowChange(delivery, effect, List.of(), 0, reason);
+    }
+}

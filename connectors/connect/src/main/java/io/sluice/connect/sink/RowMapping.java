@@ -2,10 +2,13 @@ package io.sluice.connect.sink;
 
 import io.sluice.client.DamagedBodyException;
 import io.sluice.client.Delivery;
+import io.sluice.connect.change.Changes;
 import io.sluice.connect.jdbc.SqlColumn;
 import io.sluice.connect.jdbc.SqlDialect;
 import io.sluice.connect.jdbc.SqlTable;
 import io.sluice.connect.settings.ConnectorProblem;
+import io.sluice.connect.sink.RowChange.Effect;
+import io.sluice.connect.sink.SinkSettings.Mode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,7 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Turns messages into the values of a table's columns. Safe for any thread. */
@@ -21,23 +24,52 @@ final class RowMapping {
     /** A parsed body takes many times its size. */
     private static final int MAX_BODY_BYTES = 4 << 20;
 
-    private final SqlDialect dialect;
+    private static final Set<String> CAPTURED =
+            Set.of(Changes.SNAPSHOT, Changes.INSERT, Changes.UPDATE, Changes.DELETE, Changes.TRUNCATE);
+
     private final SqlTable table;
     private final Mode mode;
-    private final Map<SqlColumn, ValuePath> paths = new LinkedHashMap<>();
+    private final Map<SqlColumn, Source> paths = new LinkedHashMap<>();
+    private final List<Source> written;
+    private final List<String> neededFields;
     private final BodyParser parser = new BodyParser();
 
-    enum Mode {
-        INSERT,
-        UPSERT,
-        DELETE
+    private record Source(SqlColumn column, ValuePath path, ColumnValues values, boolean needed) {
+        @Nullable
+        Object read(MessageContent message) throws Misfit {
+            Object value = path.read(message);
+            if (value == null && needed) {
+                throw new Misfit("column " + column.name() + ": the message has no value for it");
+            }
+            return values.convert(value);
+        }
     }
 
-    RowMapping(SqlDialect dialect, SqlTable table, Mode mode, Map<String, String> columns) {
-        this.dialect = dialect;
+    RowMapping(SqlDialect dialect, SqlTable table, SinkSettings settings, ColumnValues.Rounding rounding) {
         this.table = table;
-        this.mode = mode;
-        columns.forEach((name, path) -> paths.put(table.column(name), ValuePath.parse(path)));
+        this.mode = settings.mode();
+        settings.columns().forEach((name, path) -> {
+            SqlColumn column = table.column(name);
+            paths.put(
+                    column,
+                    new Source(
+                            column,
+                            ValuePath.parse(path),
+                            new ColumnValues(dialect, column, rounding),
+                            column.required() || table.key().contains(column)));
+        });
+        written = paths.values().stream()
+                .filter(source -> !source.column().isComputed())
+                .toList();
+        neededFields = settings.allowMissingFields()
+                ? List.of()
+                : settings.columns().values().stream()
+                        .map(ValuePath::field)
+                        .filter(Objects::nonNull)
+                        .toList();
+        if (written.isEmpty()) {
+            throw new ConnectorProblem("the database computes all of the sink's columns: add another one to columns");
+        }
         if (mode != Mode.INSERT && table.key().isEmpty()) {
             throw new ConnectorProblem("table " + table.name() + " has no primary key: add one, or use mode: insert");
         }
@@ -50,41 +82,63 @@ final class RowMapping {
         }
     }
 
-    String writeSql() {
-        List<SqlColumn> columns = List.copyOf(paths.keySet());
-        return mode == Mode.UPSERT ? dialect.upsert(table, columns) : dialect.insert(table, columns);
+    SqlTable table() {
+        return table;
     }
 
-    String deleteSql() {
-        return "DELETE FROM " + table.sql() + " WHERE "
-                + table.key().stream().map(column -> column.sql() + " = ?").collect(Collectors.joining(" AND "));
+    /** The columns that {@link Effect#WRITE} has values for. */
+    List<SqlColumn> written() {
+        return written.stream().map(Source::column).toList();
+    }
+
+    /** Whether the connector cdc has made the message. */
+    static boolean isCaptured(Delivery delivery) {
+        return CAPTURED.contains(delivery.headers().getOrDefault(Changes.OP, ""))
+                && (delivery.key().startsWith("{") || delivery.key().equals(Changes.TRUNCATE));
+    }
+
+    private static boolean isOfManyTables(Delivery delivery) {
+        return Changes.BEGIN_SNAPSHOT.equals(delivery.headers().get(Changes.OP));
     }
 
     synchronized RowChange map(Delivery delivery) {
         try {
+            if (isOfManyTables(delivery)) {
+                return RowChange.without(
+                        delivery,
+                        Effect.STOP,
+                        "the queue has the changes of many tables: use a sink of another name, with tables in place of table and columns");
+            }
             byte[] body = delivery.body();
-            if (body.length > MAX_BODY_BYTES) {
+            if (body.length > MAX_BODY_BYTES && (delivery.isCompressed() || !isCaptured(delivery))) {
                 throw new Misfit("the body has over " + MAX_BODY_BYTES + " bytes");
+            } else if (body.length == 0) {
+                return Changes.TRUNCATE.equals(delivery.headers().get(Changes.OP))
+                        ? RowChange.without(delivery, Effect.TRUNCATE, "")
+                        : new RowChange(delivery, Effect.DELETE, deletedKey(delivery), 0, "");
             }
             MessageContent message = new MessageContent(delivery, body, parser);
-            if (body.length == 0) {
-                return new RowChange(delivery, true, deletedKey(delivery), 0, null);
+            for (String field : neededFields) {
+                if (!message.json().has(field) && isCaptured(delivery)) {
+                    return RowChange.without(
+                            delivery,
+                            Effect.STOP,
+                            "the source's row " + delivery.key() + " has no column '" + field
+                                    + "': correct the sink's columns, or set allowMissingFields: true to write NULL");
+                }
             }
-            return new RowChange(
-                    delivery,
-                    mode == Mode.DELETE,
-                    mode == Mode.DELETE ? key(message) : row(message),
-                    body.length,
-                    null);
+            return mode == Mode.DELETE
+                    ? new RowChange(delivery, Effect.DELETE, key(message), body.length, "")
+                    : new RowChange(delivery, Effect.WRITE, row(message), body.length, "");
         } catch (Misfit | DamagedBodyException e) {
-            return new RowChange(delivery, false, List.of(), 0, e.getMessage());
+            return RowChange.without(delivery, Effect.SET_ASIDE, String.valueOf(e.getMessage()));
         }
     }
 
     private List<@Nullable Object> row(MessageContent message) throws Misfit {
-        List<@Nullable Object> values = new ArrayList<>(paths.size());
-        for (Map.Entry<SqlColumn, ValuePath> path : paths.entrySet()) {
-            values.add(convert(path.getKey(), path.getValue().read(message)));
+        List<@Nullable Object> values = new ArrayList<>(written.size());
+        for (Source source : written) {
+            values.add(source.read(message));
         }
         return values;
     }
@@ -92,7 +146,7 @@ final class RowMapping {
     private List<@Nullable Object> key(MessageContent message) throws Misfit {
         List<@Nullable Object> values = new ArrayList<>();
         for (SqlColumn column : table.key()) {
-            values.add(convert(column, Objects.requireNonNull(paths.get(column)).read(message)));
+            values.add(Objects.requireNonNull(paths.get(column)).read(message));
         }
         return values;
     }
@@ -100,20 +154,12 @@ final class RowMapping {
     /** The key of a message without a body is a JSON object that stands in for the body, or the primary key itself. */
     private List<@Nullable Object> deletedKey(Delivery delivery) throws Misfit {
         String key = delivery.key();
-        if ("truncate".equals(delivery.headers().get("op"))) {
-            throw new Misfit("the source table was truncated, which a sink does not repeat");
-        } else if (mode == Mode.INSERT || key.isEmpty()) {
+        if (mode == Mode.INSERT || key.isEmpty()) {
             throw new Misfit("the body is empty; a deletion needs a message key, and the mode upsert or delete");
         } else if (key.startsWith("{") || table.key().size() > 1) {
             return key(new MessageContent(delivery, key.getBytes(StandardCharsets.UTF_8), parser));
         }
-        return Collections.singletonList(convert(table.key().get(0), key));
-    }
-
-    private @Nullable Object convert(SqlColumn column, @Nullable Object value) throws Misfit {
-        if (value == null && (column.required() || table.key().contains(column))) {
-            throw new Misfit("column " + column.name() + ": the message has no value for it");
-        }
-        return ColumnValues.convert(dialect, column, value);
+        return Collections.singletonList(
+                Objects.requireNonNull(paths.get(table.key().get(0))).values().convert(key));
     }
 }

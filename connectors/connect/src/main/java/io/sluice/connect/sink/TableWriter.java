@@ -2,20 +2,22 @@ package io.sluice.connect.sink;
 
 import io.sluice.client.DamagedBodyException;
 import io.sluice.client.Delivery;
-import io.sluice.client.Transaction;
-import io.sluice.connect.jdbc.SqlDialect;
+import io.sluice.connect.jdbc.ForeignKey;
+import io.sluice.connect.jdbc.RowStatements;
+import io.sluice.connect.jdbc.SqlRefusal;
 import io.sluice.connect.run.ConnectorSpec;
 import io.sluice.connect.run.Tenure;
+import io.sluice.connect.settings.ConnectorProblem;
+import io.sluice.connect.sink.RowChange.Effect;
+import io.sluice.connect.sink.SinkSettings.Mode;
+import io.sluice.connect.sink.SinkSettings.Truncation;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import java.nio.charset.StandardCharsets;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Types;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -24,104 +26,160 @@ import org.jspecify.annotations.Nullable;
  * <em>Confined to:</em> the connector's thread.
  */
 final class TableWriter {
-    /** SQL states for cardinality, data, constraints, check options, oversized rows and errors raised by triggers. */
-    private static final Pattern CAUSED_BY_DATA = Pattern.compile("(21|22|23|44|45).*|01000|54000|P0001");
-
     private static final int REASON_CHARS = 500;
+    private static final long RELATIVE_WAIT_MS = 10_000;
+    private static final long RETRY_MS = 100;
 
     private final Tenure tenure;
     private final ConnectorSpec spec;
-    private final String deadLetters;
-    private final String writeSql;
-    private final String deleteSql;
+    private final SinkSettings settings;
+    private final RowMapping mapping;
+    private final RowStatements statements;
+    private final SinkProgress progress;
+    private final long startMs = System.currentTimeMillis();
 
-    /** An earlier run may have ended between this dead letter and the position behind it. */
-    private final long lastDeadOffset;
-
-    TableWriter(Tenure tenure, ConnectorSpec spec, String deadLetters, RowMapping mapping) {
+    TableWriter(
+            Tenure tenure,
+            ConnectorSpec spec,
+            SinkSettings settings,
+            RowMapping mapping,
+            RowStatements statements,
+            SinkProgress progress) {
         this.tenure = tenure;
         this.spec = spec;
-        this.deadLetters = deadLetters;
-        this.writeSql = mapping.writeSql();
-        this.deleteSql = mapping.deleteSql();
-        this.lastDeadOffset = StreamMark.parse(tenure.checkpoint().value()).offset();
+        this.settings = settings;
+        this.mapping = mapping;
+        this.statements = statements;
+        this.progress = progress;
     }
 
     /** Halves a batch that the database refuses, until the message at fault is alone. */
     void write(List<RowChange> batch) throws SQLException, InterruptedException {
-        boolean suspect = batch.stream().anyMatch(change -> change.misfit() != null || isDead(change));
-        String refusal = suspect ? Objects.requireNonNullElse(batch.get(0).misfit(), "") : commit(batch);
-        if (refusal == null) {
-            tenure.status().copied(batch.size());
-        } else if (batch.size() > 1) {
+        if (batch.size() == 1) {
+            writeAlone(batch.get(0));
+        } else if (!batch.stream().allMatch(this::isOrdinary) || commit(batch) != null) {
             write(batch.subList(0, batch.size() / 2));
             write(batch.subList(batch.size() / 2, batch.size()));
-        } else {
-            deadLetter(batch.get(0), refusal);
         }
     }
 
-    private boolean isDead(RowChange change) {
-        return lastDeadOffset > 0 && change.delivery().offset() == lastDeadOffset;
+    private boolean isOrdinary(RowChange change) {
+        return (change.effect() == Effect.WRITE || change.effect() == Effect.DELETE)
+                && !progress.isDead(change.delivery());
     }
 
-    /** Returns why the database refuses the data, or null. */
-    private @Nullable String commit(List<RowChange> batch) throws SQLException {
+    private void writeAlone(RowChange change) throws SQLException, InterruptedException {
+        Delivery delivery = change.delivery();
+        if (progress.isDead(delivery)) {
+            progress.commit(delivery);
+        } else if (change.effect() == Effect.STOP) {
+            throw new ConnectorProblem(change.reason());
+        } else if (change.effect() == Effect.SET_ASIDE) {
+            deadLetter(delivery, change.reason());
+        } else if (change.effect() == Effect.TRUNCATE && settings.truncate() == Truncation.SKIP) {
+            deadLetter(delivery, "the source table was truncated, which this sink does not repeat");
+        } else {
+            SqlRefusal refusal = commitOnceRelativesAreThere(change);
+            if (refusal != null && refusal.byForeignKey() && RowMapping.isCaptured(delivery)) {
+                throw new ConnectorProblem("row " + delivery.key()
+                        + " waits for a row that a foreign key ties it to. If no other sink brings that, drop the key, or copy all tables by one cdc and one sink with `tables` ("
+                        + refusal.reason() + ")");
+            } else if (refusal != null) {
+                deadLetter(delivery, refusal.reason());
+            }
+        }
+    }
+
+    /** Another sink may bring the parent, or delete the children, a moment later. */
+    private @Nullable SqlRefusal commitOnceRelativesAreThere(RowChange change)
+            throws SQLException, InterruptedException {
+        long sinceMs = Math.min(
+                System.currentTimeMillis(), Math.max(startMs, change.delivery().timestampMs()));
+        SqlRefusal refusal = commit(List.of(change));
+        while (refusal != null && refusal.byForeignKey() && System.currentTimeMillis() < sinceMs + RELATIVE_WAIT_MS) {
+            if (!tenure.lasts()) {
+                throw new SQLException("stopped while a row waited for a foreign key", "40000");
+            }
+            Thread.sleep(RETRY_MS);
+            refusal = commit(List.of(change));
+        }
+        return refusal;
+    }
+
+    private @Nullable SqlRefusal commit(List<RowChange> batch) throws SQLException {
         try {
             int first = 0;
             for (int end = 1; end <= batch.size(); end++) {
                 if (end == batch.size()
-                        || batch.get(end).deletes() != batch.get(first).deletes()) {
+                        || batch.get(end).effect() != batch.get(first).effect()) {
                     execute(batch.subList(first, end));
                     first = end;
                 }
             }
-            tenure.position()
-                    .commit(StreamMark.of(batch.get(batch.size() - 1).delivery())
-                            .toString());
+            progress.commit(batch.get(batch.size() - 1).delivery());
+            tenure.status().copied(batch.size());
             return null;
         } catch (SQLException e) {
-            // The exception of a batch quotes the whole statement.
-            SQLException cause = Objects.requireNonNullElse(e.getNextException(), e);
-            if (!CAUSED_BY_DATA.matcher(String.valueOf(cause.getSQLState())).matches()) {
-                throw cause;
-            }
+            SqlRefusal refusal = SqlRefusal.of(e);
             tenure.database().rollback();
-            return String.valueOf(cause.getMessage());
+            return refusal;
         }
     }
 
     private void execute(List<RowChange> alike) throws SQLException {
-        // PostgreSQL converts a text to uuid, json or an enum only if it comes without a type.
-        boolean untyped = tenure.database().dialect() == SqlDialect.POSTGRESQL;
-        try (PreparedStatement statement =
-                tenure.database().prepare(alike.get(0).deletes() ? deleteSql : writeSql)) {
-            for (RowChange change : alike) {
-                int index = 1;
-                for (Object value : change.values()) {
-                    if (untyped && value instanceof String) {
-                        statement.setObject(index++, value, Types.OTHER);
-                    } else {
-                        statement.setObject(index++, value);
-                    }
-                }
-                statement.addBatch();
-            }
-            statement.executeBatch();
+        List<List<@Nullable Object>> rows =
+                alike.stream().map(RowChange::values).toList();
+        if (alike.get(0).effect() == Effect.TRUNCATE) {
+            truncate();
+        } else if (alike.get(0).effect() == Effect.DELETE) {
+            statements.delete(rows);
+        } else if (settings.mode() == Mode.INSERT) {
+            statements.insert(mapping.written(), rows);
+        } else {
+            statements.upsert(mapping.written(), rows);
         }
     }
 
-    private void deadLetter(RowChange change, String reason) throws SQLException, InterruptedException {
-        Delivery delivery = change.delivery();
-        String mark = StreamMark.of(delivery).toString();
-        if (!isDead(change)) {
-            Transaction transaction =
-                    tenure.client().transaction().ack(delivery).publish(deadLetters, letter(delivery, reason));
-            tenure.checkpoint().commit(transaction, mark);
-            tenure.checkpoint().await();
-            tenure.status().deadLettered();
+    private void truncate() throws SQLException {
+        if (statements.isEmpty()) {
+            return;
+        } else if (!settings.readsStream()) {
+            throw new ConnectorProblem(
+                    "the source table was truncated, which only a stream keeps in order with its rows: copy through a stream, or set truncate: skip to keep the old rows");
         }
-        tenure.position().commit(mark);
+        String doubt = settings.truncate() == Truncation.AUTO ? doubtAboutTruncation() : null;
+        if (doubt != null) {
+            throw new ConnectorProblem(
+                    "the source table was truncated, and " + doubt + ": set truncate: follow to delete all rows of "
+                            + spec.table() + ", or truncate: skip to keep them");
+        }
+        statements.deleteAll();
+    }
+
+    private @Nullable String doubtAboutTruncation() throws SQLException {
+        if (progress.isInherited()) {
+            return "this sink has kept its rows so far";
+        }
+        for (List<String> other : tenure.database()
+                .rows("SELECT connector, subject FROM sluice_positions WHERE connector <> ?", spec.name())) {
+            if (other.get(1)
+                    .matches("(?i)sink (" + Pattern.quote(mapping.table().schema() + ".") + ")?"
+                            + Pattern.quote(mapping.table().name()) + " \\S+")) {
+                return "the sink " + other.get(0) + " writes to the same table";
+            }
+        }
+        return ForeignKey.readAll(tenure.database()).stream()
+                .filter(key -> key.acts()
+                        && key.parent().table().equals(mapping.table().sql())
+                        && !key.child().table().equals(key.parent().table()))
+                .map(key -> "a foreign key would change " + key.child().table() + " too")
+                .findFirst()
+                .orElse(null);
+    }
+
+    private void deadLetter(Delivery delivery, String reason) throws SQLException, InterruptedException {
+        progress.setAside(delivery, letter(delivery, reason));
+        progress.commit(delivery);
     }
 
     private Message letter(Delivery delivery, String reason) {

@@ -52,6 +52,12 @@ interface ValuePath {
         };
     }
 
+    /** The field of the body with which a path begins, or null if it is no path into JSON. */
+    static @Nullable String field(String text) {
+        Matcher step = JSON_STEP.matcher(text);
+        return text.startsWith("$") && step.find() ? step.group(step.group(1) == null ? 3 : 1) : null;
+    }
+
     private static ValuePath json(String text) {
         if (!JSON_STEP.matcher(text).replaceAll("").equals("$")) {
             throw new IllegalArgumentException("'" + text + "' is no path such as $.items[0].price or $['first name']");
@@ -67,10 +73,7 @@ interface ValuePath {
         JsonPointer pointer = path;
         return message -> {
             JsonNode value = message.json().at(pointer);
-            if (value.isMissingNode() || value.isNull()) {
-                return null;
-            }
-            return value.isContainerNode() ? value.toString() : value.asText();
+            return BodyParser.text(value);
         };
     }
 

@@ -1,0 +1,222 @@
+package io.sluice.connect.sink;
+
+import io.sluice.connect.jdbc.ForeignKey;
+import io.sluice.connect.jdbc.RowStatements;
+import io.sluice.connect.jdbc.SqlColumn;
+import io.sluice.connect.jdbc.SqlDialect;
+import io.sluice.connect.jdbc.SqlRefusal;
+import io.sluice.connect.jdbc.SqlSession;
+import io.sluice.connect.settings.ConnectorProblem;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes foreign keys hold at each commit of a {@link SchemaSink}.
+ *
+ * <p>The database checks them as long as it can. But the rows of a cycle have no valid order, and cascades and triggers
+ * would repeat what the source has done. Then the session suspends all three for the rest of the transaction, and this
+ * class checks the keys before the commit. <em>Confined to:</em> the connector's thread.
+ */
+final class KeyChecks {
+    /** Beyond so many rows, one query checks the whole table. */
+    private static final int MAX_SUSPECTS = 2_000;
+
+    private static final int SUSPECTS_IN_A_QUERY = 100;
+
+    private final SqlSession session;
+    private final boolean allowed;
+    private final Set<ForeignKey> whole = new LinkedHashSet<>();
+    private final Map<Lookup, List<List<@Nullable Object>>> suspects = new LinkedHashMap<>();
+    private boolean suspended;
+
+    /** @param condition finds the children that one list of values names */
+    private record Lookup(ForeignKey key, String condition) {}
+
+    KeyChecks(SqlSession session, boolean allowed) {
+        this.session = session;
+        this.allowed = allowed;
+    }
+
+    /** Ends the open transaction. */
+    static boolean canSuspend(SqlSession session) throws SQLException {
+        KeyChecks trial = new KeyChecks(session, true);
+        try {
+            trial.suspend();
+        } catch (SQLException e) {
+            if (!session.dialect().isDenial(e)) {
+                throw e;
+            }
+        }
+        boolean can = trial.suspended;
+        session.rollback();
+        trial.reset();
+        return can;
+    }
+
+    static String grant(SqlSession session) throws SQLException {
+        return session.connection().getMetaData().getDatabaseMajorVersion() < 15
+                ? "connect as a superuser"
+                : "GRANT SET ON PARAMETER session_replication_role TO " + session.user();
+    }
+
+    boolean isSuspended() {
+        return suspended;
+    }
+
+    /** Does nothing if the user lacks the right. */
+    void suspend() throws SQLException {
+        if (allowed && !suspended) {
+            session.execute(
+                    session.dialect() == SqlDialect.MARIADB
+                            ? "SET foreign_key_checks = 0"
+                            : "SET LOCAL session_replication_role = replica");
+            suspended = true;
+        }
+    }
+
+    /** If the database refuses the statements for a foreign key, they are repeated with its checks suspended. */
+    void inAnyOrder(SqlSession.Work statements) throws SQLException {
+        Savepoint before = session.connection().setSavepoint();
+        try {
+            statements.run();
+        } catch (SQLException e) {
+            SqlRefusal refusal = SqlRefusal.of(e);
+            if (!refusal.byForeignKey()) {
+                throw e;
+            }
+            session.connection().rollback(before);
+            if (!allowed) {
+                throw cannotSuspend(refusal.reason());
+            }
+            suspend();
+            statements.run();
+        }
+        session.connection().releaseSavepoint(before);
+    }
+
+    ConnectorProblem cannotSuspend(String cause) throws SQLException {
+        return new ConnectorProblem("a foreign key must wait for the commit (" + cause
+                + "): make it DEFERRABLE with NO ACTION, or " + grant(session));
+    }
+
+    /** The rows with these primary keys may lack their parents. */
+    void written(CopyTable copy, List<List<@Nullable Object>> keys) {
+        copy.toParents().forEach(key -> suspect(key, copy, SqlColumn::sql, keys));
+    }
+
+    /** The rows with these primary keys may have left children behind. */
+    void removed(CopyTable copy, List<List<@Nullable Object>> keys) {
+        updated(copy);
+        for (ForeignKey key : copy.fromChildren()) {
+            suspect(
+                    key,
+                    copy,
+                    column -> key.child().columns().get(key.parent().columns().indexOf(column.sql())),
+                    keys);
+        }
+    }
+
+    /** Messages do not have the old values of unique columns other than the primary key. */
+    void updated(CopyTable copy) {
+        Set<String> primary = copy.table().key().stream().map(SqlColumn::sql).collect(Collectors.toSet());
+        copy.fromChildren().stream()
+                .filter(key ->
+                        suspended && !primary.equals(Set.copyOf(key.parent().columns())))
+                .forEach(whole::add);
+    }
+
+    void emptied(CopyTable copy) {
+        if (suspended) {
+            whole.addAll(copy.fromChildren());
+        }
+    }
+
+    private void suspect(
+            ForeignKey key, CopyTable copy, Function<SqlColumn, String> inChild, List<List<@Nullable Object>> values) {
+        if (!suspended || whole.contains(key)) {
+            return;
+        }
+        // A child's integer may be too narrow for the parent's value.
+        Function<SqlColumn, String> mark = column -> column.isInteger() && session.dialect() == SqlDialect.POSTGRESQL
+                ? "?::bigint"
+                : RowStatements.mark(column);
+        Lookup lookup = new Lookup(
+                key,
+                copy.table().key().stream()
+                        .map(column -> "c." + inChild.apply(column) + " = " + mark.apply(column))
+                        .collect(Collectors.joining(" AND ")));
+        List<List<@Nullable Object>> known = suspects.computeIfAbsent(lookup, unused -> new ArrayList<>());
+        known.addAll(values);
+        if (known.size() > MAX_SUSPECTS) {
+            suspects.remove(lookup);
+            whole.add(key);
+        }
+    }
+
+    /** Call it before each commit. */
+    void verify() throws SQLException {
+        for (ForeignKey key : whole) {
+            requireNoOrphan(key, "", List.of());
+        }
+        suspects.keySet().removeIf(lookup -> whole.contains(lookup.key()));
+        for (Map.Entry<Lookup, List<List<@Nullable Object>>> each : suspects.entrySet()) {
+            List<List<@Nullable Object>> all = each.getValue();
+            for (int first = 0; first < all.size(); first += SUSPECTS_IN_A_QUERY) {
+                List<List<@Nullable Object>> some =
+                        all.subList(first, Math.min(all.size(), first + SUSPECTS_IN_A_QUERY));
+                requireNoOrphan(
+                        each.getKey().key(),
+                        " AND ("
+                                + String.join(
+                                        " OR ",
+                                        Collections.nCopies(
+                                                some.size(), each.getKey().condition())) + ")",
+                        some);
+            }
+        }
+    }
+
+    private void requireNoOrphan(ForeignKey key, String condition, List<List<@Nullable Object>> values)
+            throws SQLException {
+        if (!key.valid()) {
+            return;
+        }
+        try (PreparedStatement query = session.prepare(key.orphans() + condition)) {
+            session.bind(query, values);
+            query.setMaxRows(1);
+            try (ResultSet orphan = query.executeQuery()) {
+                if (orphan.next()) {
+                    throw new ConnectorProblem(
+                            "a transaction would leave a row of " + key.child().table() + " with "
+                                    + key.child().columns().get(0)
+                                    + " = " + orphan.getString(1) + " without its parent in "
+                                    + key.parent().table()
+                                    + ": add the parent or delete the child, whichever the sink does not write, or "
+                                    + key.dropSql());
+                }
+            }
+        }
+    }
+
+    /** Call it after each commit and rollback. */
+    void reset() throws SQLException {
+        if (suspended && session.dialect() == SqlDialect.MARIADB) {
+            session.execute("SET foreign_key_checks = 1");
+        }
+        suspended = false;
+        whole.clear();
+        suspects.clear();
+    }
+}

@@ -1,0 +1,133 @@
+package io.sluice.connect.sink;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sluice.connect.change.Changes;
+import io.sluice.connect.jdbc.ForeignKey;
+import io.sluice.connect.jdbc.RowStatements;
+import io.sluice.connect.jdbc.SqlColumn;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gathers changes of rows into runs that one statement can write. A change overtakes those of other tables unless a
+ * foreign key orders them, so that alternating tables still make large batches. <em>Confined to:</em> the connector's
+ * thread.
+ */
+final class RowRuns {
+
+    private final KeyChecks checks;
+    private final List<Run> runs = new ArrayList<>();
+
+    private enum Verb {
+        INSERT,
+        UPSERT,
+        DELETE,
+        MOVE
+    }
+
+    /** @param keys the primary keys, where they are needed; a move has the old ones here, and the new ones as rows */
+    private record Run(
+            CopyTable copy,
+            Verb verb,
+            List<SqlColumn> columns,
+            List<List<@Nullable Object>> rows,
+            List<List<@Nullable Object>> keys) {
+        boolean hasForeignKeys() {
+            return !copy.toParents().isEmpty() || !copy.fromChildren().isEmpty();
+        }
+
+        boolean hasSideEffects() {
+            return !copy.statements().rules().trigger().isEmpty()
+                    || (removes(verb) && copy.fromChildren().stream().anyMatch(ForeignKey::acts));
+        }
+    }
+
+    RowRuns(KeyChecks checks) {
+        this.checks = checks;
+    }
+
+    private static boolean removes(Verb verb) {
+        return verb == Verb.DELETE || verb == Verb.MOVE;
+    }
+
+    void add(CopyTable copy, SchemaChange change) throws Misfit {
+        JsonNode body = change.body();
+        if (change.op().equals(Changes.DELETE)) {
+            run(copy, Verb.DELETE, List.of()).keys().add(copy.key(body));
+            return;
+        }
+        if (change.oldKey() != null) {
+            boolean fixed = copy.table().key().stream().anyMatch(column -> column.isIdentity() || column.isComputed());
+            Run run = run(copy, fixed ? Verb.DELETE : Verb.MOVE, List.of());
+            run.keys().add(copy.key(change.oldKey()));
+            run.rows().add(copy.key(body));
+        }
+        List<@Nullable Object> row = copy.row(body);
+        Run run = run(copy, change.op().equals(Changes.UPDATE) ? Verb.UPSERT : Verb.INSERT, copy.written());
+        run.rows().add(row);
+        if (!copy.toParents().isEmpty()) {
+            run.keys().add(copy.key(body));
+        }
+    }
+
+    private Run run(CopyTable copy, Verb verb, List<SqlColumn> columns) {
+        for (int i = runs.size() - 1; i >= 0; i--) {
+            Run earlier = runs.get(i);
+            if (earlier.copy() == copy
+                    && earlier.verb() == verb
+                    && earlier.columns().equals(columns)) {
+                return earlier;
+            } else if (earlier.copy() == copy
+                    || copy.refersTo(earlier.copy())
+                    || (verb != Verb.INSERT && earlier.copy().refersTo(copy))) {
+                break;
+            }
+        }
+        Run run = new Run(copy, verb, columns, new ArrayList<>(), new ArrayList<>());
+        runs.add(run);
+        return run;
+    }
+
+    /** Writes all that has gathered. */
+    void flush() throws SQLException {
+        if (runs.stream().anyMatch(Run::hasSideEffects)) {
+            checks.suspend();
+        }
+        if (checks.isSuspended() || runs.stream().noneMatch(Run::hasForeignKeys)) {
+            write();
+        } else {
+            checks.inAnyOrder(this::write);
+        }
+        clear();
+    }
+
+    void clear() {
+        runs.clear();
+    }
+
+    private void write() throws SQLException {
+        for (Run run : runs) {
+            RowStatements statements = run.copy().statements();
+            switch (run.verb()) {
+                case INSERT -> statements.insert(run.columns(), run.rows());
+                case UPSERT -> {
+                    statements.upsert(run.columns(), run.rows());
+                    checks.updated(run.copy());
+                }
+                case DELETE -> statements.delete(run.keys());
+                case MOVE -> {
+                    for (int i = 0; i < run.keys().size(); i++) {
+                        statements.move(run.keys().get(i), run.rows().get(i));
+                    }
+                }
+            }
+            if (removes(run.verb())) {
+                checks.removed(run.copy(), run.keys());
+            } else {
+                checks.written(run.copy(), run.keys());
+            }
+        }
+    }
+}

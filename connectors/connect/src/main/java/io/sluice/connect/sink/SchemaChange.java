@@ -1,0 +1,57 @@
+package io.sluice.connect.sink;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sluice.client.DamagedBodyException;
+import io.sluice.client.Delivery;
+import io.sluice.connect.change.Changes;
+import io.sluice.connect.change.TableDescription;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A message of a capture of many tables, with its body parsed. */
+record SchemaChange(
+        Delivery delivery,
+        String op,
+        long seq,
+        String table,
+        JsonNode body,
+        @Nullable JsonNode oldKey,
+        int bodyBytes) implements SinkFeed.Mapped {
+    private static final ObjectMapper JSON =
+            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+    /** Any other message gets the {@code seq} 0. */
+    static SchemaChange of(Delivery delivery) {
+        Map<String, String> headers = delivery.headers();
+        String oldKey = headers.get(Changes.OLD_KEY);
+        try {
+            byte[] body = delivery.body();
+            return new SchemaChange(
+                    delivery,
+                    headers.getOrDefault(Changes.OP, ""),
+                    Long.parseLong(headers.getOrDefault(Changes.SEQ, "0")),
+                    delivery.key(),
+                    BodyParser.json(body),
+                    oldKey == null ? null : BodyParser.json(oldKey.getBytes(StandardCharsets.UTF_8)),
+                    body.length);
+        } catch (Misfit | DamagedBodyException | NumberFormatException e) {
+            return new SchemaChange(delivery, "", 0, "", JSON.missingNode(), null, 0);
+        }
+    }
+
+    boolean describesTables() {
+        return op.equals(Changes.BEGIN_SNAPSHOT) || op.equals(Changes.TABLE);
+    }
+
+    List<String> tables() {
+        return body.path(Changes.TABLES).valueStream().map(JsonNode::asText).toList();
+    }
+
+    TableDescription description() {
+        return JSON.convertValue(body, TableDescription.class);
+    }
+}

@@ -1,0 +1,169 @@
+package io.sluice.connect.sink;
+
+import io.sluice.connect.change.Changes;
+import io.sluice.connect.jdbc.SqlRefusal;
+import io.sluice.connect.run.ConnectorSpec;
+import io.sluice.connect.run.ConnectorStatus;
+import io.sluice.connect.run.Tenure;
+import io.sluice.connect.settings.ConnectorProblem;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+
+/**
+ * One run of a {@link SchemaSink}: it follows the sequence of changes, and chooses where to commit. After a gap it
+ * skips to the next snapshot of all tables.
+ *
+ * <p><em>Invariants:</em> the position is always that of a commit of the source. Messages are acked before that, since
+ * a transaction can exceed any prefetch, and each run seeks. <em>Confined to:</em> the connector's thread.
+ */
+final class SchemaReplay implements StreamWatch.Policy {
+    static final String NEW_SNAPSHOT =
+            "in the source database, run " + Changes.askForSnapshot("CAPTURE") + " with the name of the capture";
+
+    private final Tenure tenure;
+    private final ConnectorSpec spec;
+    private final TableLedger ledger;
+    private final SchemaWriter writer;
+    private long lastOffset;
+    private long lastSeq;
+    private boolean open;
+    private boolean troubled;
+
+    SchemaReplay(Tenure tenure, ConnectorSpec spec, SchemaSettings settings) throws SQLException {
+        this.tenure = tenure;
+        this.spec = spec;
+        this.ledger = new TableLedger(tenure, settings);
+        this.writer = new SchemaWriter(tenure, settings, ledger);
+        StreamMark start = StreamMark.parse(tenure.position().read());
+        lastOffset = start.offset();
+        lastSeq = start.count();
+    }
+
+    void run() throws SQLException, InterruptedException, ExecutionException {
+        List<String> incomplete = ledger.incomplete();
+        if (!incomplete.isEmpty() && lastSeq > 0) {
+            lastSeq = 0;
+            missing("the sink has skipped changes of " + String.join(", ", incomplete) + ", which it now lists");
+        }
+        SinkFeed<SchemaChange> feed = new SinkFeed<>(tenure, spec, "stream", this, SchemaChange::of);
+        while (tenure.lasts()) {
+            List<SchemaChange> batch = feed.next();
+            feed.ack();
+            if (batch.isEmpty()) {
+                idle(feed.isAtTheEnd());
+            } else {
+                applyOrExplain(batch);
+            }
+        }
+    }
+
+    private void idle(boolean atTheEnd) throws SQLException {
+        if (open) {
+            tenure.database().execute("SELECT 1");
+            return;
+        }
+        var unused = tenure.position().read();
+        if (atTheEnd && !troubled) {
+            tenure.status().behindSince(0);
+            tenure.status().copied(0);
+        }
+    }
+
+    private void applyOrExplain(List<SchemaChange> batch) throws SQLException, InterruptedException {
+        try {
+            apply(batch);
+        } catch (Misfit e) {
+            throw refused(String.valueOf(e.getMessage()));
+        } catch (SQLException e) {
+            throw refused(SqlRefusal.of(e).reason());
+        }
+    }
+
+    private ConnectorProblem refused(String reason) {
+        return new ConnectorProblem(
+                "the copy refuses a transaction (" + reason + "): change the copy's column or constraint, or"
+                        + " exclude the table. Or correct the source, purge " + spec.queue() + ", and " + NEW_SNAPSHOT);
+    }
+
+    private void apply(List<SchemaChange> batch) throws SQLException, InterruptedException, Misfit {
+        for (int i = 0; i < batch.size(); i++) {
+            SchemaChange change = batch.get(i);
+            if (!accepts(change)) {
+                continue;
+            } else if (!open) {
+                begin(change);
+            }
+            writer.apply(change);
+            if (change.op().equals(Changes.COMMIT) && !canJoinNext(batch, i)) {
+                int rowCount = writer.commit(StreamMark.of(change.delivery(), change.seq()));
+                ledger.committed();
+                tenure.status().copied(rowCount);
+                open = false;
+            }
+        }
+        writer.flush();
+    }
+
+    private boolean accepts(SchemaChange change) throws SQLException {
+        long offset = change.delivery().offset();
+        boolean follows = lastSeq > 0 && change.seq() == lastSeq + 1 && offset == lastOffset + 1;
+        if (!follows && open) {
+            writer.rollback();
+            open = false;
+        }
+        if (!follows && change.seq() != 1) {
+            missing("message " + offset + " of " + spec.queue()
+                    + (change.seq() == 0
+                            ? " is not from a cdc with the setting tables, which must be the only publisher"
+                            : " does not follow the last one that the sink has"));
+            return false;
+        }
+        troubled = false;
+        lastOffset = offset;
+        lastSeq = change.seq();
+        return true;
+    }
+
+    private void begin(SchemaChange first) throws SQLException {
+        open = true;
+        tenure.status().behindSince(first.delivery().timestampMs());
+        // A sink that tries a refused transaction again is not healthy before it commits.
+        if (tenure.status().phase() != ConnectorStatus.Phase.FAILING) {
+            tenure.status().copied(0);
+        }
+        writer.begin();
+    }
+
+    /** Whether the batch has all of the next transaction, so that both can share one commit. */
+    private static boolean canJoinNext(List<SchemaChange> batch, int commitIndex) {
+        for (int i = commitIndex + 1; i < batch.size(); i++) {
+            if (batch.get(i).describesTables()
+                    || batch.get(i).seq() != batch.get(i - 1).seq() + 1) {
+                return false;
+            } else if (batch.get(i).op().equals(Changes.COMMIT)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public void missing(String cause) {
+        if (!troubled) {
+            troubled = true;
+            tenure.status()
+                    .failed(
+                            ConnectorStatus.Phase.FAILING,
+                            cause + ". The sink goes on at the next snapshot, which must fit the stream's retention: "
+                                    + NEW_SNAPSHOT);
+        }
+    }
+
+    @Override
+    public String afterRestore() {
+        return "to replace all rows of the copy, " + NEW_SNAPSHOT
+                + "; then, in the sink's database, DELETE FROM sluice_positions WHERE connector = '" + spec.name()
+                + "'";
+    }
+}

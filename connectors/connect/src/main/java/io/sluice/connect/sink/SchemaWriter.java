@@ -1,0 +1,185 @@
+package io.sluice.connect.sink;
+
+import io.sluice.connect.change.Changes;
+import io.sluice.connect.change.TableDescription;
+import io.sluice.connect.jdbc.SqlDialect;
+import io.sluice.connect.jdbc.SqlSession;
+import io.sluice.connect.run.Tenure;
+import io.sluice.connect.settings.ConnectorProblem;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Carries out the changes of a {@link SchemaSink} in the open transaction. It holds at most one batch, whatever the
+ * size of the transaction. <em>Confined to:</em> the connector's thread.
+ */
+final class SchemaWriter {
+    private final Tenure tenure;
+    private final SqlSession session;
+    private final SchemaSettings settings;
+    private final TableLedger ledger;
+    private final CopyTables copies;
+    private final KeyChecks checks;
+    private final RowRuns runs;
+
+    /** Descriptions gather until another message comes, since the tables of a cycle can only be made together. */
+    private final Map<String, TableDescription> described = new LinkedHashMap<>();
+
+    private final Set<String> replaced = new LinkedHashSet<>();
+    private boolean dirty;
+    private int rowCount;
+
+    SchemaWriter(Tenure tenure, SchemaSettings settings, TableLedger ledger) throws SQLException {
+        this.tenure = tenure;
+        this.session = tenure.database();
+        this.settings = settings;
+        this.ledger = ledger;
+        this.copies = new CopyTables(
+                session, settings, table -> ColumnValues.Rounding.of(settings.round(), tenure.status(), table));
+        this.checks = new KeyChecks(session, copies.canSuspend());
+        this.runs = new RowRuns(checks);
+    }
+
+    void begin() throws SQLException {
+        copies.forgetIfOld();
+        if (session.dialect() == SqlDialect.POSTGRESQL) {
+            session.execute("SET CONSTRAINTS ALL DEFERRED");
+        }
+    }
+
+    void apply(SchemaChange change) throws SQLException, Misfit {
+        if (!change.describesTables() && !(described.isEmpty() && replaced.isEmpty())) {
+            prepareTables();
+        }
+        String table = change.table();
+        switch (change.op()) {
+            case Changes.SNAPSHOT, Changes.INSERT, Changes.UPDATE, Changes.DELETE -> {
+                if (ledger.takes(table)) {
+                    runs.add(copies.get(table), change);
+                    dirty = true;
+                    rowCount++;
+                }
+            }
+            case Changes.BEGIN_SNAPSHOT -> {
+                ledger.replacing(change.tables(), change.seq() == 1);
+                change.tables().stream().filter(ledger::takes).forEach(replaced::add);
+            }
+            case Changes.TABLE -> {
+                if (ledger.takes(table)) {
+                    described.put(table, change.description());
+                }
+            }
+            case Changes.TRUNCATE ->
+                empty(change.tables().stream().filter(ledger::takes).toList());
+            case Changes.FORGET -> {
+                if (ledger.takes(table)) {
+                    tenure.status().warn(table + " is no longer captured, and its copy keeps the old rows");
+                }
+                ledger.forget(table);
+            }
+            case Changes.END_SNAPSHOT, Changes.COMMIT -> {}
+            default ->
+                throw new ConnectorProblem(
+                        "the operation '" + change.op() + "' is not known: upgrade the sink to the capture's version");
+        }
+    }
+
+    /** MariaDB commits at each change of a table, and PostgreSQL refuses one while checks are deferred. */
+    private void prepareTables() throws SQLException {
+        runs.flush();
+        List<String> statements = new TablePlan(session, settings, tenure.status(), described).statements(replaced);
+        if (!statements.isEmpty()) {
+            session.rollback();
+            checks.reset();
+            for (String statement : statements) {
+                session.patiently(() -> define(statement));
+            }
+            session.commit();
+            if (dirty) {
+                throw new SQLException("a table was changed within a transaction, which the sink now repeats", "40000");
+            }
+            begin();
+        }
+        copies.forget();
+        empty(List.copyOf(replaced));
+        described.clear();
+        replaced.clear();
+    }
+
+    private void define(String statement) throws SQLException {
+        try {
+            session.execute(statement);
+        } catch (SQLException e) {
+            throw new SQLException(
+                    String.valueOf(e.getMessage()).lines().findFirst().orElse("")
+                            + ". Correct this statement, or run it as the owner: " + statement,
+                    e.getSQLState(),
+                    e);
+        }
+    }
+
+    private void empty(List<String> sources) throws SQLException {
+        runs.flush();
+        List<CopyTable> filled = new ArrayList<>();
+        Set<String> names = new HashSet<>();
+        for (String source : sources) {
+            CopyTable copy = copies.get(source);
+            names.add(copy.table().sql());
+            if (!copy.statements().isEmpty()) {
+                filled.add(0, copy);
+            }
+        }
+        for (CopyTable copy : filled) {
+            dirty = true;
+            if (!copy.fromChildren().isEmpty()
+                    || !copy.statements().rules().trigger().isEmpty()) {
+                checks.suspend();
+            }
+            if (!checks.isSuspended()
+                    && copy.fromChildren().stream()
+                            .anyMatch(key ->
+                                    key.acts() && !names.contains(key.child().table()))) {
+                throw checks.cannotSuspend("emptying " + copy.table().name() + " would cascade to other tables");
+            }
+            checks.inAnyOrder(copy.statements()::deleteAll);
+            checks.emptied(copy);
+        }
+    }
+
+    void flush() throws SQLException {
+        runs.flush();
+    }
+
+    /** Returns the number of changed rows. */
+    int commit(StreamMark position) throws SQLException, InterruptedException {
+        runs.flush();
+        ledger.store();
+        session.patiently(() -> {
+            checks.verify();
+            tenure.position().commit(position.toString());
+        });
+        int count = rowCount;
+        reset();
+        return count;
+    }
+
+    void rollback() throws SQLException {
+        session.patiently(session::rollback);
+        reset();
+    }
+
+    private void reset() throws SQLException {
+        checks.reset();
+        runs.clear();
+        described.clear();
+        replaced.clear();
+        dirty = false;
+        rowCount = 0;
+    }
+}

@@ -1,0 +1,95 @@
+package io.sluice.connect.sink;
+
+import io.sluice.client.Delivery;
+import io.sluice.client.SluiceException;
+import io.sluice.connect.run.QueueProbes;
+import io.sluice.connect.run.Tenure;
+import io.sluice.connect.settings.ConnectorProblem;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.StartPosition;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Notices that a stream lacks messages which a sink has not read, or has lost some which it has read. <em>Confined
+ * to:</em> the connector's thread.
+ */
+final class StreamWatch {
+    private static final long PROBE_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(5);
+
+    private final Tenure tenure;
+    private final String queue;
+    private final StreamMark start;
+    private final Policy policy;
+    private long lastOffset;
+    private long probeAtNs = System.nanoTime();
+
+    /** The stream has given out the next offset, and the message has not come. */
+    private boolean owed;
+
+    /** What a kind of sink does about it. */
+    interface Policy {
+        /** Throws a {@link ConnectorProblem}, unless the sink goes on. */
+        void missing(String cause);
+
+        /** The remedy for a stream that went back in time or was made again. */
+        String afterRestore();
+    }
+
+    StreamWatch(Tenure tenure, String queue, StreamMark start, Policy policy) {
+        this.tenure = tenure;
+        this.queue = queue;
+        this.start = start;
+        this.policy = policy;
+        this.lastOffset = start.offset();
+    }
+
+    /** The last message is read again, to see whether it is still the same. */
+    StartPosition seek() {
+        requireLast();
+        return lastOffset == 0 ? StartPosition.EARLIEST : StartPosition.offset(lastOffset);
+    }
+
+    boolean isNew(Delivery delivery) {
+        long offset = delivery.offset();
+        if (offset == start.offset() && offset == lastOffset) {
+            if (!start.names(delivery)) {
+                throw new ConnectorProblem(
+                        queue + " has another message at offset " + offset + " than before: " + policy.afterRestore());
+            }
+            return false;
+        } else if (offset <= lastOffset) {
+            throw new SluiceException(ErrorCode.UNAVAILABLE, "the subscription began anew; seeking to the position");
+        } else if (offset > lastOffset + 1) {
+            policy.missing(queue + " no longer has the messages " + (lastOffset + 1) + " to " + (offset - 1));
+        }
+        lastOffset = offset;
+        owed = false;
+        return true;
+    }
+
+    /** Called while nothing arrives, since a purge leaves no message that would show the gap. */
+    boolean isAtTheEnd() {
+        if (System.nanoTime() - probeAtNs >= 0) {
+            requireLast();
+            if (owed) {
+                policy.missing(queue + " does not deliver message " + (lastOffset + 1)
+                        + ". Unless it is paused or throttled, it no longer has that message");
+            }
+            owed = !owed && hasGivenOut(lastOffset + 1);
+            probeAtNs = System.nanoTime() + (owed ? PATIENCE_NS : PROBE_NS);
+        }
+        return !owed;
+    }
+
+    private void requireLast() {
+        if (lastOffset > 0 && !hasGivenOut(lastOffset)) {
+            throw new ConnectorProblem(queue + " ends before offset " + lastOffset + ", which the sink has read: "
+                    + policy.afterRestore());
+        }
+    }
+
+    private boolean hasGivenOut(long offset) {
+        return QueueProbes.canSeek(tenure.client(), queue, offset + 1);
+    }
+}

@@ -1,0 +1,102 @@
+package io.sluice.connect.sink;
+
+import io.sluice.connect.run.Tenure;
+import io.sluice.connect.settings.ConnectorProblem;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+
+/**
+ * The source's tables that a {@link SchemaSink} has met, kept in its checkpoint. It shows a table that the sink lists
+ * only after it has skipped some of its changes. <em>Confined to:</em> the connector's thread.
+ */
+final class TableLedger {
+    private final Tenure tenure;
+    private final SchemaSettings settings;
+    private final Map<String, Boolean> skipped = new TreeMap<>();
+    private final Map<String, Boolean> listed = new HashMap<>();
+    private final Set<String> replaced = new HashSet<>();
+    private boolean changed;
+
+    TableLedger(Tenure tenure, SchemaSettings settings) {
+        this.tenure = tenure;
+        this.settings = settings;
+        tenure.checkpoint()
+                .value()
+                .lines()
+                .forEach(line -> skipped.put(
+                        URLDecoder.decode(line.substring(1), StandardCharsets.UTF_8), line.startsWith("-")));
+    }
+
+    List<String> incomplete() {
+        return skipped.entrySet().stream()
+                .filter(Map.Entry::getValue)
+                .map(Map.Entry::getKey)
+                .filter(settings.tables()::matches)
+                .toList();
+    }
+
+    /** Whether the sink applies a change of this table. If not, the table counts as skipped. */
+    boolean takes(String table) {
+        boolean takes = listed.computeIfAbsent(table, settings.tables()::matches);
+        if (!takes && !Objects.equals(skipped.put(table, true), true)) {
+            changed = true;
+        }
+        return takes;
+    }
+
+    /** A snapshot of these tables begins. @param all whether the source has no others */
+    void replacing(List<String> tables, boolean all) throws SQLException {
+        if (all) {
+            skipped.keySet().retainAll(tables);
+            replaced.clear();
+        }
+        tables.forEach(table -> skipped.putIfAbsent(table, false));
+        tables.stream().filter(this::takes).forEach(replaced::add);
+        changed = true;
+        Map<String, String> sources = new HashMap<>();
+        for (String table : skipped.keySet()) {
+            String rival = settings.tables().matches(table)
+                    ? sources.put(settings.copyOf(tenure.database(), table), table)
+                    : null;
+            if (rival != null) {
+                throw new ConnectorProblem(rival + " and " + table
+                        + " would share one copy: exclude one, and give it a sink with another schema");
+            }
+        }
+    }
+
+    void forget(String table) {
+        changed |= skipped.remove(table) != null;
+        listed.remove(table);
+        replaced.remove(table);
+    }
+
+    /** The snapshots of the last transaction are in the database. */
+    void committed() throws InterruptedException {
+        replaced.forEach(table -> changed |= skipped.replace(table, true, false));
+        replaced.clear();
+        store();
+    }
+
+    /** Call it before the position passes a skipped change. */
+    void store() throws InterruptedException {
+        if (changed) {
+            StringJoiner lines = new StringJoiner("\n");
+            skipped.forEach((table, skips) ->
+                    lines.add((skips ? "-" : "+") + URLEncoder.encode(table, StandardCharsets.UTF_8)));
+            tenure.checkpoint().commit(tenure.client().transaction(), lines.toString());
+            tenure.checkpoint().await();
+            changed = false;
+        }
+    }
+}
