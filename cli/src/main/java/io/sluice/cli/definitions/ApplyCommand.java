@@ -46,7 +46,7 @@ public final class ApplyCommand implements Runnable {
     @Option(names = "--yes", description = "let --prune delete whole tenants and groups")
     private boolean yes;
 
-    @Option(names = "--force", description = "change the form of a queue even if that drops messages")
+    @Option(names = "--force", description = "change a form, or replace a local queue, even if that drops messages")
     private boolean force;
 
     @Option(names = "--keep-messages", description = "refuse any change that drops messages, also with --force")
@@ -77,7 +77,7 @@ public final class ApplyCommand implements Runnable {
             }
             if (!dryRun && !force && step.preview().path("needsForce").asBoolean()) {
                 throw new CliException(
-                        "tenant " + step.name() + ": a change of form drops messages: --dry-run lists them,"
+                        "tenant " + step.name() + ": a change of form, or of a local queue, loses data: --dry-run lists it,"
                                 + " and --force allows it (nothing was changed)");
             }
         }
@@ -120,7 +120,8 @@ public final class ApplyCommand implements Runnable {
                 admin.say("warning for " + step.name() + ": "
                         + Printer.plain(answer.path("warning").asText()));
             }
-            return answer;
+            answer.path("warnings").forEach(each -> admin.say("warning for " + step.name() + ": " + Printer.plain(each.asText())));
+return answer;
         } catch (CliException e) {
             throw new CliException(step.kind() + " " + step.name() + ": " + e.getMessage()
                     + " (the changes printed so far were made; apply again to continue)");
@@ -137,7 +138,7 @@ public final class ApplyCommand implements Runnable {
                 keys.add(key);
             }
         }
-        for (String field : List.of("warning", "consequences")) {
+        for (String field : List.of("warning", "warnings",  "consequences")) {
             if (answer.has(field)) {
                 line.set(field, answer.path(field));
             }
@@ -164,12 +165,13 @@ public final class ApplyCommand implements Runnable {
                                     + change.path("to").asText());
             }
         }
-        for (JsonNode each : line.path("consequences")) {
+        boolean deletes = line.at("/changes/0/op").asText().equals("delete");
+for (JsonNode each : line.path("consequences")) {
             boolean drops = each.path("drops").asBoolean();
             String wayBack = drops && each.has("wayBack")
                     ? "; way back: " + each.path("wayBack").asText()
                     : "";
-            print(drops ? '!' : ' ', step, each.path("what").asText() + wayBack);
+            if (drops || !deletes) { print(drops ? '!' : ' ', step, each.path("what").asText() + wayBack); }
         }
         line.path("hints").forEach(hint -> print(' ', step, hint.asText()));
         for (JsonNode key : line.path("keys")) {

@@ -28,11 +28,18 @@ record DroppingRequests(AdminApi api, boolean keepMessages) {
         return step(
                 tenant,
                 ApplyPlanner.change("delete", what),
-                () -> api.post(path + "/purge?dryRun=true", null),
+                () -> asDeletion(what, api.post(path + "/purge?dryRun=true", null)),
                 () -> api.delete(guarded(path)));
     }
 
-    /** @param groupExists a group that this run makes has no messages, and cannot be asked */
+    private static JsonNode asDeletion(String queue, JsonNode purge) {
+for (JsonNode each : purge.path("consequences")) {
+((ObjectNode) each).put("what", queue.substring("queue ".length()) + ": is deleted with " + each.path("messages").asLong() + " waiting messages");
+}
+return purge;
+}
+
+/** @param groupExists a group that this run makes has no messages, and cannot be asked */
     Step post(String tenant, ObjectNode change, String path, JsonNode body, boolean groupExists) {
         return step(
                 tenant,
