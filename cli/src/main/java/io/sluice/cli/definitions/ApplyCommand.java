@@ -76,9 +76,9 @@ public final class ApplyCommand implements Runnable {
                         + (confine ? "" : "; --confine spares other tenants") + " (nothing was changed)");
             }
             if (!dryRun && !force && step.preview().path("needsForce").asBoolean()) {
-                throw new CliException(
-                        "tenant " + step.name() + ": a change of form, or of a local queue, loses data: --dry-run lists it,"
-                                + " and --force allows it (nothing was changed)");
+                throw new CliException("tenant " + step.name()
+                        + ": a change of form, or of a local queue, loses data: --dry-run lists it,"
+                        + " and --force allows it (nothing was changed)");
             }
         }
         steps.forEach(step -> print(step, dryRun ? AdminApi.JSON.missingNode() : send(step)));
@@ -120,8 +120,9 @@ public final class ApplyCommand implements Runnable {
                 admin.say("warning for " + step.name() + ": "
                         + Printer.plain(answer.path("warning").asText()));
             }
-            answer.path("warnings").forEach(each -> admin.say("warning for " + step.name() + ": " + Printer.plain(each.asText())));
-return answer;
+            answer.path("warnings")
+                    .forEach(each -> admin.say("warning for " + step.name() + ": " + Printer.plain(each.asText())));
+            return answer;
         } catch (CliException e) {
             throw new CliException(step.kind() + " " + step.name() + ": " + e.getMessage()
                     + " (the changes printed so far were made; apply again to continue)");
@@ -138,7 +139,7 @@ return answer;
                 keys.add(key);
             }
         }
-        for (String field : List.of("warning", "warnings",  "consequences")) {
+        for (String field : List.of("warning", "warnings", "consequences")) {
             if (answer.has(field)) {
                 line.set(field, answer.path(field));
             }
@@ -166,12 +167,14 @@ return answer;
             }
         }
         boolean deletes = line.at("/changes/0/op").asText().equals("delete");
-for (JsonNode each : line.path("consequences")) {
+        for (JsonNode each : line.path("consequences")) {
             boolean drops = each.path("drops").asBoolean();
             String wayBack = drops && each.has("wayBack")
                     ? "; way back: " + each.path("wayBack").asText()
                     : "";
-            if (drops || !deletes) { print(drops ? '!' : ' ', step, each.path("what").asText() + wayBack); }
+            if (drops || !deletes) {
+                print(drops ? '!' : ' ', step, each.path("what").asText() + wayBack);
+            }
         }
         line.path("hints").forEach(hint -> print(' ', step, hint.asText()));
         for (JsonNode key : line.path("keys")) {

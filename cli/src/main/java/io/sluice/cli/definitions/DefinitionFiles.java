@@ -115,7 +115,8 @@ public final class DefinitionFiles {
         }
         String kind = node.has("tenant") ? "tenant" : "plan";
         if (!node.hasNonNull(kind) || !node.path(kind).isValueNode()) {
-            throw new CliException(file + ": each document needs `tenant: NAME` or `plan: NAME`," + " with an ordinary space after the colon");
+            throw new CliException(file + ": each document needs `tenant: NAME` or `plan: NAME`,"
+                    + " with an ordinary space after the colon");
         }
         String name = node.path(kind).asText();
         String problem = Names.problem(kind, name);

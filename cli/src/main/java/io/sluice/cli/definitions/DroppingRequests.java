@@ -33,13 +33,17 @@ record DroppingRequests(AdminApi api, boolean keepMessages) {
     }
 
     private static JsonNode asDeletion(String queue, JsonNode purge) {
-for (JsonNode each : purge.path("consequences")) {
-((ObjectNode) each).put("what", queue.substring("queue ".length()) + ": is deleted with " + each.path("messages").asLong() + " waiting messages");
-}
-return purge;
-}
+        for (JsonNode each : purge.path("consequences")) {
+            ((ObjectNode) each)
+                    .put(
+                            "what",
+                            queue.substring("queue ".length()) + ": is deleted with "
+                                    + each.path("messages").asLong() + " waiting messages");
+        }
+        return purge;
+    }
 
-/** @param groupExists a group that this run makes has no messages, and cannot be asked */
+    /** @param groupExists a group that this run makes has no messages, and cannot be asked */
     Step post(String tenant, ObjectNode change, String path, JsonNode body, boolean groupExists) {
         return step(
                 tenant,
