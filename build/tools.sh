@@ -44,6 +44,7 @@ from_npm protocols verification/protocols/src/test/clients
 from_npm lint build/lint
 from_conda_forge conda "${CONDA_PACKAGES[@]}"
 from_conda_forge rabbitmq rabbitmq-server=4.2.5
+from_conda_forge seaweedfs seaweedfs=4.18
 
 if ! cmp -s verification/benchmark/peers/artemis.xml target/artemis/installed; then
   echo 'installing Artemis into target/artemis'

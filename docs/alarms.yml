@@ -38,6 +38,21 @@ groups:
           summary:
             "{{ $labels.instance }} has {{ $value | humanize1024 }}B left and refuses publishes below log.reserveBytes"
           runbook: operations/runbooks.md#a-disk-fills-up
+      # Both suit one backup a day.
+      - alert: SluiceBackupOld
+        expr: min without (instance, pod) (sluice_backup_age_seconds >= 0) > 26 * 3600
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The last backup is {{ $value | humanizeDuration }} old"
+          runbook: operations/runbooks.md#backups-fail
+      - alert: SluiceBackupMissing
+        expr: max without (instance, pod) (sluice_backup_age_seconds) < 0
+        for: 26h
+        labels: {severity: ticket}
+        annotations:
+          summary: "The cluster has never completed a backup"
+          runbook: operations/runbooks.md#backups-fail
       - alert: SluiceDiskFillsUp
         expr: predict_linear(node_filesystem_avail_bytes{mountpoint="/var/lib/sluice"}[2h], 24 * 3600) < 0
         for: 30m

@@ -62,6 +62,31 @@ signOn:
   # they sign in behind the network policy, at https://HOST:7616/console/. Operators' tokens never work at 7611.
   atClientPort: false
 
+# Backups by a CronJob: see docs/operations/data.md. They lack the cluster's secret, so keep a copy of that elsewhere.
+backup:
+  # As for cron, for example "17 2 * * *". Empty for no backups.
+  schedule: ""
+  # Where they go: either s3://BUCKET/PREFIX, or a PersistentVolumeClaim of your own.
+  url: ""
+  claimName: ""
+  keep: 14
+  # MB a second.
+  rate: 32
+  # A backup that takes longer is ended, so that the next one can start.
+  deadlineSeconds: 43200
+  # A secret whose keys become variables, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+  secretName: ""
+  # In place of keys: a service account that has a role at the store.
+  serviceAccountName: ""
+  # Further variables, such as AWS_REGION and AWS_ENDPOINT_URL.
+  env: {}
+  resources:
+    requests:
+      cpu: 100m
+      memory: 384Mi
+    limits:
+      memory: 384Mi
+
 networkPolicy:
   # Takes effect only where the cluster's network plugin enforces policies.
   enabled: true

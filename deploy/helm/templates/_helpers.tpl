@@ -10,6 +10,12 @@ app.kubernetes.io/name: sluice
 app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 
+{{/* With the labels of a node, the pod of a backup would get clients. */}}
+{{- define "sluice.backupSelector" -}}
+app.kubernetes.io/name: sluice-backup
+app.kubernetes.io/instance: {{ .Release.Name }}
+{{- end }}
+
 {{- define "sluice.name" -}}
 {{- if eq .Release.Name "sluice" }}sluice
 {{- else }}{{ printf "%s-sluice" .Release.Name | trunc 50 | trimSuffix "-" }}{{ end }}

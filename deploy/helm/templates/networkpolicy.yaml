@@ -26,6 +26,13 @@ spec:
       {{- with .Values.networkPolicy.clients }}
       from: {{- toYaml . | nindent 8 }}
       {{- end }}
+    {{- if (.Values.backup | default dict).schedule }}
+    - ports:
+        - {port: 7615}
+      from:
+        - podSelector:
+            matchLabels: {{- include "sluice.backupSelector" . | nindent 14 }}
+    {{- end }}
     {{- with .Values.networkPolicy.operators }}
     - ports:
         - {port: 7615}

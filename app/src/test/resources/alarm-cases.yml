@@ -29,3 +29,17 @@ tests:
         exp_samples:
           - {labels: '{alertname="SluiceCertificateExpires",use="gateway"}', value: 1}
           - {labels: '{alertname="SluiceCertificateExpiresToday",use="gateway"}', value: 1}
+  - interval: 1m
+    input_series:
+      - {series: 'sluice_backup_age_seconds{site="late",instance="n1"}', values: 0+60x1600}
+      - {series: 'sluice_backup_age_seconds{site="daily",instance="n1"}', values: 0+60x1440 0+60x160}
+      - {series: 'sluice_backup_age_seconds{site="never",instance="n1"}', values: -1x1600}
+    promql_expr_test:
+      - expr: count by (alertname, site) (ALERTS{alertstate="firing",site!=""})
+        eval_time: 25h
+        exp_samples: []
+      - expr: count by (alertname, site) (ALERTS{alertstate="firing",site!=""})
+        eval_time: 26h10m
+        exp_samples:
+          - {labels: '{alertname="SluiceBackupOld",site="late"}', value: 1}
+          - {labels: '{alertname="SluiceBackupMissing",site="never"}', value: 1}

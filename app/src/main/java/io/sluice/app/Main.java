@@ -161,7 +161,7 @@ public final class Main {
             return USAGE;
         }
         if (command.equals("restore")) {
-            new RestoreCommand(options).run(out, err);
+            new RestoreCommand(options, environment).run(out, err);
         } else {
             new RecoverCommand(options).run(out, err);
         }

@@ -21,7 +21,7 @@ final class Manual {
           config print   shows the settings in force, and where each comes from.
           log verify     checks every record of a data folder that no node runs on.
           migrate        turns the stopped data folders OLD of format 0 into NEW; see docs/operations/format-0.md.
-          restore        makes data folders in NEW from a backup; see docs/operations/data.md.
+          restore        makes data folders in NEW from a backup in a folder or at s3://; see docs/operations/data.md.
           recover        makes them from the stopped survivors of a cluster that has lost its majority.
 
         OPTIONS
@@ -33,6 +33,7 @@ final class Manual {
           --id ID        of restore: the backup to use (default: the newest)
           --nodes ID,…   of restore: the new nodes (default: the former ones)
           --replicas N   of restore: nodes for each shard (default: as before, or 3 where one node grows)
+          --hold-expiry  of restore: keep messages past their time, until `sluice expiry release`
           --accept-loss  of recover: without it, the command only says what may be lost
           --new-secret   the file of cluster.secretKey was lost on all nodes: start with another one
 

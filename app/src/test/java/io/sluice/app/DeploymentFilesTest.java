@@ -56,6 +56,16 @@ class DeploymentFilesTest {
                 .doesNotContain("kind: Job", "kind: Role");
     }
 
+    @Test
+    void theChartSchedulesBackupsAndLetsThemReachTheNodes() throws Exception {
+        assertThat(render("{}")).doesNotContain("CronJob", "sluice-backup");
+        assertThat(render("backup: {schedule: '@daily', url: 's3://b/p', secretName: keys, env: {AWS_REGION: r}}"))
+                .contains("kind: CronJob", "s3://b/p", "--keep=14", "secretRef: {name: keys}", "AWS_REGION")
+                .containsPattern("matchLabels:\\s+app.kubernetes.io/name: sluice-backup");
+        assertThat(render("backup: {schedule: '@daily', claimName: share}"))
+                .contains("- \"/backups\"", "{claimName: share}");
+    }
+
     private String render(String values) throws Exception {
         Programs.require("helm", "version");
         Path file = Files.writeString(dir.resolve("values.yaml"), values);

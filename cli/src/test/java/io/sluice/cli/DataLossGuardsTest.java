@@ -60,8 +60,8 @@ class DataLossGuardsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, 102, true", "2, 102, false", "3, 16777300, false"})
-    void theSameOrARestoredClusterPrunes(int format, long index, boolean hasRecord) throws IOException {
+    @CsvSource({"3, 102, true", "2, 102, false"})
+    void theSameClusterPrunes(int format, long index, boolean hasRecord) throws IOException {
         assertThat(backUp(format, index, hasRecord)).as(err.toString()).isZero();
         assertThat(new BackupFolder(dir).ids()).hasSize(1).doesNotContain("0", "1");
     }
@@ -84,5 +84,14 @@ class DataLossGuardsTest {
         Map<String, String> answers = Map.of("DELETE", "{'changes':[],'nodesNotReached':['n2','n5']}");
         assertThat(run(answers, "key", "revoke", "acme", "app")).isZero();
         assertThat(err.toString()).contains("nodes not reached: n2, n5.");
+    }
+
+    @Test
+    void aClusterThatAnEarlierReleaseRestoredDeletesNoBackupOfItsOriginal() throws IOException {
+        backUp(3, 16_777_300, false);
+        assertThat(new BackupFolder(dir).ids()).hasSize(3).contains("0", "1");
+        assertThat(err.toString()).contains("is complete", "--delete 1");
+        assertThat(run(Map.of(), "backup", dir.toString(), "--delete=0,1")).isZero();
+        assertThat(new BackupFolder(dir).ids()).singleElement().asString().contains("_r");
     }
 }

@@ -3,7 +3,9 @@ package io.sluice.queuegroups;
 import io.sluice.log.api.LogClock;
 import io.sluice.log.api.LogStateMachine;
 import io.sluice.log.api.OfflineLog;
+import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.SurvivingGroup;
+import io.sluice.queuegroups.machine.OfflineExpiry;
 import io.sluice.queuegroups.machine.ShardAlignment;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.machine.context.MachineLimits;
@@ -13,6 +15,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The machines of all data shards while no node runs. <em>Confined to:</em> one thread. */
 public final class OfflineShards {
@@ -51,5 +54,23 @@ public final class OfflineShards {
     public List<SurvivingGroup> align() {
         return ShardAlignment.align(
                 machines.stream().map(each -> each.read(machine -> machine)).toList());
+    }
+
+    public boolean isAnyGroupMoving() {
+        return expiries().anyMatch(OfflineExpiry::isAnyGroupMoving);
+    }
+
+    /** See {@link OfflineExpiry#hold}. */
+    public void holdExpiry() {
+        expiries().forEach(OfflineExpiry::hold);
+    }
+
+    /** The queues that have messages past their time by then, or are held. */
+    public List<ExpiryPage.Row> overdue(long nowMs) {
+        return expiries().flatMap(shard -> shard.overdue(nowMs)).toList();
+    }
+
+    private Stream<OfflineExpiry> expiries() {
+        return machines.stream().map(each -> each.read(OfflineExpiry::new));
     }
 }

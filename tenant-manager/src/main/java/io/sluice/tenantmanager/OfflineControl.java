@@ -1,20 +1,26 @@
 package io.sluice.tenantmanager;
 
+import io.sluice.archive.BackupIds;
+import io.sluice.archive.BackupManifest;
 import io.sluice.log.api.LogStateMachine;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.SurvivingGroup;
 import io.sluice.tenantmanager.api.ClusterKeys;
 import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.control.ControlMachine;
 import io.sluice.tenantmanager.control.MembershipReset;
 import io.sluice.tenantmanager.control.command.ControlCommand;
+import io.sluice.tenantmanager.control.command.RecordBackup;
 import io.sluice.tenantmanager.control.rules.DefinitionAlignment;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.directory.SigningSecrets;
 import io.sluice.tenantmanager.directory.TenantDirectory;
 import io.sluice.tenantmanager.service.ControlShard;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The control machine while no node runs. <em>Confined to:</em> one thread. */
 public final class OfflineControl {
@@ -82,5 +88,41 @@ public final class OfflineControl {
     /** After {@link #resetMembership}, for logs that end at different moments. Returns what is lost, for people. */
     public List<String> align(List<SurvivingGroup> found) {
         return DefinitionAlignment.align(state, found);
+    }
+
+    /** Records the last backup under a new branch, which the ids of later backups inherit. @param source null for survivors */
+    public void branchOff(@Nullable BackupManifest source, String branch) {
+        RecordBackup last =
+                source == null ? state.lastBackup() : new RecordBackup("", source.takenMs(), source.bytes());
+        if (last != null && state.has(FormatFeature.BACKUP_RECORDS)) {
+            state.lastBackup(new RecordBackup(
+                    BackupIds.of(Instant.ofEpochMilli(last.takenMs()), branch), last.takenMs(), last.bytes()));
+        }
+    }
+
+    /** What was deleted and is past its grace period by then, for people. */
+    public List<String> overdueDeletions(long nowMs) {
+        return state.offboarding().kept().values().stream()
+                .filter(kept -> kept.purgeMs() <= nowMs)
+                .map(kept -> "tenant " + kept.record().name())
+                .toList();
+    }
+
+    /** The time since the last entry does not count towards grace periods. */
+    public void extendGrace(long nowMs) {
+        long awayMs = Math.max(0, nowMs - state.timeMs());
+        List.copyOf(state.offboarding().kept().values())
+                .forEach(kept -> state.offboarding().keep(kept.keptLonger(awayMs)));
+    }
+
+    /** After {@link #resetMembership}. Returns whether the version was lower. */
+    public boolean raiseVersion(int version) {
+        boolean lower = cluster().version() < version;
+        if (lower) {
+            cluster()
+                    .members()
+                    .forEach(member -> state.cluster(cluster().started(member.id(), version, member.secretIds())));
+        }
+        return lower;
     }
 }

@@ -7,10 +7,13 @@ import io.sluice.app.folder.DurableFile;
 import io.sluice.app.folder.KnownShards;
 import io.sluice.app.folder.StoredSecret;
 import io.sluice.app.start.StartRefused;
+import io.sluice.archive.BackupIds;
+import io.sluice.archive.BackupManifest;
 import io.sluice.config.TextFiles;
 import io.sluice.log.api.LogMembers;
 import io.sluice.log.api.LogStateMachine;
 import io.sluice.log.api.OfflineLog;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.OfflineShards;
 import io.sluice.queuegroups.api.SurvivingGroup;
 import io.sluice.tenantmanager.OfflineControl;
@@ -125,6 +128,30 @@ final class ClusterRebuild implements Closeable {
             }
         }
         return losses;
+    }
+
+    /** Keeps the new cluster's backups apart from those of the former one. @param source null for survivors */
+    void branchOff(@Nullable BackupManifest source) {
+        control.branchOff(source, BackupIds.newBranch(Instant.now()));
+    }
+
+    /** Holds expiry if the options ask for it. Returns lines about what is past its time. */
+    String settleExpiry() {
+        long nowMs = System.currentTimeMillis();
+        boolean hold = options.has("--hold-expiry");
+        List<String> deletions = control.overdueDeletions(nowMs);
+        if (hold) {
+            // A group must not change while its image is on the way to another shard.
+            if (shards.isAnyGroupMoving()) {
+                control.align(shards.align()).forEach(progress::println);
+            }
+            control.extendGrace(nowMs);
+            if (control.raiseVersion(FormatFeature.EXPIRY_HOLDS.since())) {
+                progress.println("--hold-expiry raises the format to " + FormatFeature.EXPIRY_HOLDS.since());
+            }
+            shards.holdExpiry();
+        }
+        return new ExpiryNotice(shards.overdue(nowMs), deletions, hold).text();
     }
 
     /** Returns how to start the new nodes. */

@@ -1,5 +1,6 @@
 package io.sluice.app.offline;
 
+import io.sluice.archive.BackupStore;
 import io.sluice.tenantmanager.api.ClusterMap;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,29 +11,34 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** The arguments of {@code restore} and {@code recover}: folders to read, the new folder, and options. */
-public record RebuildOptions(List<Path> from, Path to, Map<String, String> options) {
+public record RebuildOptions(List<String> sources, Path to, Map<String, String> options) {
     private static final String NAME = "[a-z0-9][a-z0-9._-]{0,63}";
 
     /** @throws IllegalArgumentException that says what is wrong */
     public static RebuildOptions parse(String command, List<String> args) {
         boolean restore = command.equals("restore");
-        List<Path> folders = new ArrayList<>();
+        List<String> folders = new ArrayList<>();
         Map<String, String> options = new HashMap<>();
         for (var next = args.iterator(); next.hasNext(); ) {
             String arg = next.next();
             String[] pair = arg.split("=", 2);
-            if (arg.equals("--new-secret") || (!restore && arg.equals("--accept-loss"))) {
+            if (arg.equals("--new-secret")
+                    || arg.equals("--hold-expiry")
+                    || (!restore && arg.equals("--accept-loss"))) {
                 options.put(arg, "");
             } else if (pair[0].matches("--(nodes|replicas|secret|cluster-name" + (restore ? "|id)" : ")"))) {
                 require(pair.length == 2 || next.hasNext(), arg + " needs a value");
                 options.put(pair[0], pair.length == 2 ? pair[1] : next.next());
             } else {
                 require(!arg.startsWith("-") && !arg.isEmpty(), "'" + arg + "' is no folder and no option");
-                folders.add(Path.of(arg));
+                require(
+                        !BackupStore.isUrl(arg) || (restore && folders.isEmpty()),
+                        "only the backups of restore can be a URL: name a folder");
+                folders.add(arg);
             }
         }
         require(restore ? folders.size() == 2 : folders.size() >= 2, "name the folder to read, then a new folder");
-        Path to = folders.remove(folders.size() - 1);
+        Path to = Path.of(folders.remove(folders.size() - 1));
         RebuildOptions parsed = new RebuildOptions(folders, to, options);
         parsed.check();
         return parsed;
@@ -52,6 +58,14 @@ public record RebuildOptions(List<Path> from, Path to, Map<String, String> optio
         if (!holds) {
             throw new IllegalArgumentException(otherwise);
         }
+    }
+
+    /** The sources that are folders. */
+    List<Path> from() {
+        return sources.stream()
+                .filter(source -> !BackupStore.isUrl(source))
+                .map(Path::of)
+                .toList();
     }
 
     boolean has(String option) {

@@ -15,6 +15,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -194,5 +195,9 @@ public final class AdminOptions {
         } catch (IOException e) {
             throw new CliException("the admin token cannot be read: " + e.getMessage());
         }
+    }
+
+    public Map<String, String> environment() {
+        return context.environment();
     }
 }

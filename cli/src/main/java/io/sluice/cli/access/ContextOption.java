@@ -146,4 +146,8 @@ public final class ContextOption {
         }
         return chosen.isEmpty() ? Map.of() : contexts.get(chosen);
     }
+
+    Map<String, String> environment() {
+        return environment;
+    }
 }

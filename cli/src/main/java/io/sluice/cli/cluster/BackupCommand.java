@@ -3,7 +3,9 @@ package io.sluice.cli.cluster;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sluice.archive.BackupFolder;
+import io.sluice.archive.BackupIds;
 import io.sluice.archive.BackupManifest;
+import io.sluice.archive.BackupStore;
 import io.sluice.cli.access.AdminApi;
 import io.sluice.cli.access.AdminOptions;
 import io.sluice.cli.terminal.CliException;
@@ -12,10 +14,12 @@ import io.sluice.cli.terminal.ProgressLine;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,10 +34,10 @@ import picocli.CommandLine.Spec;
         description = "Back up a running node or cluster. Only what DIR lacks is copied.",
         mixinStandardHelpOptions = true)
 public final class BackupCommand implements Runnable {
-    @Parameters(paramLabel = "DIR", description = "folder for the backups of one cluster")
-    private Path dir;
+    @Parameters(paramLabel = "DIR", description = "folder or s3://BUCKET/PREFIX for the backups of one cluster")
+    private String dir = "";
 
-    @Option(names = "--keep", paramLabel = "N", description = "afterwards delete all but the newest N backups")
+    @Option(names = "--keep", paramLabel = "N", description = "delete all but this cluster's newest N backups")
     private @Nullable Integer keep;
 
     @Option(names = "--rate", paramLabel = "MB", description = "copy at most so many MB a second (default: 32)")
@@ -44,6 +48,12 @@ public final class BackupCommand implements Runnable {
 
     @Option(names = "--verify", description = "only check every file of the backups in DIR")
     private boolean verify;
+
+    @Option(names = "--prune", description = "only delete unused files, and what --keep leaves out; needs no node")
+    private boolean prune;
+
+    @Option(names = "--delete", paramLabel = "ID", split = ",", description = "only delete these backups")
+    private List<String> delete = List.of();
 
     @Mixin
     private AdminOptions admin;
@@ -56,13 +66,19 @@ public final class BackupCommand implements Runnable {
         if (rate < 1 || (keep != null && keep < 1)) {
             throw CliException.usage("--rate and --keep must be at least 1");
         }
-        if (keep != null && (list || verify)) {
-            throw CliException.usage("--keep needs a new backup: leave out --list and --verify");
+        boolean deletes = prune || !delete.isEmpty();
+        if ((keep != null || deletes) && (list || verify)) {
+            throw CliException.usage("--keep, --prune and --delete change DIR: leave out --list and --verify");
         }
-        BackupFolder folder = new BackupFolder(dir);
-        try {
+        if (keep != null && !delete.isEmpty()) {
+            throw CliException.usage("give either --keep or --delete");
+        }
+        try (BackupStore store = BackupStore.at(dir, admin.environment())) {
+            BackupFolder folder = new BackupFolder(store);
             if (list || verify) {
                 inspect(folder);
+            } else if (deletes) {
+                prune(folder);
             } else {
                 take(folder, admin.api());
             }
@@ -81,30 +97,57 @@ public final class BackupCommand implements Runnable {
         Closeable lock = folder.lock();
         try (lock) {
             ProgressLine progress = new ProgressLine(spec.commandLine().getErr());
-            List<String> ids = new ArrayList<>(folder.ids());
+
             BackupDownload download = new BackupDownload(api, folder, (long) rate << 20, progress);
-            BackupManifest manifest = download.run();
+            BackupManifest manifest = download.run(keep == null ? Integer.MAX_VALUE : keep);
             progress.end("Backup %s is complete and verified: %s bytes, of which %s were copied."
                     .formatted(download.id(), Figures.count(manifest.bytes()), Figures.count(download.copiedBytes())));
             if (admin.printsJson()) {
                 admin.printer().print(row(download.id(), manifest).put("copiedBytes", download.copiedBytes()));
             }
-            ids.add(download.id());
             if (keep != null) {
-                folder.keepOnly(ids.subList(Math.max(0, ids.size() - keep), ids.size()));
+                // By its name the new one may not be the last, if a clock was wrong.
+                List<String> older = new ArrayList<>(folder.ids(BackupIds.branch(download.id())));
+                older.remove(download.id());
+                folder.delete(older.subList(0, Math.max(0, older.size() + 1 - keep)));
+                if (BackupIds.newestOfEach(folder.ids()).size() > 1) {
+                    admin.say("Backups of this cluster's original or of its copies stay: see --list and --delete.");
+                }
             }
         }
     }
 
+    private void prune(BackupFolder folder) throws IOException {
+        if (!folder.exists()) {
+            throw new IOException(dir + " holds no backups: name the folder that `sluice backup` wrote to");
+        }
+        Closeable lock = folder.lock();
+        try (lock) {
+            List<String> unwanted = new ArrayList<>();
+            for (String id : delete) {
+                unwanted.add(folder.choose(id));
+            }
+            if (keep != null) {
+                for (String newest : BackupIds.newestOfEach(folder.ids())) {
+                    unwanted.addAll(folder.surplus(BackupIds.branch(newest), keep));
+                }
+            }
+            folder.delete(unwanted);
+            admin.done(
+                    AdminApi.JSON.valueToTree(Map.of("deleted", unwanted)),
+                    "deleted " + unwanted.size() + " backups and all unused files; "
+                            + folder.ids().size() + " backups stay");
+        }
+    }
+
     private void inspect(BackupFolder folder) throws IOException {
-        // Refuses a folder without backups.
-        folder.choose(null);
+        Set<BackupManifest.Part> sound = new HashSet<>();
         ArrayNode rows = AdminApi.JSON.createArrayNode();
         int unusableCount = 0;
-        for (String id : folder.ids()) {
+        for (String id : folder.requireIds()) {
             try {
                 if (verify) {
-                    folder.verify(id, bytes -> {});
+                    folder.verify(id, sound, bytes -> {});
                     admin.say("Backup " + id + " is sound.");
                 }
                 rows.add(row(id, folder.manifest(id)));

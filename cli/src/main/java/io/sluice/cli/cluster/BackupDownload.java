@@ -2,6 +2,7 @@ package io.sluice.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sluice.archive.BackupFolder;
+import io.sluice.archive.BackupIds;
 import io.sluice.archive.BackupManifest;
 import io.sluice.archive.BackupManifest.Part;
 import io.sluice.cli.access.AdminApi;
@@ -12,12 +13,9 @@ import io.sluice.protocol.FormatFeature;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -35,13 +33,13 @@ final class BackupDownload {
     private final BackupFolder folder;
     private final long bytesPerSecond;
     private final ProgressLine progress;
-    private final String id = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS", Locale.ROOT)
-            .format(Instant.now().atOffset(ZoneOffset.UTC));
-    private final String path = AdminApi.path("backups", id);
+    private final Instant begunAt = Instant.now();
 
     /** Sound segments of the last backup. The name of a segment is never used for other bytes. */
     private final Map<String, Part> known = new HashMap<>();
 
+    private String branch = "";
+    private String path = "";
     private long totalBytes;
     private long doneBytes;
     private long copiedBytes;
@@ -54,20 +52,39 @@ final class BackupDownload {
     }
 
     String id() {
-        return id;
+        return BackupIds.of(begunAt, branch);
     }
 
     long copiedBytes() {
         return copiedBytes;
     }
 
-    BackupManifest run() throws IOException {
-        BackupManifest last = checkLast();
-        JsonNode begun = patiently(() -> api.post(path, null));
+    /** @param keepCount older backups of this cluster beyond so many are deleted first, which makes room */
+    BackupManifest run(int keepCount) throws IOException {
+        JsonNode recorded = patiently(() -> api.get(AdminApi.path("backups"))).path("last");
+        branch = BackupIds.branch(recorded.path("id").asText());
+        List<String> own = folder.ids(branch);
+        BackupManifest last = checkLast(own.isEmpty() ? folder.ids() : own);
+        JsonNode begun = begin();
+        if (last != null
+                && !own.isEmpty()
+                && aheadCount(last, begun) >= RESTORED_ENTRY_COUNT
+                && FormatFeature.BACKUP_RECORDS.isIn(begun.path("format").asInt())) {
+            // It was restored by an earlier release, or from an early format, and has no branch yet.
+            branch = BackupIds.newBranch(begunAt);
+            own = List.of();
+            begun = begin();
+        }
+        if (own.isEmpty()) {
+            known.clear();
+        }
         BackupManifest manifest;
         try {
-            manifest = copyAll(begun, last);
-            folder.commit(id, manifest);
+            if (last != null) {
+                checkOwner(last, begun, !own.isEmpty(), !recorded.isMissingNode());
+            }
+            makeRoom(keepCount);
+            manifest = store(begun);
         } catch (IOException | RuntimeException e) {
             try {
                 api.delete(path);
@@ -84,9 +101,40 @@ final class BackupDownload {
         return manifest;
     }
 
+    /** It ends one that is open. */
+    private JsonNode begin() {
+        path = AdminApi.path("backups", id());
+        return patiently(() -> api.post(path, null));
+    }
+
+    private void makeRoom(int keepCount) {
+        try {
+            List<String> surplus = folder.surplus(branch, keepCount);
+            if (!surplus.isEmpty()) {
+                folder.delete(surplus);
+            }
+        } catch (IOException e) {
+            progress.end("No backup was deleted in advance: " + e.getMessage());
+        }
+    }
+
+    private BackupManifest store(JsonNode begun) throws IOException {
+        try {
+            BackupManifest manifest = copyAll(begun);
+            folder.commit(id(), manifest);
+            return manifest;
+        } catch (IOException e) {
+            try {
+                folder.abandon();
+            } catch (IOException left) {
+                e.addSuppressed(left);
+            }
+            throw e;
+        }
+    }
+
     /** Before the nodes keep files for this backup, since it may take long. */
-    private @Nullable BackupManifest checkLast() throws IOException {
-        List<String> ids = folder.ids();
+    private @Nullable BackupManifest checkLast(List<String> ids) {
         BackupManifest last = null;
         for (int i = ids.size() - 1; i >= 0 && last == null; i--) {
             last = check(ids.get(i));
@@ -111,8 +159,8 @@ final class BackupDownload {
         return last;
     }
 
-    /** Whether the cluster can be the one of that backup, or restored from it. Clusters have no unique id. */
-    private boolean continues(BackupManifest last, JsonNode begun) {
+    /** By how many entries of the control log the cluster is ahead of that backup. */
+    private static long aheadCount(BackupManifest last, JsonNode begun) {
         long aheadCount = 0;
         for (JsonNode log : begun.path("logs")) {
             if (log.path("name").asText().equals("control")) {
@@ -124,23 +172,25 @@ final class BackupDownload {
                 aheadCount -= log.lastIndex();
             }
         }
-        // A backup does not hold its own record, and formats before 3 have none.
-        boolean mayLackRecord = aheadCount >= RESTORED_ENTRY_COUNT || !FormatFeature.BACKUP_RECORDS.isIn(last.format());
-        return aheadCount >= 0
-                && (mayLackRecord
-                        || patiently(() -> api.get(AdminApi.path("backups"))).has("last"));
+        return aheadCount;
     }
 
-    private BackupManifest copyAll(JsonNode begun, @Nullable BackupManifest last) throws IOException {
+    /** Refuses a cluster that can be neither the one of that backup nor related to it. Clusters have no unique id. */
+    private void checkOwner(BackupManifest last, JsonNode begun, boolean sameBranch, boolean hasRecord)
+            throws IOException {
         String cluster = begun.at("/logs/0/cluster").asText();
-        if (last != null && !last.cluster().equals(cluster)) {
+        if (!last.cluster().equals(cluster)) {
             throw new IOException("%s holds backups of cluster '%s', not '%s': name another folder"
-                    .formatted(folder.path(), last.cluster(), cluster));
+                    .formatted(folder.location(), last.cluster(), cluster));
         }
-        if (last != null && !continues(last, begun)) {
-            throw new IOException(folder.path() + " holds backups that cluster '" + cluster
+        boolean mayLackRecord = !branch.isEmpty() || !FormatFeature.BACKUP_RECORDS.isIn(last.format());
+        if ((sameBranch && aheadCount(last, begun) < 0) || !(hasRecord || mayLackRecord)) {
+            throw new IOException(folder.location() + " holds backups that cluster '" + cluster
                     + "' does not know, so it may have been set up anew: restore one, or name another folder");
         }
+    }
+
+    private BackupManifest copyAll(JsonNode begun) throws IOException {
         totalBytes =
                 begun.findValues("bytes").stream().mapToLong(JsonNode::asLong).sum();
         List<BackupManifest.Log> logs = new ArrayList<>();
@@ -159,7 +209,10 @@ final class BackupDownload {
                     parts));
         }
         return new BackupManifest(
-                cluster, begun.path("format").asInt(), begun.path("takenMs").asLong(), logs);
+                begun.at("/logs/0/cluster").asText(),
+                begun.path("format").asInt(),
+                begun.path("takenMs").asLong(),
+                logs);
     }
 
     private Part copy(JsonNode log, JsonNode file) throws IOException {

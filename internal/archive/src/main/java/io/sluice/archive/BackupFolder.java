@@ -1,210 +1,232 @@
 package io.sluice.archive;
 
 import io.sluice.archive.BackupManifest.Part;
+import java.io.ByteArrayInputStream;
 import java.io.Closeable;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.security.DigestInputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import java.util.Collection;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A folder of backups: {@code ID.manifest} for each, and their files in {@code objects}, named by their SHA-256.
  *
- * <p><em>Invariants:</em> a manifest appears only after all its files are on disk. Writers hold {@link #lock}.
+ * <p><em>Invariants:</em> a manifest exists only while all its files do. Writers hold {@link #lock}. <em>Confined
+ * to:</em> one thread.
  */
-public record BackupFolder(Path path) {
-    private static final String SUFFIX = ".manifest";
-    private static final String OBJECTS = "objects";
+public final class BackupFolder {
+    public static final String MARKER = "backup.lock";
 
-    /** Writes the bytes of a file. */
-    @FunctionalInterface
-    public interface Content {
-        void writeTo(OutputStream out) throws IOException;
+    static final String OBJECTS = "objects/";
+
+    private static final String SUFFIX = ".manifest";
+    private static final int READ_ATTEMPTS = 3;
+    /** What file systems, filers and desktops put into an empty share, such as .snapshot, #recycle and @eaDir. */
+    private static final String OF_SYSTEM =
+            "(?i)[.#@$~].*|lost\\+found|System Volume Information|Thumbs\\.db|desktop\\.ini|Network Trash Folder|Temporary Items";
+
+    private final BackupStore store;
+    private BackupStore.WriteLock lock = () -> {};
+
+    public BackupFolder(BackupStore store) {
+        this.store = store;
+    }
+
+    public BackupFolder(Path path) {
+        this(new DiskStore(path));
+    }
+
+    /** As people name it. */
+    public String location() {
+        return store.describe("");
     }
 
     /** Makes the folder if needed, and keeps other writers out until the result is closed. */
     public Closeable lock() throws IOException {
-        Path objects = path.resolve(OBJECTS);
-        if (!Files.exists(path.resolve("backup.lock"))
-                && ids().isEmpty()
-                && (Files.isRegularFile(path) || names(path).stream().anyMatch(name -> !name.equals("lost+found")))) {
-            throw new IOException(path + " holds something other than backups: name a new or an empty folder");
+        Set<String> names = store.list("").keySet();
+        Optional<String> foreign =
+                names.stream().filter(name -> !name.matches(OF_SYSTEM)).findFirst();
+        if (foreign.isPresent() && !names.contains(MARKER) && ids().isEmpty()) {
+            throw new IOException(location() + " holds something other than backups (" + foreign.get()
+                    + "): name a new or an empty folder");
         }
-        Files.createDirectories(path);
-        FileChannel file =
-                FileChannel.open(path.resolve("backup.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        if (file.tryLock() == null) {
-            file.close();
-            throw new IOException("another backup writes to " + path + ": wait until it ends");
-        }
-        if (isPosix()) {
-            Files.createDirectories(
-                    objects, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        } else {
-            Files.createDirectories(objects);
-        }
-        return file;
+        lock = store.lock();
+        return lock;
+    }
+
+    /** Whether a backup was ever begun here. */
+    public boolean exists() throws IOException {
+        return store.list("").containsKey(MARKER) || !ids().isEmpty();
     }
 
     /** Oldest first. */
     public List<String> ids() throws IOException {
-        return names(path).stream()
+        return store.list("").keySet().stream()
                 .filter(name -> name.endsWith(SUFFIX) && !name.startsWith("."))
                 .map(name -> name.substring(0, name.length() - SUFFIX.length()))
                 .toList();
     }
 
-    /** Returns the id if there is such a backup; for null, that of the newest. */
-    public String choose(@Nullable String id) throws IOException {
+    /** Those of one branch; see {@link BackupIds}. */
+    public List<String> ids(String branch) throws IOException {
+        return ids().stream().filter(id -> BackupIds.branch(id).equals(branch)).toList();
+    }
+
+    /** As {@link #ids()}, but refuses a folder without backups. */
+    public List<String> requireIds() throws IOException {
         List<String> ids = ids();
         if (ids.isEmpty()) {
-            throw new IOException(path + " holds no complete backup: name the folder that `sluice backup` wrote to");
+            throw new IOException(
+                    location() + " holds no complete backup: name the folder that `sluice backup` wrote to");
         }
+        return ids;
+    }
+
+    /** Returns the id if there is such a backup; for null, that of the newest, unless a mere copy took it. */
+    public String choose(@Nullable String id) throws IOException {
+        List<String> ids = requireIds();
         if (id != null && !ids.contains(id)) {
-            throw new IOException(path + " has no backup '" + id + "': `sluice backup DIR --list` shows those it has");
+            throw new IOException(
+                    location() + " has no backup '" + id + "': `sluice backup DIR --list` shows those it has");
         }
-        return id == null ? ids.get(ids.size() - 1) : id;
+        String newest = ids.get(ids.size() - 1);
+        if (id == null && !newest.equals(BackupIds.newestInService(ids))) {
+            throw new IOException("the newest backup in " + location()
+                    + " is of a restored copy that ran beside its original: give --id " + BackupIds.newestInService(ids)
+                    + " for the original, or --id " + newest + " for the copy");
+        }
+        return id == null ? newest : id;
     }
 
     public BackupManifest manifest(String id) throws IOException {
-        return BackupManifest.read(path.resolve(id + SUFFIX));
+        try (InputStream in = store.open(id + SUFFIX)) {
+            return BackupManifest.read(in, store.describe(id + SUFFIX));
+        }
     }
 
-    public Path file(Part part) {
-        return path.resolve(OBJECTS).resolve(part.sha256());
+    private static Fingerprint fingerprint(Part part) {
+        return new Fingerprint(part.bytes(), part.sha256());
     }
 
-    /** Reads the whole file. */
     public boolean has(Part part) throws IOException {
-        return problem(file(part), part) == null;
+        return store.has(OBJECTS + part.sha256(), fingerprint(part));
     }
 
     /**
-     * Reads all files of a backup.
+     * Reads the files of a backup.
      *
+     * @param sound files that need no reading; it gets those that were read
      * @param progress told the size of each sound file
      * @throws IOException that names the first damaged file
      */
-    public void verify(String id, LongConsumer progress) throws IOException {
+    public void verify(String id, Set<Part> sound, LongConsumer progress) throws IOException {
         for (BackupManifest.Log log : manifest(id).logs()) {
             for (Part part : log.files()) {
-                String problem = problem(file(part), part);
-                if (problem != null) {
-                    throw new IOException(
-                            "backup %s is damaged: %s (%s of %s) %s; use another backup, or another copy of that file"
-                                    .formatted(id, file(part), part.name(), log.name(), problem));
+                if (!sound.contains(part)) {
+                    read(id, log, part, null);
+                    sound.add(part);
                 }
                 progress.accept(part.bytes());
             }
         }
     }
 
-    private static @Nullable String problem(Path file, Part part) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            if (Files.size(file) != part.bytes()) {
-                return "has " + Files.size(file) + " bytes instead of " + part.bytes();
-            }
-            return checksum(in).equals(part.sha256()) ? null : "does not match its checksum";
-        } catch (NoSuchFileException e) {
-            return "is missing";
-        }
+    public void verify(String id, LongConsumer progress) throws IOException {
+        verify(id, new HashSet<>(), progress);
     }
 
-    /** Adds a file, after reading it back. */
-    public void add(Part part, Content content) throws IOException {
-        Path draft = draft(content);
-        String problem = problem(draft, part);
-        if (problem != null) {
-            throw new IOException("the copy of " + part.name() + " " + problem + ": run the backup again");
+    /** Checks one file, and copies it if there is a target. A transfer that breaks off is repeated. */
+    public void read(String id, BackupManifest.Log log, Part part, @Nullable Path target) throws IOException {
+        String name = OBJECTS + part.sha256();
+        String problem = null;
+        for (int attempt = 1; attempt <= READ_ATTEMPTS; attempt++) {
+            try (InputStream in = store.open(name);
+                    OutputStream out =
+                            target == null ? OutputStream.nullOutputStream() : Files.newOutputStream(target)) {
+                problem = fingerprint(part).mismatch(Fingerprint.copy(in, out));
+                if (problem == null) {
+                    return;
+                }
+            } catch (NoSuchFileException e) {
+                problem = "is missing";
+            } catch (IOException e) {
+                if (attempt == READ_ATTEMPTS) {
+                    throw e;
+                }
+            }
         }
-        Files.move(draft, file(part), StandardCopyOption.ATOMIC_MOVE);
+        throw new IOException("backup %s is damaged: %s (%s of %s) %s; use another backup, or another copy of that file"
+                .formatted(id, store.describe(name), part.name(), log.name(), problem));
+    }
+
+    public void add(Part part, BackupStore.Content content) throws IOException {
+        store.put(OBJECTS + part.sha256(), fingerprint(part), content);
     }
 
     /** Completes a backup whose files were all added. */
     public void commit(String id, BackupManifest manifest) throws IOException {
-        force(path.resolve(OBJECTS));
-        Path draft = draft(out -> out.write(manifest.encode()));
-        BackupManifest.read(draft);
-        Files.move(draft, path.resolve(id + SUFFIX), StandardCopyOption.ATOMIC_MOVE);
-        force(path);
+        byte[] bytes = manifest.encode();
+        BackupManifest.read(new ByteArrayInputStream(bytes), store.describe(id + SUFFIX));
+        lock.check();
+        store.put(id + SUFFIX, Fingerprint.of(bytes), out -> out.write(bytes));
     }
 
-    /** Deletes all other backups, and the files that none of these needs. */
-    public void keepOnly(List<String> kept) throws IOException {
-        Set<String> needed = new HashSet<>();
-        for (String id : kept) {
-            manifest(id).parts().forEach(part -> needed.add(part.sha256()));
-        }
-        for (String id : ids()) {
-            if (!kept.contains(id)) {
-                Files.delete(path.resolve(id + SUFFIX));
-            }
-        }
-        force(path);
-        for (String name : names(path.resolve(OBJECTS))) {
-            if (name.matches("[0-9a-f]{64}") && !needed.contains(name)) {
-                Files.delete(path.resolve(OBJECTS).resolve(name));
-            }
-        }
-    }
-
-    private Path draft(Content content) throws IOException {
-        Path draft = path.resolve(OBJECTS).resolve("draft");
-        try (FileOutputStream out = new FileOutputStream(draft.toFile())) {
-            content.writeTo(out);
-            out.getFD().sync();
-        }
-        return draft;
-    }
-
-    private void force(Path folder) throws IOException {
-        // Windows cannot open a folder.
-        if (isPosix()) {
-            try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-                channel.force(true);
-            }
-        }
-    }
-
-    private boolean isPosix() {
-        return path.getFileSystem().supportedFileAttributeViews().contains("posix");
-    }
-
-    private static List<String> names(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
+    /** The backups of a branch beyond its newest ones. Throws if there are any, and the very newest is damaged. */
+    public List<String> surplus(String branch, int keepCount) throws IOException {
+        List<String> ids = ids(branch);
+        if (ids.size() <= keepCount) {
             return List.of();
         }
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.map(file -> String.valueOf(file.getFileName()))
-                    .sorted()
-                    .toList();
+        String newest = ids.get(ids.size() - 1);
+        for (Part part : manifest(newest).parts()) {
+            if (!has(part)) {
+                throw new IOException(
+                        "backup " + newest + " is damaged, so the older ones stay: see --verify and --delete");
+            }
+        }
+        return ids.subList(0, ids.size() - keepCount);
+    }
+
+    /** Frees a disk of what a failed backup has copied. In an object store it stays, and spares the next one its upload. */
+    public void abandon() throws IOException {
+        if (store instanceof DiskStore) {
+            delete(List.of());
         }
     }
 
-    static String checksum(InputStream in) throws IOException {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            new DigestInputStream(in, digest).transferTo(OutputStream.nullOutputStream());
-            return HexFormat.of().formatHex(digest.digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime has SHA-256", e);
+    /** Deletes these backups, and every file that no other one needs. It writes nothing. */
+    public void delete(Collection<String> unwanted) throws IOException {
+        Set<String> needed = new HashSet<>();
+        for (String id : ids()) {
+            if (!unwanted.contains(id)) {
+                try {
+                    manifest(id).parts().forEach(part -> needed.add(part.sha256()));
+                } catch (IOException e) {
+                    throw new IOException(
+                            e.getMessage() + "; nothing was deleted: if that backup is lost, remove it with --delete "
+                                    + id,
+                            e);
+                }
+            }
+        }
+        for (String id : unwanted) {
+            lock.check();
+            store.delete(id + SUFFIX);
+        }
+        for (String name : store.list(OBJECTS).keySet()) {
+            if (name.matches("[0-9a-f]{64}") && !needed.contains(name)) {
+                lock.check();
+                store.delete(OBJECTS + name);
+            }
         }
     }
 }

@@ -2,11 +2,9 @@ package io.sluice.archive;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -66,8 +64,8 @@ public record BackupManifest(String cluster, int format, long takenMs, List<Log>
         return ("sluice-backup " + LAYOUT + " " + checksum(json) + "\n" + json).getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    static BackupManifest read(Path file) throws IOException {
-        String text = Files.size(file) > MAX_BYTES ? "" : Files.readString(file, StandardCharsets.ISO_8859_1);
+    static BackupManifest read(InputStream in, String file) throws IOException {
+        String text = new String(in.readNBytes(MAX_BYTES), StandardCharsets.ISO_8859_1);
         Matcher head = HEAD.matcher(text);
         if (!head.lookingAt()) {
             throw new IOException(file + " is damaged in line 1, or is no manifest of a backup");
@@ -86,7 +84,7 @@ public record BackupManifest(String cluster, int format, long takenMs, List<Log>
         }
     }
 
-    private static String checksum(String text) throws IOException {
-        return BackupFolder.checksum(new ByteArrayInputStream(text.getBytes(StandardCharsets.ISO_8859_1)));
+    private static String checksum(String text) {
+        return Fingerprint.of(text.getBytes(StandardCharsets.ISO_8859_1)).sha256();
     }
 }

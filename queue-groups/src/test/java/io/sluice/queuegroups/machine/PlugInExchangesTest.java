@@ -14,6 +14,7 @@ import io.sluice.protocol.Routing;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.command.ChangeRoutingCommand;
 import io.sluice.queuegroups.api.command.DeleteGroupCommand;
+import io.sluice.queuegroups.api.command.HoldExpiryCommand;
 import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
@@ -91,6 +92,7 @@ class PlugInExchangesTest {
             switch (random.nextInt(12)) {
                 case 0 -> group.shards.move(Harness.GROUP, () -> {});
                 case 1 -> group.shards.relocate(group.home());
+                case 2 -> group.apply(new HoldExpiryCommand(0, true));
                 default -> pass(random.nextInt(200));
             }
             Map<Long, List<Long>> expected = due.headMap(group.home().nowMs, true);

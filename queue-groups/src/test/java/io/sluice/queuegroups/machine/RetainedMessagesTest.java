@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sluice.protocol.ClaimMode;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageWriter;
@@ -21,6 +22,7 @@ import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.ClaimCommand;
+import io.sluice.queuegroups.api.command.HoldExpiryCommand;
 import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.PurgeQueueCommand;
@@ -211,6 +213,18 @@ final class RetainedMessagesTest {
         clients.pass(1);
         assertThat(subscribe("#", 10).ids()).isEmpty();
         assertThat(h.machine.usage(TENANT).storageBytes()).isZero();
+    }
+
+    @Test
+    void aHoldKeepsOneBeyondItsTtl() {
+        h.apply(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
+        retain(30_000, "ends");
+        clients.apply(new HoldExpiryCommand(0, true).forGroup(TENANT, GROUP));
+        clients.pass(60_000);
+        assertThat(subscribe("#", 10).ids()).containsExactly(1L);
+        clients.apply(new HoldExpiryCommand(0, false).forGroup(TENANT, GROUP));
+        clients.pass(1);
+        assertThat(subscribe("#", 10).ids()).isEmpty();
     }
 
     @Test

@@ -55,6 +55,25 @@ class ReleaseCopiesIT {
 
     @ParameterizedTest
     @MethodSource("archives")
+    void copiesStayWholeWhenAHoldOfExpiryRaisesTheirFormat(String archive) throws Exception {
+        Path copies = ReleaseDataIT.unpack(archive, dir);
+        NodeProcess.Ended restored = NodeProcess.run(
+                "restore", copies + "/backups", dir + "/new", "--secret", copies + "/cluster.secret", "--hold-expiry");
+        assertThat(restored.out()).as(restored.err()).contains("Expiry is held");
+        try (TestNode node = start()) {
+            Stored.checkAll(Stored.readNotes(copies), node.local());
+            Stored tenant = Stored.readNotes(copies).get(0);
+            sluice(node.local(), "tenant unprotect " + tenant.name());
+            sluice(node.local(), "tenant delete --yes --purge " + tenant.name());
+            sluice(
+                    node.local(),
+                    "tenant import --hold-expiry --file '" + copies.resolve(tenant.name() + ".sluice") + "'");
+            tenant.checkImported(node.local());
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("archives")
     void importsExportedTenants(String archive) throws Exception {
         Path copies = ReleaseDataIT.unpack(archive, dir);
         // Signing keys work only under the same secret.

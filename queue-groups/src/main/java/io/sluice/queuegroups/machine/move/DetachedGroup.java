@@ -52,8 +52,9 @@ public final class DetachedGroup {
             copy.scope.raise(version);
             copy.group.expiry().setAll(ExpiryPause.Reason.HELD, true);
         }
-        copy.disconnect();
+        // Before unacked messages return, which drops those that have expired.
         expiry.addAll(copy.group.expiry().all(Math.max(image.nowMs(), copy.scope.nowMs())));
+        copy.disconnect();
         copy.groups.add(copy.group);
         copy.groups.changed(copy.group);
         copy.groups.verify(pins -> {});

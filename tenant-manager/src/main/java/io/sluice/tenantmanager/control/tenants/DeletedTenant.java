@@ -26,4 +26,9 @@ public record DeletedTenant(
         return new DeletedTenant(
                 changed, deletedMs, deletedBy, purgeMs, contents, trust, signIn, dedicatedShard, pinned);
     }
+
+    public DeletedTenant keptLonger(long moreMs) {
+        return new DeletedTenant(
+                record, deletedMs, deletedBy, purgeMs + moreMs, contents, trust, signIn, dedicatedShard, pinned);
+    }
 }

@@ -1,0 +1,82 @@
+package io.sluice.archive;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Map;
+import java.util.ServiceLoader;
+import java.util.SortedMap;
+
+/** The place of a {@link BackupFolder}: files under names such as {@code objects/NAME}. Safe for any thread. */
+public interface BackupStore extends Closeable {
+    /** Opens stores that are named by a URL. Found by {@link ServiceLoader}, so that a node needs no such library. */
+    interface Provider {
+        String scheme();
+
+        BackupStore open(String url, Map<String, String> environment) throws IOException;
+    }
+
+    /** Writes the bytes of a file. */
+    @FunctionalInterface
+    interface Content {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    /** Keeps other writers out until it is closed. */
+    interface WriteLock extends Closeable {
+        /** Throws if another writer has taken over. */
+        default void check() throws IOException {}
+    }
+
+    static boolean isUrl(String location) {
+        return location.matches("(?s)[A-Za-z][A-Za-z0-9+.-]+://.*");
+    }
+
+    /** @param location a folder or a URL */
+    static BackupStore at(String location, Map<String, String> environment) throws IOException {
+        if (!isUrl(location)) {
+            return new DiskStore(Path.of(location));
+        }
+        String scheme = location.substring(0, location.indexOf(':'));
+        for (Provider provider : ServiceLoader.load(Provider.class)) {
+            if (provider.scheme().equalsIgnoreCase(scheme)) {
+                return provider.open(location, environment);
+            }
+        }
+        throw new IOException(scheme + ":// is no place for backups: name a folder or s3://BUCKET/PREFIX");
+    }
+
+    /** A file as people name it; the store itself for the empty name. */
+    String describe(String name);
+
+    /**
+     * The files and folders in a folder, each with the time of its last change by the store's clock.
+     *
+     * @param folder empty, or with a slash at its end; it need not exist
+     */
+    SortedMap<String, Instant> list(String folder) throws IOException;
+
+    /** @throws NoSuchFileException if it is missing */
+    InputStream open(String name) throws IOException;
+
+    /** Whether the file is there with this content. */
+    boolean has(String name, Fingerprint content) throws IOException;
+
+    /** The file appears durably and with that fingerprint, or not at all. */
+    void put(String name, Fingerprint expected, Content content) throws IOException;
+
+    /** Makes a file whose content does not matter, or renews its time. */
+    void touch(String name) throws IOException;
+
+    /** Durably. A missing file is no error. */
+    void delete(String name) throws IOException;
+
+    /** Leaves the file {@link BackupFolder#MARKER}. */
+    WriteLock lock() throws IOException;
+
+    @Override
+    default void close() {}
+}

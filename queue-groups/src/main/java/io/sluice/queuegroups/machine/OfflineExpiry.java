@@ -1,0 +1,42 @@
+package io.sluice.queuegroups.machine;
+
+import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.ExpiryPage;
+import io.sluice.queuegroups.machine.group.GroupMachine;
+import io.sluice.queuegroups.machine.store.ExpiryPause;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Reports and holds the expiry in a whole shard. It changes the machine without entries, so a new snapshot must follow.
+ * <em>Confined to:</em> one thread, while no node runs.
+ */
+public record OfflineExpiry(ShardMachine machine) {
+    private List<GroupMachine> groups() {
+        return machine.groups().all().stream()
+                .filter(group -> !group.deleted() && group.quarantinedIndex() == 0)
+                .toList();
+    }
+
+    public boolean isAnyGroupMoving() {
+        return groups().stream().anyMatch(GroupMachine::held);
+    }
+
+    /** No group may be moving. */
+    public void hold() {
+        machine.scope().raise(FormatFeature.EXPIRY_HOLDS.since());
+        for (GroupMachine group : groups()) {
+            group.expiry().setAll(ExpiryPause.Reason.HELD, true);
+            group.settleDue();
+            machine.groups().changed(group);
+        }
+        machine.scope().discardEffects();
+    }
+
+    /** Named {@code tenant/group/queue}. */
+    public Stream<ExpiryPage.Row> overdue(long nowMs) {
+        return groups().stream()
+                .flatMap(group -> group.expiry().all(Math.max(nowMs, machine.timeMs())).stream()
+                        .map(row -> row.in(group.name())));
+    }
+}
