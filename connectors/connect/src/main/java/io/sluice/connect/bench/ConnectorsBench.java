@@ -1,9 +1,11 @@
 package io.sluice.connect.bench;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sluice.client.SluiceClient;
 import io.sluice.connect.ConnectorSet;
 import io.sluice.connect.jdbc.JdbcDatabase;
 import io.sluice.connect.jdbc.SqlSession;
+import io.sluice.connect.jdbc.SqlTable;
 import io.sluice.connect.run.ConnectorStatus;
 import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
@@ -43,6 +45,14 @@ public final class ConnectorsBench implements Callable<Integer> {
     private static final String SINK =
             FILE + "    type: sink\n    mode: insert\n    columns: {id: $.id, message_key: $.customer, body: body}";
 
+    private static final String SCHEMA_SINK = """
+            connectors:
+              ${NAME}: {type: sink, database: {url: '${JDBC}'}, tables: '*.sluice_bench', queue: bench/rows}
+            """;
+
+    @Option(names = "--schema", description = "measure the sink for many tables instead; needs --jdbc")
+    private boolean schema;
+
     @Option(names = "--jdbc", paramLabel = "URL", description = "a scratch database, with credentials; default: H2")
     private @Nullable String jdbc;
 
@@ -67,6 +77,10 @@ public final class ConnectorsBench implements Callable<Integer> {
         if (rowCount < 10_000 || rowCount > 5_000_000 || roundCount < 1) {
             throw new CommandLine.ParameterException(
                     spec.commandLine(), "--rows is 10000 to 5000000, --rounds 1 or more");
+        }
+        if (schema && jdbc == null) {
+            throw new CommandLine.ParameterException(
+                    spec.commandLine(), "--schema needs --jdbc with PostgreSQL or MariaDB");
         }
         Path folder = Files.createTempDirectory("sluice-bench-");
         JdbcDatabase database = new JdbcDatabase(jdbc == null ? "jdbc:h2:" + folder.resolve("h2") : jdbc, "", "");
@@ -98,6 +112,11 @@ public final class ConnectorsBench implements Callable<Integer> {
                 database.dialect(),
                 rowCount,
                 Runtime.getRuntime().maxMemory() >> 20);
+        if (schema) {
+            measureSchemaSink(tenant(node, "small"), database, plain, PlainJdbc.BATCH);
+            measureSchemaSink(tenant(node, "large"), database, plain, rowCount);
+            return;
+        }
         List<Rates> all = new ArrayList<>();
         for (int round = 0; round <= roundCount; round++) {
             Rates rates = round(tenant(node, "round-" + round), database, plain);
@@ -118,19 +137,51 @@ public final class ConnectorsBench implements Callable<Integer> {
                 percent(all, rates -> rates.outbox() / rates.drain()));
     }
 
-    private double percent(List<Rates> all, Function<Rates, Double> ratio) {
+    /** Each round has a new sink, which reads the same stream. */
+    private void measureSchemaSink(String url, JdbcDatabase database, PlainJdbc plain, int rowsInATransaction)
+            throws Exception {
+        SqlTable table = SqlTable.read(plain.session(), PlainJdbc.TABLE);
+        try (SluiceClient client = SluiceClient.connect(url)) {
+            new CapturedRows(client, "bench/rows", table.schema() + "." + table.name())
+                    .publish(rowCount, rowsInATransaction);
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        List<Double> ratios = new ArrayList<>();
+        for (int round = 0; round <= roundCount; round++) {
+            long startNs = System.nanoTime();
+            plain.insert(rowsInATransaction);
+            double insert = rate(rowCount, startNs);
+            plain.expect(rowCount);
+            double sink = run(SCHEMA_SINK, url, database);
+            plain.expect(rowCount);
+            out.printf(
+                    Locale.ROOT,
+                    "%-8s inserts %,.0f, sink %,.0f%n",
+                    round == 0 ? "warm-up" : "round " + round,
+                    insert,
+                    sink);
+            ratios.add(sink / insert);
+        }
+        out.printf(
+                Locale.ROOT,
+                "median: in transactions of %,d rows, the sink reaches %.0f %% of plain JDBC%n",
+                rowsInATransaction,
+                percent(ratios, ratio -> ratio));
+    }
+
+    private <T> double percent(List<T> all, Function<T, Double> ratio) {
         return 100 * all.stream().skip(1).map(ratio).sorted().toList().get((roundCount - 1) / 2);
     }
 
     private Rates round(String url, JdbcDatabase database, PlainJdbc plain) throws Exception {
         long startNs = System.nanoTime();
-        plain.insert();
+        plain.insert(PlainJdbc.BATCH);
         double insert = rate(rowCount, startNs);
         startNs = System.nanoTime();
         plain.readAndDelete();
         double drain = rate(rowCount, startNs);
         plain.expect(0);
-        plain.insert();
+        plain.insert(PlainJdbc.BATCH);
         double outbox = run(OUTBOX, url, database);
         plain.expect(0);
         double sink = run(SINK, url, database);
@@ -144,7 +195,8 @@ public final class ConnectorsBench implements Callable<Integer> {
                 Map.of("SLUICE_URL", url, "JDBC", database.url(), "NAME", "bench-" + System.currentTimeMillis());
         try (ConnectorSet connectors = ConnectorSet.parse(yaml, variables).start()) {
             ConnectorStatus status = connectors.statuses().get(0);
-            await(status, 1);
+            // A sink for many tables is active from its first message on, and counts rows when it commits.
+            await(status, schema ? 0 : 1);
             long startNs = System.nanoTime();
             long leftCount = rowCount - status.messageCount();
             await(status, rowCount);
@@ -153,7 +205,7 @@ public final class ConnectorsBench implements Callable<Integer> {
     }
 
     private static void await(ConnectorStatus status, long count) throws InterruptedException {
-        while (status.messageCount() < count) {
+        while (status.messageCount() < count || status.phase() == ConnectorStatus.Phase.STARTING) {
             if (status.failureCount() + status.deadLetterCount() > 0) {
                 throw new IllegalStateException("a failure spoils the run: " + status);
             }

@@ -11,7 +11,7 @@ import java.util.List;
 /** What a program without a queue does to the benchmark's table, in transactions as large as the connectors'. */
 record PlainJdbc(SqlSession session, int rowCount) {
     static final String TABLE = "sluice_bench";
-    private static final int BATCH = 1_000;
+    static final int BATCH = 1_000;
     private static final String NOTE = "x".repeat(200);
 
     void create() throws SQLException {
@@ -25,17 +25,27 @@ record PlainJdbc(SqlSession session, int rowCount) {
         session.commit();
     }
 
+    static String key(long id) {
+        return "customer-" + id % 1_000;
+    }
+
+    static String body(long id) {
+        return "{\"id\":" + id + ",\"customer\":\"" + key(id) + "\",\"note\":\"" + NOTE + "\"}";
+    }
+
     /** The same rows that the sink writes. */
-    void insert() throws SQLException {
+    void insert(int rowsInATransaction) throws SQLException {
         try (PreparedStatement insert = session.prepare("INSERT INTO " + TABLE + " VALUES (?, ?, ?)")) {
             for (long id = 1; id <= rowCount; id++) {
-                String key = "customer-" + id % 1_000;
+
                 insert.setLong(1, id);
-                insert.setString(2, key);
-                insert.setString(3, "{\"id\":" + id + ",\"customer\":\"" + key + "\",\"note\":\"" + NOTE + "\"}");
+                insert.setString(2, key(id));
+                insert.setString(3, body(id));
                 insert.addBatch();
                 if (id % BATCH == 0 || id == rowCount) {
                     insert.executeBatch();
+                }
+                if (id % rowsInATransaction == 0 || id == rowCount) {
                     session.commit();
                 }
             }

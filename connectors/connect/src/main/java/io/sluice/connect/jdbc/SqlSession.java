@@ -49,16 +49,24 @@ public record SqlSession(Connection connection, SqlDialect dialect) implements A
         int index = 1;
         for (List<@Nullable Object> row : rows) {
             for (Object value : row) {
-                if (dialect != SqlDialect.POSTGRESQL
-                        || value == null
-                        || value instanceof byte[]
-                        || value instanceof BigDecimal) {
-                    statement.setObject(index++, value);
-                } else {
-                    // PostgreSQL converts a text to uuid, json or an enum only if it comes without a type.
-                    statement.setObject(index++, value.toString(), Types.OTHER);
-                }
+                bind(statement, index++, value);
             }
+        }
+    }
+
+    /** MariaDB's driver searches all its codecs for each call of setObject. */
+    private void bind(PreparedStatement statement, int index, @Nullable Object value) throws SQLException {
+        if (value == null || value instanceof byte[] || value instanceof BigDecimal) {
+            statement.setObject(index, value);
+        } else if (dialect == SqlDialect.POSTGRESQL) {
+            // PostgreSQL converts a text to uuid, json or an enum only if it comes without a type.
+            statement.setObject(index, value.toString(), Types.OTHER);
+        } else if (value instanceof Long number) {
+            statement.setLong(index, number);
+        } else if (value instanceof String text) {
+            statement.setString(index, text);
+        } else {
+            statement.setObject(index, value);
         }
     }
 

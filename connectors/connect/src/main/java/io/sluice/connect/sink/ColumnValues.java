@@ -39,6 +39,7 @@ final class ColumnValues {
     private static final int MAX_WRITTEN_DIGITS = 1_000;
     private static final int SHOWN_CHARS = 60;
     private static final int NAME_BYTES = 63;
+    private static final int LONG_DIGITS = 18;
     private static final Pattern NOT_FINITE = Pattern.compile("(?i)nan|[+-]?inf(inity)?");
     private static final Pattern BEYOND_A_DAY =
             Pattern.compile("(-\\d{1,3}|2[4-9]|[3-9]\\d|\\d{3}):\\d\\d(:\\d\\d(\\.\\d+)?)?");
@@ -128,8 +129,10 @@ final class ColumnValues {
         if (dialect == SqlDialect.MARIADB && !word.isEmpty() && Character.isLetter(word.charAt(0))) {
             return truth(word) ? 1L : 0L;
         }
-        BigInteger number = decimal(word, MAX_WRITTEN_DIGITS).toBigIntegerExact();
-        return number.bitLength() < Long.SIZE ? (Object) number.longValue() : new BigDecimal(number);
+        BigDecimal number = decimal(word, MAX_WRITTEN_DIGITS).setScale(0, RoundingMode.UNNECESSARY);
+        return number.precision() <= LONG_DIGITS || number.unscaledValue().bitLength() < Long.SIZE
+                ? (Object) number.longValue()
+                : number;
     }
 
     private Object fixed(String word) throws Misfit {

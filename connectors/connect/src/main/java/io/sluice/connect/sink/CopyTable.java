@@ -10,15 +10,12 @@ import io.sluice.connect.settings.ConnectorProblem;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A table that a {@link SchemaSink} writes, whose columns have the names of the source's. <em>Confined to:</em> the connector's thread. */
+/** A table that a {@link SchemaSink} writes, whose columns have the names of the source's. Any thread can convert rows. */
 final class CopyTable {
     private final SqlTable table;
     private final RowStatements statements;
@@ -26,11 +23,21 @@ final class CopyTable {
     private final List<ForeignKey> fromChildren;
     private final Map<String, ColumnValues> converters = new HashMap<>();
 
-    /** The fields of the last row, and those of them that are written, with their columns. */
-    private Set<String> fields = Set.of();
+    private volatile Layout lastLayout = new Layout(List.of(), List.of(), List.of());
 
-    private List<String> writtenFields = List.of();
-    private List<SqlColumn> written = List.of();
+    /** The fields of a row, and those of them that are written, with their columns. */
+    private record Layout(List<String> fields, List<String> writtenFields, List<SqlColumn> columns) {
+        boolean fits(JsonNode body) {
+            for (String field : fields) {
+                if (!body.has(field)) {
+                    return false;
+                }
+            }
+            return body.size() == fields.size();
+        }
+    }
+
+    record Row(CopyTable copy, List<SqlColumn> columns, List<@Nullable Object> values) {}
 
     CopyTable(SqlSession session, SqlTable table, List<ForeignKey> all, ColumnValues.Rounding rounding)
             throws SQLException {
@@ -67,32 +74,22 @@ final class CopyTable {
         return toParents.stream().anyMatch(key -> key.parent().table().equals(other.table.sql()));
     }
 
-    /** The columns of the values that {@link #row} has returned last. */
-    List<SqlColumn> written() {
-        return written;
-    }
-
-    List<@Nullable Object> row(JsonNode body) throws Misfit {
-        if (!hasSameFields(body)) {
-            fields = body.propertyStream().map(Map.Entry::getKey).collect(Collectors.toCollection(LinkedHashSet::new));
-            writtenFields =
+    Row row(JsonNode body) throws Misfit {
+        Layout layout = lastLayout;
+        if (!layout.fits(body)) {
+            List<String> fields = body.propertyStream().map(Map.Entry::getKey).toList();
+            List<String> written =
                     fields.stream().filter(field -> !column(field).isComputed()).toList();
-            written = writtenFields.stream().map(this::column).toList();
+            layout = new Layout(
+                    fields, written, written.stream().map(this::column).toList());
+            lastLayout = layout;
         }
-        List<@Nullable Object> values = new ArrayList<>(written.size());
-        for (int i = 0; i < written.size(); i++) {
-            values.add(convert(written.get(i), body.path(writtenFields.get(i))));
+        List<@Nullable Object> values = new ArrayList<>(layout.columns().size());
+        for (int i = 0; i < layout.columns().size(); i++) {
+            values.add(convert(
+                    layout.columns().get(i), body.path(layout.writtenFields().get(i))));
         }
-        return values;
-    }
-
-    private boolean hasSameFields(JsonNode body) {
-        for (String field : fields) {
-            if (!body.has(field)) {
-                return false;
-            }
-        }
-        return body.size() == fields.size();
+        return new Row(this, layout.columns(), values);
     }
 
     private SqlColumn column(String field) {

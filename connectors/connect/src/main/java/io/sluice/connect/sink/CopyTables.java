@@ -6,9 +6,9 @@ import io.sluice.connect.jdbc.SqlSession;
 import io.sluice.connect.jdbc.SqlTable;
 import io.sluice.connect.settings.ConnectorProblem;
 import java.sql.SQLException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,7 @@ final class CopyTables {
     private final SchemaSettings settings;
     private final Function<String, ColumnValues.Rounding> rounding;
     private final boolean canSuspend;
-    private final Map<String, CopyTable> bySource = new HashMap<>();
+    private final Map<String, CopyTable> bySource = new ConcurrentHashMap<>();
     private @Nullable List<ForeignKey> foreignKeys;
     private long expiresNs = System.nanoTime();
 
@@ -48,6 +48,12 @@ final class CopyTables {
             expiresNs += KEPT_TIMES * (System.nanoTime() - startNs);
         }
         return copy;
+    }
+
+    /** Null unless it has been read. Any thread may ask. */
+    @Nullable
+    CopyTable known(String source) {
+        return bySource.get(source);
     }
 
     private CopyTable read(String source) throws SQLException {

@@ -5,6 +5,7 @@ import io.sluice.connect.change.Changes;
 import io.sluice.connect.jdbc.ForeignKey;
 import io.sluice.connect.jdbc.RowStatements;
 import io.sluice.connect.jdbc.SqlColumn;
+import io.sluice.connect.run.ConnectorSpec;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,8 +18,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class RowRuns {
 
+    private final ConnectorSpec spec;
     private final KeyChecks checks;
     private final List<Run> runs = new ArrayList<>();
+    private int count;
+    private long bytes;
 
     private enum Verb {
         INSERT,
@@ -44,7 +48,8 @@ final class RowRuns {
         }
     }
 
-    RowRuns(KeyChecks checks) {
+    RowRuns(ConnectorSpec spec, KeyChecks checks) {
+        this.spec = spec;
         this.checks = checks;
     }
 
@@ -52,7 +57,12 @@ final class RowRuns {
         return verb == Verb.DELETE || verb == Verb.MOVE;
     }
 
-    void add(CopyTable copy, SchemaChange change) throws Misfit {
+    void add(CopyTable copy, SchemaChange change) throws Misfit, SQLException {
+        if (count >= spec.batchSize() || bytes >= spec.batchBytes()) {
+            flush();
+        }
+        count++;
+        bytes += change.bodyBytes();
         JsonNode body = change.body();
         if (change.op().equals(Changes.DELETE)) {
             run(copy, Verb.DELETE, List.of()).keys().add(copy.key(body));
@@ -64,9 +74,9 @@ final class RowRuns {
             run.keys().add(copy.key(change.oldKey()));
             run.rows().add(copy.key(body));
         }
-        List<@Nullable Object> row = copy.row(body);
-        Run run = run(copy, change.op().equals(Changes.UPDATE) ? Verb.UPSERT : Verb.INSERT, copy.written());
-        run.rows().add(row);
+        CopyTable.Row row = change.row(copy);
+        Run run = run(copy, change.op().equals(Changes.UPDATE) ? Verb.UPSERT : Verb.INSERT, row.columns());
+        run.rows().add(row.values());
         if (!copy.toParents().isEmpty()) {
             run.keys().add(copy.key(body));
         }
@@ -95,6 +105,15 @@ final class RowRuns {
         if (runs.stream().anyMatch(Run::hasSideEffects)) {
             checks.suspend();
         }
+        for (Run run : runs) {
+            if (!checks.isSuspended()
+                    && run.verb() == Verb.DELETE
+                    && !run.rows().isEmpty()
+                    && run.hasSideEffects()) {
+                throw checks.cannotSuspend("a new generated key needs a deletion from "
+                        + run.copy().table().name() + ", which would cascade");
+            }
+        }
         if (checks.isSuspended() || runs.stream().noneMatch(Run::hasForeignKeys)) {
             write();
         } else {
@@ -105,6 +124,8 @@ final class RowRuns {
 
     void clear() {
         runs.clear();
+        count = 0;
+        bytes = 0;
     }
 
     private void write() throws SQLException {

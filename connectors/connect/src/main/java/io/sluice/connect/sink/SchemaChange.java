@@ -7,6 +7,7 @@ import io.sluice.client.DamagedBodyException;
 import io.sluice.client.Delivery;
 import io.sluice.connect.change.Changes;
 import io.sluice.connect.change.TableDescription;
+import io.sluice.connect.settings.ConnectorProblem;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,9 @@ record SchemaChange(
         String table,
         JsonNode body,
         @Nullable JsonNode oldKey,
-        int bodyBytes) implements SinkFeed.Mapped {
+        int bodyBytes,
+        CopyTable.@Nullable Row converted)
+        implements SinkFeed.Mapped {
     private static final ObjectMapper JSON =
             new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
@@ -37,10 +40,27 @@ record SchemaChange(
                     delivery.key(),
                     BodyParser.json(body),
                     oldKey == null ? null : BodyParser.json(oldKey.getBytes(StandardCharsets.UTF_8)),
-                    body.length);
+                    body.length,
+                    null);
         } catch (Misfit | DamagedBodyException | NumberFormatException e) {
-            return new SchemaChange(delivery, "", 0, "", JSON.missingNode(), null, 0);
+            return new SchemaChange(delivery, "", 0, "", JSON.missingNode(), null, 0, null);
         }
+    }
+
+    /** Converts its row ahead, while the database works. If that fails, {@link #row} will say why in its turn. */
+    SchemaChange convertedFor(@Nullable CopyTable copy) {
+        if (copy == null || !(op.equals(Changes.INSERT) || op.equals(Changes.UPDATE) || op.equals(Changes.SNAPSHOT))) {
+            return this;
+        }
+        try {
+            return new SchemaChange(delivery, op, seq, table, body, oldKey, bodyBytes, copy.row(body));
+        } catch (Misfit | ConnectorProblem e) {
+            return this;
+        }
+    }
+
+    CopyTable.Row row(CopyTable copy) throws Misfit {
+        return converted != null && converted.copy() == copy ? converted : copy.row(body);
     }
 
     boolean describesTables() {

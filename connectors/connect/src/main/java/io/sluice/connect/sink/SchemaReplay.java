@@ -34,7 +34,7 @@ final class SchemaReplay implements StreamWatch.Policy {
         this.tenure = tenure;
         this.spec = spec;
         this.ledger = new TableLedger(tenure, settings);
-        this.writer = new SchemaWriter(tenure, settings, ledger);
+        this.writer = new SchemaWriter(tenure, spec, settings, ledger);
         StreamMark start = StreamMark.parse(tenure.position().read());
         lastOffset = start.offset();
         lastSeq = start.count();
@@ -46,7 +46,7 @@ final class SchemaReplay implements StreamWatch.Policy {
             lastSeq = 0;
             missing("the sink has skipped changes of " + String.join(", ", incomplete) + ", which it now lists");
         }
-        SinkFeed<SchemaChange> feed = new SinkFeed<>(tenure, spec, "stream", this, SchemaChange::of);
+        SinkFeed<SchemaChange> feed = new SinkFeed<>(tenure, spec, "stream", this, writer::read);
         while (tenure.lasts()) {
             List<SchemaChange> batch = feed.next();
             feed.ack();
@@ -102,7 +102,6 @@ final class SchemaReplay implements StreamWatch.Policy {
                 open = false;
             }
         }
-        writer.flush();
     }
 
     private boolean accepts(SchemaChange change) throws SQLException {

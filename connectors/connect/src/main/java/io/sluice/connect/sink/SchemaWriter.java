@@ -1,9 +1,11 @@
 package io.sluice.connect.sink;
 
+import io.sluice.client.Delivery;
 import io.sluice.connect.change.Changes;
 import io.sluice.connect.change.TableDescription;
 import io.sluice.connect.jdbc.SqlDialect;
 import io.sluice.connect.jdbc.SqlSession;
+import io.sluice.connect.run.ConnectorSpec;
 import io.sluice.connect.run.Tenure;
 import io.sluice.connect.settings.ConnectorProblem;
 import java.sql.SQLException;
@@ -35,7 +37,7 @@ final class SchemaWriter {
     private boolean dirty;
     private int rowCount;
 
-    SchemaWriter(Tenure tenure, SchemaSettings settings, TableLedger ledger) throws SQLException {
+    SchemaWriter(Tenure tenure, ConnectorSpec spec, SchemaSettings settings, TableLedger ledger) throws SQLException {
         this.tenure = tenure;
         this.session = tenure.database();
         this.settings = settings;
@@ -43,7 +45,13 @@ final class SchemaWriter {
         this.copies = new CopyTables(
                 session, settings, table -> ColumnValues.Rounding.of(settings.round(), tenure.status(), table));
         this.checks = new KeyChecks(session, copies.canSuspend());
-        this.runs = new RowRuns(checks);
+        this.runs = new RowRuns(spec, checks);
+    }
+
+    /** Any thread may call this. */
+    SchemaChange read(Delivery delivery) {
+        SchemaChange change = SchemaChange.of(delivery);
+        return change.convertedFor(copies.known(change.table()));
     }
 
     void begin() throws SQLException {
@@ -150,10 +158,6 @@ final class SchemaWriter {
             checks.inAnyOrder(copy.statements()::deleteAll);
             checks.emptied(copy);
         }
-    }
-
-    void flush() throws SQLException {
-        runs.flush();
     }
 
     /** Returns the number of changed rows. */
