@@ -4,6 +4,7 @@ import io.sluice.config.HeapAccount;
 import io.sluice.metrics.Meters;
 import io.sluice.queuegroups.api.DepartureListener;
 import io.sluice.queuegroups.api.GroupBlueprint;
+import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.queuegroups.api.TenantLookup;
@@ -143,6 +144,12 @@ final class TenantLink implements TenantLookup, UsageListener {
                         .map(queue -> group.name() + "/" + queue.getKey())
                         .findAny())
                 .orElse("");
+    }
+
+    @Override
+    public @Nullable QueueId partition(long tenantId, QueueId first, int partition) {
+        TenantView tenant = directory.tenant(tenantId);
+        return tenant == null ? null : tenant.partition(first, partition);
     }
 
     private Optional<GroupView> group(long tenantId, long groupId) {

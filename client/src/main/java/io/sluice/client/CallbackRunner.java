@@ -37,6 +37,11 @@ final class CallbackRunner {
         return callbacks.isCurrent() ? pending == 0 : told == taken;
     }
 
+    /** Under the lock. */
+    long takenCount() {
+        return taken;
+    }
+
     /** Outside the lock. */
     void tell(DueCallbacks outcomes) {
         if (outcomes.count() > 0) {

@@ -1,5 +1,7 @@
 package io.sluice.client;
 
+import io.sluice.protocol.frame.GroupPartitions;
+
 /** A publisher or consumer as its session sees it. <em>Confined to:</em> the client's event loop. */
 interface Channel {
     /** A connection is there: open, or open again. */
@@ -10,4 +12,6 @@ interface Channel {
 
     /** There will be no other connection. */
     void ended(SluiceException reason);
+
+    default void partitionsChanged(GroupPartitions frame) {}
 }

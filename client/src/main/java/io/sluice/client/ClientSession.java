@@ -2,12 +2,14 @@ package io.sluice.client;
 
 import io.sluice.protocol.Durability;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.frame.Close;
 import io.sluice.protocol.frame.Connected;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.GoAway;
 import io.sluice.protocol.frame.GroupDurability;
+import io.sluice.protocol.frame.GroupPartitions;
 import io.sluice.protocol.frame.Heartbeat;
 import io.sluice.protocol.frame.Replied;
 import io.sluice.protocol.frame.RepliesOpened;
@@ -18,6 +20,7 @@ import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -141,7 +144,7 @@ final class ClientSession {
 
     /** Any thread: what the server last said of the group. */
     Durability durability(String group) {
-        return durabilities.getOrDefault(group, Durability.UNKNOWN);
+        return durabilities.getOrDefault(Partitions.stored(group), Durability.UNKNOWN);
     }
 
     void register(Channel channel) {
@@ -307,6 +310,8 @@ final class ClientSession {
             case REPLIED -> replies.replied((Replied) frame);
             case DURABILITY ->
                 durabilities.put(((GroupDurability) frame).group(), ((GroupDurability) frame).durability());
+            case PARTITIONS ->
+                List.copyOf(channels).forEach(channel -> channel.partitionsChanged((GroupPartitions) frame));
             case ERROR -> refused((Failure) frame);
             case GOAWAY -> goAway((GoAway) frame);
             case THROTTLED -> throttled((Throttled) frame);

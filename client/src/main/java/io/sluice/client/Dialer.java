@@ -32,6 +32,7 @@ final class Dialer {
             | Features.TRANSACTIONS
             | Features.REPLIES
             | Features.DURABILITY
+            | Features.PARTITIONS
             | Features.SUBSCRIPTION_OPTIONS;
 
     private final Vertx vertx;

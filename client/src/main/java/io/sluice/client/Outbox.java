@@ -25,7 +25,11 @@ final class Outbox {
     /** PUBLISH frames under way beyond which a batch that is not full waits. */
     static final int FRAMES_UNDER_WAY = 4;
 
+    /** The same for each partition. More would only make its batches smaller. */
+    static final int FRAMES_OF_PARTITION = 1;
+
     private final PublisherOptions options;
+    private final int framesUnderWay;
     private final @Nullable PublishCallback[] ring;
     private final Deque<PublishBatch> sent = new ArrayDeque<>();
     private final Deque<PublishBatch> waiting = new ArrayDeque<>();
@@ -62,6 +66,11 @@ final class Outbox {
     }
 
     Outbox(PublisherOptions options) {
+        this(options, FRAMES_UNDER_WAY);
+    }
+
+    Outbox(PublisherOptions options, int framesUnderWay) {
+        this.framesUnderWay = framesUnderWay;
         this.options = options;
         ring = new PublishCallback[Integer.highestOneBit(2 * options.windowMessages() - 1)];
     }
@@ -128,7 +137,12 @@ final class Outbox {
 
     /** Whether {@link #next} may have something, credit aside. */
     boolean wantsSending() {
-        return !waiting.isEmpty() || (forming != null && sent.size() < FRAMES_UNDER_WAY);
+        return !waiting.isEmpty() || (forming != null && sent.size() < framesUnderWay);
+    }
+
+    /** Whether a further message would join others that are not sent yet. */
+    boolean isFilling() {
+        return forming != null;
     }
 
     /** The batch to send now, or null; it counts as sent. */

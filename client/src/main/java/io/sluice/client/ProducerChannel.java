@@ -1,10 +1,12 @@
 package io.sluice.client;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.frame.CloseProducer;
 import io.sluice.protocol.frame.Confirm;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Features;
+import io.sluice.protocol.frame.GroupPartitions;
 import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.ProducerClosed;
 import io.sluice.protocol.frame.ProducerOpened;
@@ -24,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 final class ProducerChannel implements Channel {
     private static final long MIN_REOPEN_MS = 50;
     private static final long MAX_REOPEN_MS = 500;
+    private static final long HOME_PATIENCE_MS = 1_000;
+
+    /** The partitions of a queue together have at most so many windows. */
+    private static final int WINDOWS = 4;
 
     private final ClientSession session;
     private final String group;
@@ -31,6 +37,7 @@ final class ProducerChannel implements Channel {
     private final PublisherOptions options;
     private final PublishBuffer buffer;
     private final CallbackRunner runner;
+    private final PartitionChannels partitions;
     private final JitteredBackoff reopenBackoff = new JitteredBackoff(MIN_REOPEN_MS, MAX_REOPEN_MS, Math::random);
     private final CompletableFuture<Void> opened = new CompletableFuture<>();
 
@@ -41,6 +48,8 @@ final class ProducerChannel implements Channel {
     private int lostOpens;
 
     private boolean begun;
+    private boolean watching;
+    private boolean toldOfPartitions;
     private boolean ended;
     /** Whether its group was deleted. The next message opens the producer again. */
     private boolean groupMissing;
@@ -51,11 +60,21 @@ final class ProducerChannel implements Channel {
     private boolean rejectsOverRate;
 
     ProducerChannel(ClientSession session, String group, String producerName, PublisherOptions options) {
+        this(session, group, producerName, options, null);
+    }
+
+    private ProducerChannel(
+            ClientSession session,
+            String group,
+            String producerName,
+            PublisherOptions options,
+            @Nullable PublishBuffer home) {
+        this.partitions = new PartitionChannels(this, group);
         this.session = session;
         this.group = group;
         this.producerName = producerName;
         this.options = options;
-        this.buffer = new PublishBuffer(session, options, this::send);
+        this.buffer = new PublishBuffer(session, options, this::send, home);
         this.runner = buffer.runner();
     }
 
@@ -67,6 +86,48 @@ final class ProducerChannel implements Channel {
     /** Any thread: where the application's messages go. */
     PublishBuffer buffer() {
         return buffer;
+    }
+
+    /** Any thread. */
+    PartitionChannels partitions() {
+        return partitions;
+    }
+
+    /** Any thread: a producer that takes messages at once. @param number makes its name new */
+    ProducerChannel openPartition(int partition, int count, long number) {
+        int share = (count + WINDOWS - 1) / WINDOWS;
+        PublisherOptions own = options.withWindow(
+                Math.max(1, options.windowMessages() / share), Math.max(1, options.windowBytes() / share));
+        ProducerChannel channel = new ProducerChannel(
+                session, Partitions.address(group, partition), producerName + "." + number, own, buffer);
+        channel.beginEarly();
+        session.onLoop(() -> {
+            if (!channel.ended) {
+                session.register(channel);
+            }
+        });
+        return channel;
+    }
+
+    /** A generated name has used no sequences, so messages can be numbered before the server answers. */
+    private void beginEarly() {
+        if (!begun) {
+            begun = true;
+            restarted = true;
+            opened.complete(null);
+        }
+    }
+
+    /** A named producer has one line of sequences, and so keeps to the plain name. */
+    @Override
+    public void partitionsChanged(GroupPartitions frame) {
+        if (frame.group().equals(group) && options.producerName().isEmpty()) {
+            toldOfPartitions = true;
+            if (partitions.learn(frame.queues()) && !begun) {
+                // The shard of partition 0 may be away.
+                session.later(HOME_PATIENCE_MS, this::beginEarly);
+            }
+        }
     }
 
     // Opening
@@ -84,6 +145,7 @@ final class ProducerChannel implements Channel {
 
     private void open(Link on) {
         opening = true;
+        toldOfPartitions = false;
         if (options.mandatory() && !session.has(Features.SUBSCRIPTION_OPTIONS)) {
             refused(on, new Failure(0, ErrorCode.FORBIDDEN, ClientSession.unsupported("mandatory")));
             return;
@@ -107,7 +169,12 @@ final class ProducerChannel implements Channel {
         rejectsOverRate = frame.rejectOverRate();
         session.router().producer(handle, this);
         resume(frame).forEach(runner::tell);
-        if (opened.complete(null)) {
+        if (!toldOfPartitions) {
+            partitions.learn(List.of());
+        }
+        opened.complete(null);
+        if (!watching) {
+            watching = true;
             session.later(options.outcomeTimeoutMs(), () -> watch(-1));
         }
         send();
@@ -303,6 +370,7 @@ final class ProducerChannel implements Channel {
             link.send(closeOf(handle));
         }
         ended = true;
+        partitions.stop().forEach(each -> each.end(code, message));
         dropHandle();
         session.unregister(this);
         buffer.fail(code, message).forEach(runner::tell);

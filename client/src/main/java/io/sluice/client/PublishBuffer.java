@@ -2,6 +2,7 @@ package io.sluice.client;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -14,39 +15,90 @@ import org.jspecify.annotations.Nullable;
  * What a publisher took from the application, on any thread, until its outcome is told. Who publishes waits here for
  * room.
  *
- * <p><em>Invariants:</em> the outbox is used under the lock only. Safe for any thread.
+ * <p><em>Invariants:</em> the outbox is used under the lock only. The buffers of a publisher's partitions share its
+ * lock and its line of callbacks. Safe for any thread.
  */
 final class PublishBuffer {
+    private static final long STALLED_NS = 1_000_000_000L;
+
     private final ClientSession session;
     private final PublisherOptions options;
     private final Runnable send;
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition progress = lock.newCondition();
+    private final ReentrantLock lock;
+    private final Condition progress;
     private final CallbackRunner runner;
     private final Outbox outbox;
+    private final PublishBuffer home;
+    private final List<PublishBuffer> partitions = new ArrayList<>(0);
+    private boolean followsPartitions;
+
+    /** Since when a partition has had messages under way without an outcome; 0 while it has none. */
+    private volatile long busySinceNs;
+
     private boolean sendScheduled;
     private volatile @Nullable PublishRejectedException failure;
 
-    /** @param send run on the event loop when there is something to send */
-    PublishBuffer(ClientSession session, PublisherOptions options, Runnable send) {
+    /**
+     * @param send run on the event loop when there is something to send
+     * @param plain the buffer of the plain name, if this one is for a partition
+     */
+    PublishBuffer(ClientSession session, PublisherOptions options, Runnable send, @Nullable PublishBuffer plain) {
         this.session = session;
         this.options = options;
         this.send = send;
-        this.runner = new CallbackRunner(session.callbacks(), options.callbacksOnEventLoop(), lock, progress);
-        this.outbox = new Outbox(options);
+        this.home = plain == null ? this : plain;
+        this.lock = plain == null ? new ReentrantLock() : plain.lock;
+        this.progress = plain == null ? lock.newCondition() : plain.progress;
+        this.runner = plain == null
+                ? new CallbackRunner(session.callbacks(), options.callbacksOnEventLoop(), lock, progress)
+                : plain.runner;
+        this.outbox = plain == null ? new Outbox(options) : new Outbox(options, Outbox.FRAMES_OF_PARTITION);
+        if (plain != null) {
+            plain.change(any -> {
+                plain.partitions.removeIf(PublishBuffer::hasFailed);
+                plain.partitions.add(this);
+            });
+        }
     }
 
     /** Answers null when the message was taken: then its callback will be called. */
     @Nullable
     PublishRejectedException append(
             String queue, Message message, int bodyCrc, int messageBytes, PublishCallback callback) {
-        return append(1, messageBytes, now -> now.append(queue, message, bodyCrc, messageBytes, callback));
+        return append(1, messageBytes, now -> now.append(queue, message, bodyCrc, messageBytes, numbered(callback, 1)));
     }
 
     /** The same for messages that are stored together or not at all. */
     @Nullable
     PublishRejectedException append(Transaction.Content content, PublishCallback callback) {
-        return append(content.count(), content.bytes(), now -> now.append(content, callback));
+        return append(
+                content.count(), content.bytes(), now -> now.append(content, numbered(callback, content.count())));
+    }
+
+    /** Each partition has its own sequences, but the application sees one count of all messages. */
+    private PublishCallback numbered(PublishCallback callback, int count) {
+        if (home.partitions.isEmpty()) {
+            return callback;
+        }
+        if (outbox.pending() == 0) {
+            busySinceNs = System.nanoTime();
+        }
+        long number = runner.takenCount() + count;
+        return (sequence, rejection) -> callback.onOutcome(number, rejection);
+    }
+
+    boolean isStalled() {
+        long sinceNs = busySinceNs;
+        return sinceNs != 0 && System.nanoTime() - sinceNs > STALLED_NS;
+    }
+
+    /** Sends nothing until the messages of the partitions have their outcomes. */
+    void followPartitions() {
+        change(any -> followsPartitions = true);
+    }
+
+    private int pendingInPartitions() {
+        return partitions.stream().mapToInt(each -> each.outbox.pending()).sum();
     }
 
     private @Nullable PublishRejectedException append(int count, int bytes, Consumer<Outbox> adding) {
@@ -94,10 +146,10 @@ final class PublishBuffer {
         long leftNs = session.isLoop() ? 0 : TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         lock.lock();
         try {
-            while (!runner.isDone(outbox.pending()) && leftNs > 0) {
+            while (!runner.isDone(outbox.pending() + pendingInPartitions()) && leftNs > 0) {
                 leftNs = progress.awaitNanos(leftNs);
             }
-            return runner.isDone(outbox.pending());
+            return runner.isDone(outbox.pending() + pendingInPartitions());
         } finally {
             lock.unlock();
         }
@@ -137,7 +189,8 @@ final class PublishBuffer {
     PublishBatch next(boolean open) {
         return ask(now -> {
             sendScheduled = false;
-            return open ? now.next() : null;
+            followsPartitions = followsPartitions && pendingInPartitions() > 0;
+            return open && !followsPartitions ? now.next() : null;
         });
     }
 
@@ -153,7 +206,15 @@ final class PublishBuffer {
     <T> T update(Function<Outbox, T> change) {
         lock.lock();
         try {
-            return change.apply(outbox);
+            int before = outbox.pending();
+            T answer = change.apply(outbox);
+            if (home != this && outbox.pending() < before) {
+                busySinceNs = outbox.pending() == 0 ? 0 : System.nanoTime();
+                if (home.followsPartitions) {
+                    session.onLoop(home.send);
+                }
+            }
+            return answer;
         } finally {
             progress.signalAll();
             lock.unlock();

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Publishes to the queues of one group, in order, each message exactly once as long as this object lives.
  *
  * <p><em>Invariants:</em> every message that was taken gets one outcome, in the order of sequences unless some are
- * rejected; over a reconnect nothing is lost and nothing doubled. Safe for any thread.
+ * rejected; over a reconnect nothing is lost and nothing doubled. In a queue with partitions, messages and outcomes
+ * keep their order for each key. Safe for any thread.
  */
 public final class Publisher implements AutoCloseable {
     private static final long CLOSE_WAIT_MS = 30_000;
@@ -56,7 +57,9 @@ public final class Publisher implements AutoCloseable {
         int bytes = MessageWriter.sizeBytes(toSend);
         PublishRejectedException refusal = check(queue, toSend, bytes);
         if (refusal == null) {
-            refusal = channel.buffer().append(queue, toSend, MessageWriter.crc(toSend.body()), bytes, callback);
+            refusal = channel.partitions()
+                    .bufferFor(queue, toSend)
+                    .append(queue, toSend, MessageWriter.crc(toSend.body()), bytes, callback);
         }
         if (refusal != null) {
             callback.onOutcome(0, refusal);
@@ -108,6 +111,7 @@ public final class Publisher implements AutoCloseable {
 
     CompletableFuture<Confirmation> commit(Transaction.Content content) {
         Pending pending = new Pending();
+        channel.partitions().beforeCommit(content);
         PublishRejectedException refusal = channel.buffer().append(content, pending);
         if (refusal != null) {
             pending.onOutcome(0, refusal);
@@ -147,6 +151,7 @@ public final class Publisher implements AutoCloseable {
      */
     public void cancelUnsent() {
         channel.buffer().cancelUnsent();
+        channel.partitions().stop().forEach(each -> each.buffer().cancelUnsent());
     }
 
     /** Waits up to 30 s for outcomes, then fails what has none. On the client's event loop it does not wait. */

@@ -3,7 +3,7 @@ package io.sluice.client;
 import io.sluice.protocol.Durability;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
-import io.sluice.protocol.Names;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.OpenProducer;
@@ -111,7 +111,7 @@ public final class SluiceClient implements AutoCloseable {
     /** @param prefix of a generated producer name */
     private Publisher openPublisher(String group, PublisherOptions publisherOptions, String prefix) {
         requireOtherThread();
-        String problem = Names.problem("group name", group);
+        String problem = Partitions.problem(group);
         if (problem != null) {
             throw new IllegalArgumentException(problem);
         }

@@ -30,7 +30,8 @@ public record LocalQueueSpec(boolean exclusive, boolean autoDelete, long idleMs,
             QueueOption.FAIR_BY,
             QueueOption.ORDER_BY,
             QueueOption.MAX_AGE_MS,
-            QueueOption.PAUSED);
+            QueueOption.PAUSED,
+            QueueOption.PARTITIONS);
 
     /** From its fields as frames, commands and snapshots hold them. @throws IllegalArgumentException for bad options */
     public static LocalQueueSpec of(int flags, long idleMs, byte[] options, String note) {

@@ -5096,6 +5096,9 @@ components:
         nextOffset:
           type: integer
           description: Of a stream, the offset that its next message gets.
+        forwarding:
+          type: integer
+          description: Confirmed messages that wait in partition 0 for their own partition. Absent if none.
         refilling:
           type: integer
           description: After a change to or from `state`, messages that have yet to enter the queue. Absent if none.

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.sluice.gatewayamqp.wire.AmqpFault;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.MappedNames;
-import io.sluice.protocol.Names;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -73,7 +73,8 @@ record AmqpAddress(
                     AmqpFault.NOT_FOUND, "there is no node \"" + address + "\"; an address is queue or group/queue");
         }
         int slash = path.indexOf('/');
-        boolean hasGroup = slash > 0 && slash < path.length() - 1 && Names.isValid(path.substring(0, slash));
+        boolean hasGroup =
+                slash > 0 && slash < path.length() - 1 && Partitions.problem(path.substring(0, slash)) == null;
         return new AmqpAddress(
                 hasGroup ? path.substring(0, slash) : defaultGroup,
                 hasGroup ? path.substring(slash + 1) : path,

@@ -57,7 +57,7 @@ final class QueueMaker {
     @Nullable
     QueueView defined(QueueAddress queue) {
         TenantView tenant = node.directory().tenant(caller.key().tenantId());
-        GroupView group = tenant == null ? null : tenant.groups().get(queue.group());
+        GroupView group = tenant == null ? null : tenant.group(queue.group());
         return group == null ? null : group.queues().get(queue.queue());
     }
 

@@ -189,7 +189,7 @@ final class InboundMessages {
     private boolean hasGroup(String name) {
         TenantView tenant =
                 context.link().loop.directory.tenant(context.access().principal.tenantId());
-        return tenant != null && tenant.groups().containsKey(name);
+        return tenant != null && tenant.group(name) != null;
     }
 
     private void store(String topic, MqttPublishMessage packet, Incoming incoming) {

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.sluice.gatewaymqtt.wire.MqttMessages;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageValidator;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.SessionEntries;
 import io.sluice.tenantmanager.api.Permissions;
@@ -41,7 +42,9 @@ final class TopicAccess {
     static @Nullable QueueAddress queueOf(String topic) {
         QueueAddress queue =
                 topic.startsWith(QUEUE_PREFIX) ? QueueAddress.parse(topic.substring(QUEUE_PREFIX.length())) : null;
-        return TopicRules.QUEUE.equals(queue) ? null : queue;
+        return queue == null || TopicRules.QUEUE.equals(new QueueAddress(Partitions.home(queue.group()), queue.queue()))
+                ? null
+                : queue;
     }
 
     /** Why the key may not connect in this way, or null. */

@@ -3,6 +3,7 @@ package io.sluice.gateway.flow;
 import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.MessageFormat;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.Routing;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.tenantmanager.api.LimitScopes;
@@ -28,7 +29,7 @@ public final class RuleDemand {
         for (Publish.Section section : sections) {
             int slash = section.queue().indexOf('/');
             String target = slash < 0 ? group : section.queue().substring(0, slash);
-            add(rules.aboveQueues(key, target), section.count(), section.bytes());
+            add(rules.aboveQueues(key, Partitions.home(target)), section.count(), section.bytes());
             Routing routing = section.routing();
             if (routing == null) {
                 addQueue(queueOf(group, section, messages, at), section.count(), section.bytes());
@@ -36,21 +37,25 @@ public final class RuleDemand {
                 addByKeys(group, section, messages, at);
                 routing.moreKeys().stream()
                         .distinct()
-                        .forEach(more ->
-                                addQueue(group + "/" + MappedNames.queue(more), section.count(), section.bytes()));
+                        .forEach(more -> addQueue(
+                                Partitions.home(group) + "/" + MappedNames.queue(more),
+                                section.count(),
+                                section.bytes()));
             }
             at += section.bytes();
         }
     }
 
-    /** The {@code group/queue} of the message at a position; empty where only the shard knows it. */
+    /** The plain {@code group/queue} of the message at a position; empty where only the shard knows it. */
     public static String queueOf(String group, Publish.Section section, ByteBuffer messages, int at) {
         Routing routing = section.routing();
         if (routing == null) {
-            return section.queue().contains("/") ? section.queue() : group + "/" + section.queue();
+            int slash = section.queue().indexOf('/');
+            return Partitions.home(slash < 0 ? group : section.queue().substring(0, slash)) + "/"
+                    + section.queue().substring(slash + 1);
         }
         return ExchangeSpec.isDefault(routing.exchange())
-                ? group + "/" + MappedNames.queue(MessageFormat.key(messages, at))
+                ? Partitions.home(group) + "/" + MappedNames.queue(MessageFormat.key(messages, at))
                 : "";
     }
 

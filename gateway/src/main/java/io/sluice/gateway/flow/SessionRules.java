@@ -3,6 +3,7 @@ package io.sluice.gateway.flow;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.PublishRules;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.Throttled;
 import io.sluice.tenantmanager.api.LimitScopes;
@@ -99,8 +100,8 @@ public final class SessionRules implements PublishRules {
         if (rules.isEmpty()) {
             return List.of();
         }
-        List<RuleGate> gates = new ArrayList<>(rules.of(LimitScopes.QUEUE + group + "/" + queue));
-        gates.addAll(rules.aboveQueues(key, group));
+        List<RuleGate> gates = new ArrayList<>(rules.of(LimitScopes.QUEUE + Partitions.home(group) + "/" + queue));
+        gates.addAll(rules.aboveQueues(key, Partitions.home(group)));
         return gates;
     }
 

@@ -8,6 +8,7 @@ import io.sluice.gateway.spi.Inflow;
 import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.Timers;
 import io.sluice.gateway.spi.Turn;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.frame.Confirm;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Frame;
@@ -17,10 +18,12 @@ import io.sluice.protocol.frame.ProducerOpened;
 import io.sluice.protocol.frame.PublishCredit;
 import io.sluice.protocol.frame.Reject;
 import io.sluice.protocol.frame.Unrouted;
+import io.sluice.tenantmanager.api.TenantView;
 import it.unimi.dsi.fastutil.ints.Int2ObjectOpenHashMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +49,9 @@ public final class HeldProducers implements HeldPublishers {
     private final Int2ObjectOpenHashMap<Opening> opening = new Int2ObjectOpenHashMap<>();
     private final Int2ObjectOpenHashMap<Opened> byHandle = new Int2ObjectOpenHashMap<>();
     private final RoomForecast room;
+    private final Map<Producer, PartitionChoice> choices = new HashMap<>(0);
+    private String lastGroup = "";
+    private String lastSibling = "";
     private int heldBytes;
     private long orphanedBytes;
     private boolean watching;
@@ -99,10 +105,15 @@ public final class HeldProducers implements HeldPublishers {
     }
 
     /** @param share of the client if the publish may go in a batch, else null */
-    void publish(Producer producer, HeldPublish publish, @Nullable ClientShare share) {
+    void publish(Producer addressed, HeldPublish publish, @Nullable ClientShare share) {
+        Producer producer = addressed.isNamed() ? addressed : choose(addressed, publish);
         HeldPublisher known = publishers.get(producer);
         HeldPublisher publisher =
                 known == null ? new HeldPublisher(this, producer.group(), connection, answers) : known;
+        PartitionChoice choice = choices.isEmpty() ? null : choices.get(producer);
+        if (choice != null && choice.forwards()) {
+            publisher.follow(closePartitions(choice));
+        }
         if (share == null) {
             publisher.submit(publish);
         } else {
@@ -111,6 +122,34 @@ public final class HeldProducers implements HeldPublishers {
         if (known == null) {
             open(new Opening(producer, publisher, null, false));
         }
+    }
+
+    private Producer choose(Producer addressed, HeldPublish publish) {
+        if (!addressed.group().equals(lastGroup)) {
+            lastGroup = addressed.group();
+            lastSibling = Partitions.group(lastGroup, 1);
+        }
+        TenantView tenant = connection.tenant();
+        return tenant == null || !tenant.groups().containsKey(lastSibling)
+                ? addressed
+                : choices.computeIfAbsent(addressed, home -> new PartitionChoice(this, home))
+                        .choose(publish, tenant);
+    }
+
+    boolean isStalled(Producer producer) {
+        HeldPublisher publisher = publishers.get(producer);
+        return publisher != null && publisher.isStalled();
+    }
+
+    /** Returns those that were open. They still publish what they hold. */
+    private List<HeldPublisher> closePartitions(PartitionChoice choice) {
+        List<HeldPublisher> all = choice.partitions().stream()
+                .map(publishers::get)
+                .filter(Objects::nonNull)
+                .toList();
+        choice.partitions().clear();
+        all.forEach(publisher -> publisher.close(true));
+        return all;
     }
 
     @Override
@@ -123,7 +162,7 @@ public final class HeldProducers implements HeldPublishers {
         boolean tooMuch = bytes > 0 && orphanedBytes >= MOST_ORPHANED_BYTES;
         holdForClosedClient(bytes);
         if (tooMuch) {
-            publishers.values().forEach(publisher -> publisher.drop(share));
+            List.copyOf(publishers.values()).forEach(publisher -> publisher.drop(share));
         }
     }
 
@@ -176,6 +215,13 @@ public final class HeldProducers implements HeldPublishers {
 
     @Override
     public @Nullable String close(Producer producer, boolean forget) {
+        PartitionChoice choice = choices.get(producer);
+        if (choice != null) {
+            choice.partitions().stream()
+                    .map(publishers::remove)
+                    .filter(Objects::nonNull)
+                    .forEach(each -> each.close(true));
+        }
         HeldPublisher publisher = publishers.remove(producer);
         if (publisher == null) {
             return "producer " + producer.name() + " is not open on this connection: open it first";
@@ -288,7 +334,10 @@ public final class HeldProducers implements HeldPublishers {
 
     /** The client closed it and has all outcomes. */
     void done(int handle) {
-        byHandle.remove(handle);
+        Opened gone = byHandle.remove(handle);
+        if (gone != null && gone.producer.chosen()) {
+            publishers.remove(gone.producer, gone.publisher);
+        }
     }
 
     private void credit(PublishCredit credit) {

@@ -33,6 +33,8 @@ final class HeldPublisher {
 
     private static final int BATCH_BYTES = 64 * 1024;
     private static final long OPEN_PATIENCE_NS = 20_000_000_000L;
+    private static final long NOT_BUSY = Long.MIN_VALUE;
+    private static final long STALLED_NS = 1_000_000_000L;
 
     private final HeldProducers owner;
     private final ClientConnection connection;
@@ -43,6 +45,13 @@ final class HeldPublisher {
     private final Predicate<Held> withinRules = this::isWithinRules;
     private final Long2ObjectLinkedOpenHashMap<Held> unconfirmed = new Long2ObjectLinkedOpenHashMap<>();
     private final long createdNs;
+
+    /** Their publishes must have outcomes before this one sends more. */
+    private List<HeldPublisher> earlier = List.of();
+
+    /** When it was first found busy since its last confirm; {@link #NOT_BUSY} before that. */
+    private long busySinceNs = NOT_BUSY;
+
     private boolean open;
     private boolean closing;
     private boolean forget;
@@ -105,6 +114,33 @@ final class HeldPublisher {
         return held.isEmpty() && unconfirmed.isEmpty();
     }
 
+    /** Whether its publishes have waited for a while without a confirm. The time counts from the first question. */
+    boolean isStalled() {
+        if (isIdle()) {
+            busySinceNs = NOT_BUSY;
+            return false;
+        }
+        busySinceNs = busySinceNs == NOT_BUSY ? owner.nowNs() : busySinceNs;
+        return owner.nowNs() - busySinceNs > STALLED_NS;
+    }
+
+    /** Sends nothing until these are idle. They must take no further publishes. */
+    void follow(List<HeldPublisher> others) {
+        if (!others.isEmpty()) {
+            earlier = others;
+            awaitEarlier();
+        }
+    }
+
+    private void awaitEarlier() {
+        if (earlier.stream().allMatch(HeldPublisher::isIdle) || connection.tenant() == null) {
+            earlier = List.of();
+            pumpLater();
+        } else {
+            owner.afterRest(this::awaitEarlier);
+        }
+    }
+
     /** Holds a publish at least until the end of the turn. */
     void gather(HeldPublish publish, ClientShare share) {
         held.add(new Held(publish, 0, share));
@@ -128,7 +164,7 @@ final class HeldPublisher {
         } else if (owner.isHalfFull() && held.hasOwnLine(one)) {
             // The other half is for queues without a rate.
             answers.rejected(publish, ErrorCode.THROTTLED, overRate(one), owner.refuse());
-        } else if ((!open || numbered || !publish.reject()) && owner.hold(publish)) {
+        } else if ((!open || !earlier.isEmpty() || numbered || !publish.reject()) && owner.hold(publish)) {
             held.add(new Held(publish, owner.nowNs(), null));
             held.sort(connection.publishRules() != null);
         } else if (numbered) {
@@ -149,7 +185,8 @@ final class HeldPublisher {
     private boolean mayGo(HeldPublish publish) {
         boolean inLine = publish.sequence() == 0 || publish.sequence() == nextSequence;
         long most = creditLimit + (publish.reject() ? OVERDRAFT : 0);
-        return unconfirmed.isEmpty() && sent < creditLimit || inLine && sent + publish.cost() <= most;
+        return earlier.isEmpty()
+                && (unconfirmed.isEmpty() && sent < creditLimit || inLine && sent + publish.cost() <= most);
     }
 
     void opened(ProducerOpened opened) {
@@ -283,6 +320,7 @@ final class HeldPublisher {
     }
 
     void confirmed(Ranges sequences) {
+        busySinceNs = NOT_BUSY;
         for (int i = 0; i < sequences.count(); i++) {
             for (long sequence = sequences.first(i); sequence <= sequences.last(i); sequence++) {
                 Held one = unconfirmed.remove(sequence);

@@ -8,6 +8,7 @@ import io.sluice.gateway.spi.WireReceiver;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.Names;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.Ack;
@@ -189,7 +190,9 @@ final class JsonRequests implements WireReceiver {
 
     static String name(JsonFields fields, String field) {
         String name = fields.required(field);
-        fields.check(Names.problem(field, name));
+        fields.check(Names.problem(
+                field,
+                field.equals("group") && Partitions.numberIn(name) != Partitions.ALL ? Partitions.home(name) : name));
         return name;
     }
 

@@ -333,10 +333,15 @@ final class Connection implements ClientConnection {
     }
 
     @Override
-    public BatchRoom batchRoom() {
-        TenantView tenant = opened == null
+    public @Nullable TenantView tenant() {
+        return opened == null || state == State.ENDED
                 ? null
                 : loop.directory().tenant(opened.principal().tenantId());
+    }
+
+    @Override
+    public BatchRoom batchRoom() {
+        TenantView tenant = tenant();
         if (opened == null || tenant == null || tenant.limits().rejectOverRate()) {
             return new BatchRoom(1, 0);
         }

@@ -2,6 +2,7 @@ package io.sluice.gateway.session;
 
 import io.sluice.gateway.flow.RuleDemand;
 import io.sluice.protocol.MessageFormat;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.Routing;
 import io.sluice.protocol.frame.Publish;
 import java.nio.ByteBuffer;
@@ -27,6 +28,13 @@ final class PacedPublishes {
 
     private final SessionScope scope;
     private final String group;
+
+    /**
+     * A publisher has unused credit in each partition, which together may exceed the tenant's burst. A refusal would let
+     * later messages of a key overtake, so these publishes also wait for the tenant's rate.
+     */
+    private final boolean ofPartition;
+
     private final Predicate<Publish> mayWait;
     private final Outlet outlet;
     private final Runnable drain = this::drain;
@@ -54,6 +62,7 @@ final class PacedPublishes {
     PacedPublishes(SessionScope scope, String group, Predicate<Publish> mayWait, Outlet outlet) {
         this.scope = scope;
         this.group = group;
+        this.ofPartition = Partitions.numberIn(group) != Partitions.ALL;
         this.mayWait = mayWait;
         this.outlet = outlet;
         this.waitedNs = scope.loop.timers().nowNs() - RECENT_NS;
@@ -71,7 +80,9 @@ final class PacedPublishes {
     }
 
     void add(Publish publish, boolean withinCredit) {
-        if (waiting.isEmpty() && !scope.rules.applyToPublishes()) {
+        if (waiting.isEmpty()
+                && !scope.rules.applyToPublishes()
+                && !(ofPartition && scope.flow.gate.nearsPublishRefusal())) {
             outlet.pass(publish, withinCredit);
             return;
         }
@@ -91,14 +102,7 @@ final class PacedPublishes {
         ByteBuffer copy = ByteBuffer.allocate(rest.messages().remaining())
                 .put(rest.messages().duplicate())
                 .flip();
-        one.rest = new Publish(
-                rest.handle(),
-                rest.flags(),
-                rest.firstSequence(),
-                rest.sections(),
-                rest.receipts(),
-                copy,
-                rest.settlements());
+        one.rest = rest.withMessages(copy);
         one.chargedBytes = copy.remaining()
                 + OVERHEAD_BYTES * (1L + rest.settlements().size())
                 + rest.receipts().stream()
@@ -139,7 +143,7 @@ final class PacedPublishes {
     /** Null if it must wait. */
     private @Nullable Publish nextPiece(Waiting first) {
         // The tenant's tokens for this credit went back during the wait.
-        if (first.chargedBytes > 0 && scope.flow.gate.nearsPublishRefusal()) {
+        if ((first.chargedBytes > 0 || ofPartition) && scope.flow.gate.nearsPublishRefusal()) {
             scope.loop.timers().after(TENANT_PAUSE_MS, drain);
             return null;
         }

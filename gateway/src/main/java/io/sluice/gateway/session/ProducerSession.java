@@ -12,6 +12,9 @@ import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.trace.ProducerTrace;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.ExchangeSpec;
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.ProducerClosed;
 import io.sluice.protocol.frame.ProducerOpened;
@@ -22,8 +25,8 @@ import io.sluice.protocol.frame.Unrouted;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.CloseProducerCommand;
 import io.sluice.queuegroups.api.command.OpenProducerCommand;
-import io.sluice.queuegroups.api.command.TransactionParts;
 import io.sluice.tenantmanager.api.GroupView;
+import io.sluice.tenantmanager.api.TenantView;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +66,10 @@ final class ProducerSession implements RetransmissionTimer.Requester {
     private final HeapCharge heap;
     private final TransactionTarget transactions;
     private final String name;
+
+    /** The one that its client addressed, or {@link Partitions#ALL}. */
+    private final int partition;
+
     private final RetransmissionTimer timer;
     private final Runnable flush = this::flush;
     private final Runnable grant = this::grant;
@@ -101,13 +108,14 @@ final class ProducerSession implements RetransmissionTimer.Requester {
         this.request = request;
         this.group = group;
         this.route = scope.shards.routes().of(scope.principal.tenantId(), group.name(), group.groupId(), group.shard());
-        this.trace = new ProducerTrace(scope.trace, group.name());
+        this.trace = new ProducerTrace(scope.trace, Partitions.home(group.name()));
+        this.partition = Partitions.numberIn(request.group());
         this.target = new PublishTarget(scope, route, trace, heap.part(0));
         this.transactions = new TransactionTarget(scope, route, consumers);
         this.sender = scope.shards.senders().add(this::on);
         this.name = request.producerName().isEmpty() ? scope.shards.anonymousProducer(sender) : request.producerName();
         this.admission = new PublishAdmission(scope.flow, scope.loop.timers(), request.rejectOverRate());
-        this.paced = new PacedPublishes(scope, group.name(), this::mayWait, this::pass);
+        this.paced = new PacedPublishes(scope, request.group(), this::mayWait, this::pass);
         this.timer = new RetransmissionTimer(scope.shards.retransmissions(), this, OVERDUE_SWEEPS);
         this.log = log(0, 0, 0);
         open();
@@ -116,9 +124,11 @@ final class ProducerSession implements RetransmissionTimer.Requester {
 
     private void open() {
         opens++;
+        // Partition 0 shares its group with the plain name, but not its producers.
+        String stored = partition == 0 ? Partitions.address(name, 0) : name;
         scope.shards.send(
                 route.shard(),
-                new OpenProducerCommand(name, scope.principal.keyName(), deletedKeyName)
+                new OpenProducerCommand(stored, scope.principal.keyName(), deletedKeyName)
                         .from(
                                 scope.principal.tenantId(),
                                 group.groupId(),
@@ -248,18 +258,45 @@ final class ProducerSession implements RetransmissionTimer.Requester {
         if (refusal == null && bytes > 0) {
             refusal = takeTokens(publish, bytes, checked.largestBytes());
         }
-        long cost = publish.cost();
         if (refusal == null) {
             scope.flow.operations.settled(
                     checked.acks().size() + publish.settlements().size());
-            TransactionParts parts = publish.isTransaction() ? transactions.parts(publish, checked.groupIds()) : null;
             unpaid &= bytes == 0;
             localTargets.sent(publish, checked.sections());
-            log.publish(publish, checked.sections(), checked.acks(), parts, cost);
+            if (publish.isTransaction()) {
+                commit(publish, checked);
+            } else {
+                log.publish(publish, checked.sections(), checked.acks(), null, isPlaced(publish));
+            }
         } else {
             scope.flow.operations.charge(1);
-            log.skip(count, cost, refusal);
+            log.skip(count, publish.cost(), refusal);
         }
+    }
+
+    /** Whether its messages for the home group stay in partition 0. What passes a named exchange never does. */
+    private boolean isPlaced(Publish publish) {
+        boolean first =
+                partition == 0 || publish.isTransaction() && DividedResults.namesFirstPartition(publish, group.name());
+        return first
+                && publish.sections().stream()
+                        .allMatch(each -> each.routing() == null
+                                || ExchangeSpec.isDefault(each.routing().exchange()))
+                && FormatFeature.PARTITIONS.isIn(scope.loop.directory().version());
+    }
+
+    private void commit(Publish publish, PublishTarget.Checked checked) {
+        boolean placed = isPlaced(publish);
+        TenantView tenant = scope.loop.directory().tenant(scope.principal.tenantId());
+        DividedResults results = tenant == null || publish.isRouted()
+                ? new DividedResults(checked.sections(), checked.groupIds(), publish.messages())
+                : DividedResults.of(publish, checked, tenant, request.group(), placed);
+        log.publish(
+                publish.withMessages(results.messages()),
+                results.sections(),
+                checked.acks(),
+                transactions.parts(publish, results.groupIds()),
+                placed);
     }
 
     private @Nullable Refusal takeTokens(Publish publish, long bytes, int largestBytes) {

@@ -7,6 +7,7 @@ import io.sluice.gateway.shards.Routes;
 import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.trace.ProducerTrace;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.LocalQueueIds;
@@ -14,6 +15,7 @@ import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.Names;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.Routing;
@@ -115,8 +117,10 @@ final class PublishTarget {
             if (problem != null) {
                 return Checked.not(Refusal.of(ErrorCode.BAD_FRAME, "PUBLISH to an exchange: " + problem));
             }
-            String denied = RoutingAccess.denied(
-                    principal, route.group, routing, publish.messages(), position, section.count());
+            String denied = Partitions.isSibling(route.group) && !ExchangeSpec.isDefault(routing.exchange())
+                    ? "a partition has no exchanges: publish in queue group " + Partitions.home(route.group)
+                    : RoutingAccess.denied(
+                            principal, route.group, routing, publish.messages(), position, section.count());
             if (denied != null) {
                 return Checked.not(Refusal.of(ErrorCode.FORBIDDEN, denied));
             }
@@ -245,8 +249,8 @@ final class PublishTarget {
             return refused(
                     ErrorCode.FORBIDDEN, "key " + principal.keyName() + " may not publish to " + group + "/" + name);
         }
-        GroupView now = view == null ? null : view.groups().get(group);
-        boolean own = group.equals(route.group);
+        GroupView now = view == null ? null : view.group(group);
+        boolean own = Partitions.stored(group).equals(route.group);
         if (now == null || own && now.groupId() != route.groupId) {
             return refused(ErrorCode.NOT_FOUND, "queue group " + group + (own ? " was deleted" : " does not exist"));
         }

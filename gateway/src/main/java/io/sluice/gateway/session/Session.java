@@ -7,6 +7,7 @@ import io.sluice.gateway.shards.QueueRef;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.Names;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.Ack;
@@ -66,6 +67,7 @@ final class Session {
     private final ReplySession replies;
     private final RoutingSession routing;
     private final DurabilityNotices durabilities;
+    private final PartitionNotices partitions;
     private int lastHandle;
     private boolean ended;
 
@@ -80,6 +82,7 @@ final class Session {
         this.replies = new ReplySession(scope);
         this.routing = new RoutingSession(scope);
         this.durabilities = new DurabilityNotices(scope);
+        this.partitions = new PartitionNotices(scope);
     }
 
     SessionRules rules() {
@@ -105,8 +108,8 @@ final class Session {
             case RECEIVE -> receive((Receive) frame);
             case SETTLE_RECEIPTS -> pulls.settle((SettleReceipts) frame);
             case CANCEL_RECEIVE -> pulls.cancel(((CancelReceive) frame).requestId());
-            case CHANGE_ROUTING -> routing.change((ChangeRouting) frame, group(((ChangeRouting) frame).group()));
-            case CLAIM -> presences.claim((Claim) frame, group(((Claim) frame).group()));
+            case CHANGE_ROUTING -> routing.change((ChangeRouting) frame, homeGroup(((ChangeRouting) frame).group()));
+            case CLAIM -> presences.claim((Claim) frame, homeGroup(((Claim) frame).group()));
             case CHANGE_PRESENCE -> presences.change((ChangePresence) frame);
             case DECLARE -> declarations.declare((Declare) frame);
             case OPEN_REPLIES -> replies.open((OpenReplies) frame);
@@ -146,6 +149,7 @@ final class Session {
             scope.refuse(open.requestId(), ErrorCode.FORBIDDEN, message);
         } else if (assured || scope.hasHeap(open.requestId(), SessionHeap.PRODUCER_BYTES)) {
             durabilities.tell(group);
+            partitions.tell(open.group());
             producers.opening(new ProducerSession(scope, producers, consumers, open, group, internal));
         }
     }
@@ -363,7 +367,12 @@ final class Session {
 
     private @Nullable GroupView group(String name) {
         TenantView view = scope.loop.directory().tenant(scope.principal.tenantId());
-        return view == null ? null : view.groups().get(name);
+        return view == null ? null : view.group(name);
+    }
+
+    /** Exchanges, policies and presences belong to no partition. */
+    private @Nullable GroupView homeGroup(String name) {
+        return Partitions.numberIn(name) == Partitions.ALL ? group(name) : null;
     }
 
     private static String shortened(String name) {
@@ -388,6 +397,7 @@ final class Session {
 
     void tenantChanged() {
         durabilities.tenantChanged();
+        partitions.tenantChanged();
         producers.open().forEach(producer -> producer.closeIfReplaced(group(producer.route().group)));
     }
 

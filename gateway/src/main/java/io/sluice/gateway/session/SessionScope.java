@@ -35,6 +35,7 @@ final class SessionScope {
     final Rate delivered;
     final PresenceSession presences = new PresenceSession(this);
     final boolean wantsDurability;
+    final boolean wantsPartitions;
     private final Consumer<Refusal> fatal;
     private final boolean wantsSettled;
     private int toldPublishEpisode;
@@ -59,6 +60,7 @@ final class SessionScope {
         this.fatal = fatal;
         this.tellUnackedNs = nowNs;
         this.wantsDurability = (opened.connected().features() & Features.DURABILITY) != 0;
+        this.wantsPartitions = (opened.connected().features() & Features.PARTITIONS) != 0;
         this.wantsSettled = (opened.connected().features() & Features.SETTLED) != 0;
     }
 

@@ -126,12 +126,13 @@ public final class ProducerLog {
         return unresolved.isEmpty() && skip == null;
     }
 
+    /** @param placed see {@link ShardCommand#PLACED} */
     public void publish(
             Publish publish,
             List<PublishCommand.Section> sections,
             List<PublishCommand.Ack> acks,
             @Nullable TransactionParts transaction,
-            long cost) {
+            boolean placed) {
         sendSkip();
         long first = use(publish.sequenceCount());
         ByteBuffer messages = HeldMessages.of(publish.messages());
@@ -142,8 +143,9 @@ public final class ProducerLog {
                         opened.route.groupId,
                         shards.origin().pack(),
                         opened.sender);
+        command = placed ? command.placed() : command;
         submit(new Unresolved.Entry(
-                first, nextSequence - 1, cost, 0, publish.mandatory() ? command.mandatory() : command));
+                first, nextSequence - 1, publish.cost(), 0, publish.mandatory() ? command.mandatory() : command));
     }
 
     private long use(int count) {

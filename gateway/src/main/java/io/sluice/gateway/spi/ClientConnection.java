@@ -3,6 +3,7 @@ package io.sluice.gateway.spi;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.tenantmanager.api.Principal;
+import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
 import java.util.Optional;
@@ -74,6 +75,11 @@ public interface ClientConnection {
      */
     default Future<Optional<SubscriptionPlace>> findSubscription(String name, String likelyQueue) {
         return Future.succeededFuture(Optional.empty());
+    }
+
+    /** The tenant as this node knows it now; null unless the client is logged in. */
+    default @Nullable TenantView tenant() {
+        return null;
     }
 
     /** Null while the client has no session, or its tenant has no such rates. */

@@ -49,8 +49,15 @@ public interface HeldPublishers {
         default void closed(Producer producer, ErrorCode code, String message) {}
     }
 
-    /** @param name that the client gave it, or empty */
-    record Producer(String group, String name) {
+    /**
+     * @param name that the client gave it, or empty
+     * @param chosen whether the gateway chose this partition for publishes to a plain name
+     */
+    record Producer(String group, String name, boolean chosen) {
+        public Producer(String group, String name) {
+            this(group, name, false);
+        }
+
         public boolean isNamed() {
             return !name.isEmpty();
         }

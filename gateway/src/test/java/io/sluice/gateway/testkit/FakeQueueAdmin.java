@@ -1,6 +1,7 @@
 package io.sluice.gateway.testkit;
 
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
@@ -39,16 +40,22 @@ public final class FakeQueueAdmin implements QueueAdmin {
         return group;
     }
 
-    /** Makes its group too. */
+    /** Makes its group too, and the siblings for its partitions. A queue that gets more partitions keeps its ids. */
     public void makeQueue(String address, Map<String, ?> settings) {
         QueueAddress queue = QueueAddress.of(address);
-        GroupView group = group(queue.group(), GroupForm.WORK);
         QueueOptions options = QueueOptions.DEFAULT.with(settings);
-        Map<String, QueueView> queues = new HashMap<>(group.queues());
-        queues.put(queue.queue(), new QueueView(++lastId, options, Map.of()));
-        define(
-                new GroupView(group.groupId(), group.name(), group.form(), 0, queues),
-                new DefineQueueCommand(lastId, lastId, 0, queue.queue(), options));
+        int count = Partitions.count(options);
+        for (int partition = count - 1; partition >= 0; partition--) {
+            GroupView group = group(Partitions.group(queue.group(), partition), GroupForm.WORK);
+            Map<String, QueueView> queues = new HashMap<>(group.queues());
+            QueueView known = count > 1 ? queues.get(queue.queue()) : null;
+            lastId++;
+            long id = known == null ? lastId : known.queueId();
+            queues.put(queue.queue(), new QueueView(id, options, Map.of()));
+            define(
+                    new GroupView(group.groupId(), group.name(), group.form(), 0, queues),
+                    new DefineQueueCommand(lastId, id, 0, queue.queue(), options));
+        }
     }
 
     private void define(GroupView group, Payload definition) {

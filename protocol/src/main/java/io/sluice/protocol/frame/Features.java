@@ -29,12 +29,15 @@ public final class Features {
     /** The client reads messages within {@link io.sluice.protocol.MessageBounds#WIDE}; others get them narrowed. */
     public static final long WIDE_MESSAGES = 1 << 20;
 
+    /** The server sends {@link GroupPartitions}. */
+    public static final long PARTITIONS = 1 << 24;
+
     /** The bits that each format version brought, from version 1 on. */
     private static final long[] BROUGHT = {
         SETTLED | LZ4,
         0,
         REPLIES | DURABILITY | SUBSCRIPTION_OPTIONS | TRANSACTIONS | EXCHANGES | PRESENCES,
-        WIDE_MESSAGES
+        WIDE_MESSAGES | PARTITIONS
     };
 
     private Features() {}

@@ -32,6 +32,7 @@ public sealed interface Frame
                 Failure,
                 GoAway,
                 GroupDurability,
+                GroupPartitions,
                 Heartbeat,
                 Nack,
                 OpenProducer,

@@ -101,6 +101,11 @@ public record Publish(
         this(handle, flags, firstSequence, sections, receipts, messages, List.of());
     }
 
+    /** The same with another buffer of as many bytes. */
+    public Publish withMessages(ByteBuffer others) {
+        return new Publish(handle, flags, firstSequence, sections, receipts, others, settlements);
+    }
+
     /** Whether its sections name exchanges. */
     public boolean isRouted() {
         return !sections.isEmpty() && sections.get(0).routing() != null;

@@ -10,6 +10,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
+import io.sluice.protocol.Partitioner;
 import io.sluice.protocol.QueueBounds;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
@@ -138,6 +139,11 @@ final class SampleFrames {
             case REPLIES_OPENED -> new RepliesOpened(u31(), text());
             case REPLIED -> new Replied(u63(), messages(1));
             case DURABILITY -> new GroupDurability(text(), Durability.ofWire(random.nextInt(4)));
+            case PARTITIONS ->
+                new GroupPartitions(
+                        text(),
+                        List.of(new GroupPartitions.Divided(
+                                text(), random.nextBoolean(), new Partitioner(12, text(), text(), text()))));
             case ROUTING_CHANGED -> new RoutingChanged(u31());
             case UNROUTED -> new Unrouted(u31(), u63(), u31(), u31());
             case CLOSED -> new Closed();

@@ -18,7 +18,7 @@ public enum CommandType {
     DEFINE_QUEUE(2, 1, 3, 4),
     DELETE_QUEUE(3),
     DELETE_GROUP(4),
-    PURGE_QUEUE(5),
+    PURGE_QUEUE(5, 1, 4),
     REDRIVE(6, 1, 3),
     CHANGE_SUBSCRIPTION(7),
     PICK_MESSAGES(8),
@@ -137,6 +137,9 @@ public enum CommandType {
             default -> 0;
         };
         known |= this == PUBLISH && FormatFeature.TAKEOVER_BARRIER.isIn(layout) ? ShardCommand.FENCED : 0;
+        known |= (this == PUBLISH || this == PURGE_QUEUE) && FormatFeature.PARTITIONS.isIn(layout)
+                ? ShardCommand.PLACED
+                : 0;
         known |= layout >= overLimitSince() ? ShardCommand.OVER_LIMIT : 0;
         known |= FormatFeature.QUOTAS_ACROSS_SHARDS.isIn(layout) && makesCounted() ? ShardCommand.ELSEWHERE : 0;
         return knows(layout) && (flags & ~known) == 0;

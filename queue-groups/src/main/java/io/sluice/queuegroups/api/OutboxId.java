@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.api;
 
 import io.sluice.protocol.DeadLetterRoute;
+import io.sluice.protocol.Partitions;
 
 /** Names the outbox in which the group {@code groupId} keeps messages for one target queue. */
 public record OutboxId(long tenantId, long groupId, long toGroupId, long toQueueId) {
@@ -11,6 +12,36 @@ public record OutboxId(long tenantId, long groupId, long toGroupId, long toQueue
     public static final long WILLS = 1L << 61;
 
     private static final long FOR_EXCHANGE = 1L << 60;
+
+    /** Eight bits above the ids that the control shard gives out, and below all other marks. */
+    private static final int PARTITION_SHIFT = 51;
+
+    /**
+     * Takes the place of the target queue for another partition. That outbox names its own group and partition 0, and
+     * the leader looks the target up.
+     */
+    public static long forPartition(long queueId, int partition) {
+        return queueId | (long) partition << PARTITION_SHIFT;
+    }
+
+    /** The partition of {@link #forPartition}; 0 for any other id. */
+    public static int partitionIn(long toQueueId) {
+        long high = toQueueId >>> PARTITION_SHIFT;
+        return high < Partitions.MAX_COUNT ? (int) high : 0;
+    }
+
+    /** Without {@link #WILLS} or a partition. */
+    public static long queueIn(long toQueueId) {
+        return toQueueId & ~forPartition(WILLS, partitionIn(toQueueId));
+    }
+
+    /**
+     * What a FORWARD from partition 0 calls the queue of another partition. The home group may have a second outbox for
+     * that queue, with results of transactions, and their positions must not mix.
+     */
+    public static long fromHome(long queueId) {
+        return queueId | WILLS;
+    }
 
     /** Takes the place of the target queue for dead letters. Each route of a queue has its own outbox. */
     public static long forExchange(long queueId, DeadLetterRoute route) {

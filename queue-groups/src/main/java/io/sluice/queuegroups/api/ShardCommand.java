@@ -52,6 +52,9 @@ public record ShardCommand(
     /** Of a PUBLISH, from layout 4 on: each section names the presence that its sender must still have. */
     public static final int FENCED = 0x400;
 
+    /** Of a PUBLISH or PURGE_QUEUE in a home group, from layout 4 on: it concerns partition 0 alone. */
+    public static final int PLACED = 0x800;
+
     /** Of a SETTLE: no client waits for its effect. Without meaning to the machine. */
     private static final int MAY_WAIT = 1;
 
@@ -81,6 +84,12 @@ public record ShardCommand(
     public ShardCommand mandatory() {
         return new ShardCommand(
                 type, Math.max(layout, 3), flags | MANDATORY, tenantId, groupId, origin, sender, head, tail);
+    }
+
+    /** The same command with the flag {@link #PLACED}. */
+    public ShardCommand placed() {
+        int since = Math.max(layout, FormatFeature.PARTITIONS.since());
+        return new ShardCommand(type, since, flags | PLACED, tenantId, groupId, origin, sender, head, tail);
     }
 
     /** The same command under another sender's number. */

@@ -69,6 +69,11 @@ public interface TenantLookup {
         return "";
     }
 
+    /** Another partition of a queue, or null while it is not ready for use. @param first partition 0 */
+    default @Nullable QueueId partition(long tenantId, QueueId first, int partition) {
+        return null;
+    }
+
     /** Ids of the groups that are being moved out of a memory shard. */
     default Set<Long> groupsLeaving(int shard) {
         return Set.of();

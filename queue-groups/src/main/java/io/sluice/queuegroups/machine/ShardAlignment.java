@@ -1,11 +1,13 @@
 package io.sluice.queuegroups.machine;
 
 import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.Partitions;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.SurvivingGroup;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.group.GroupMachine;
 import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.queue.Queues;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,8 +41,7 @@ public final class ShardAlignment {
     public static Map<String, Long> newestEntries(ShardMachine shard, long groupId) {
         Map<String, Long> indexes = new TreeMap<>();
         GroupMachine group = Objects.requireNonNull(shard.groups().find(groupId));
-        // Without the tenant, which may have another name by now.
-        String name = group.name().substring(group.name().indexOf('/') + 1);
+        String name = withoutTenant(group);
         for (Queue queue : group.queues().all()) {
             String address = name + "/" + queue.definition().name();
             queue.forEachRun(chunk -> true, run -> indexes.merge(address, run.index(), Math::max));
@@ -70,11 +71,42 @@ public final class ShardAlignment {
             Copy target = copies.get(id.toGroupId());
             GroupMachine source = Objects.requireNonNull(machine.groups().find(id.groupId()));
             if (target != null) {
-                long next = target.group().queues().inboxes().nextPosition(id.toQueueId(), id.groupId());
+                long next = OutboxId.partitionIn(id.toQueueId()) > 0
+                        ? nextInPartition(source, id)
+                        : target.group().queues().inboxes().nextPosition(id.toQueueId(), id.groupId());
                 source.queues().outboxes().release(id.toQueueId(), next);
                 machine.groups().changed(source);
             }
         }
+    }
+
+    /** Finds the partition by its name, as the leader does. */
+    private long nextInPartition(GroupMachine home, OutboxId id) {
+        long firstId = OutboxId.queueIn(id.toQueueId());
+        String name = Partitions.group(withoutTenant(home), OutboxId.partitionIn(id.toQueueId()));
+        return copies.values().stream()
+                .map(Copy::group)
+                .filter(group -> group.tenantId() == id.tenantId()
+                        && withoutTenant(group).equals(name))
+                .map(GroupMachine::queues)
+                .flatMapToLong(sibling -> sibling.all().stream()
+                        .mapToLong(queue -> queue.definition().queueId())
+                        .filter(queueId ->
+                                sibling.name(queueId).equals(home.queues().name(firstId))
+                                        && deletion(sibling, queueId) == deletion(home.queues(), firstId))
+                        .map(queueId -> sibling.inboxes().nextPosition(OutboxId.fromHome(queueId), id.groupId())))
+                .max()
+                .orElse(0);
+    }
+
+    /** Tells the kept queues of one name apart; 0 for a living one. */
+    private static long deletion(Queues queues, long queueId) {
+        return queues.kept().has(queueId) ? queues.kept().controlIndex(queueId) : 0;
+    }
+
+    /** The tenant may have another name by now. */
+    private static String withoutTenant(GroupMachine group) {
+        return group.name().substring(group.name().indexOf('/') + 1);
     }
 
     private static SurvivingGroup describe(Copy copy) {

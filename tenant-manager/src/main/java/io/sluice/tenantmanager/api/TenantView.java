@@ -1,6 +1,8 @@
 package io.sluice.tenantmanager.api;
 
+import io.sluice.protocol.Partitioner;
 import io.sluice.protocol.Partitions;
+import io.sluice.queuegroups.api.QueueId;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -26,6 +28,34 @@ public record TenantView(
     /** The group that a client addresses; {@code NAME~0} is the group {@code NAME}. */
     public @Nullable GroupView group(String address) {
         return groups.get(Partitions.stored(address));
+    }
+
+    /** Null unless this is the plain name of a queue with partitions. */
+    public @Nullable Partitioner partitioner(String group, String queue) {
+        GroupView home = groups.get(group);
+        QueueView first = home == null ? null : home.queues().get(queue);
+        return first == null || first.partitions() == 1 || Partitions.isSibling(group)
+                ? null
+                : Partitioner.of(queue, first.options());
+    }
+
+    /** Another partition of a queue, or null while it is not ready for use. @param first partition 0 */
+    public @Nullable QueueId partition(QueueId first, int partition) {
+        GroupView home = groups.values().stream()
+                .filter(group -> group.groupId() == first.groupId())
+                .findAny()
+                .orElse(null);
+        GroupView sibling = home == null ? null : groups.get(Partitions.group(home.name(), partition));
+        if (home == null || sibling == null) {
+            return null;
+        }
+        for (Map.Entry<String, QueueView> each : sibling.queues().entrySet()) {
+            QueueView atHome = home.queues().get(each.getKey());
+            if (atHome != null && atHome.queueId() == first.queueId()) {
+                return new QueueId(sibling.groupId(), each.getValue().queueId());
+            }
+        }
+        return null;
     }
 
     /** All groups but the siblings. */

@@ -35,6 +35,10 @@ public record ForwardCommand(long queueId, long fromGroupId, long firstPosition,
         return messages;
     }
 
+    public ForwardCommand to(long otherQueueId) {
+        return new ForwardCommand(otherQueueId, fromGroupId, firstPosition, count, messages);
+    }
+
     public static ForwardCommand read(PayloadReader in) {
         return new ForwardCommand(in.i64(), in.i64(), in.i64(), in.count(), in.rest());
     }

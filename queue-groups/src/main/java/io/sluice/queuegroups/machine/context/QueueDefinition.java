@@ -7,6 +7,7 @@ import io.sluice.protocol.KeyFilter;
 import io.sluice.protocol.KeySyntax;
 import io.sluice.protocol.MessageBounds;
 import io.sluice.protocol.OverflowPolicy;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueBounds;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
@@ -124,6 +125,10 @@ public record QueueDefinition(
 
     public GroupForm form() {
         return options.get(QueueOption.FORM);
+    }
+
+    public int partitions() {
+        return Partitions.count(options);
     }
 
     public KeySyntax keySyntax() {

@@ -153,7 +153,9 @@ final class DeclareCommands {
         } else if ((declare.conditions() & DeclareAction.IF_UNUSED) != 0 && stats.consumers() > 0) {
             fail(command, ErrorCode.ALREADY_EXISTS, "queue " + declare.name() + " is in use");
         } else if (ifEmpty && waitingCount(queue, stats) > 0
-                || holds && queues.outboxes().hasParked(queueId)) {
+                || holds
+                        && (queues.outboxes().hasParked(queueId)
+                                || queues.partitions().waitingCount(queue.definition()) > 0)) {
             fail(command, ErrorCode.ALREADY_EXISTS, "queue " + declare.name() + " is not empty");
         } else if (isLocal(queue)) {
             record(command, answer(command, queue, false));

@@ -3,6 +3,7 @@ package io.sluice.queuegroups.machine.group;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.Partitions;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.TenantCounts;
@@ -83,7 +84,7 @@ public final class GroupMachine {
         this.form = form;
         this.controlIndex = controlIndex;
         this.name = name;
-        this.queues = new Queues(context);
+        this.queues = new Queues(context, !Partitions.isSibling(name.substring(name.indexOf('/') + 1)));
         this.producers = new Producers(context, this::isStill);
         this.consumers = new Consumers(context, queues);
         this.releases = new PendingReleases(context.ledger());

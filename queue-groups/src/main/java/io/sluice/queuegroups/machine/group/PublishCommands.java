@@ -16,6 +16,7 @@ import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.entry.CommandReader;
 import io.sluice.queuegroups.machine.entry.MessageArea;
+import io.sluice.queuegroups.machine.queue.PartitionOutboxes;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.queue.Unwanted;
@@ -70,7 +71,7 @@ final class PublishCommands {
             return;
         }
         int known = (int) Math.min(last - first + 1, Math.max(0, producer.lastSequence() - first + 1));
-        MessageScanner scanner = new MessageScanner(command.entry(), area, firstOrdinal, context);
+        MessageScanner scanner = queues.partitions().scanner(command, area, firstOrdinal);
         List<Part> parts = publish.isRouted() ? List.of() : parts(client.origin(), publish, scanner, known);
         repeat(client, producer, first, first + known - 1);
         if (first + known <= last && publish.isRouted()) {
@@ -330,6 +331,10 @@ final class PublishCommands {
                 outcomes.reject(part.count(), ErrorCode.NOT_FOUND, NO_QUEUE);
                 continue;
             }
+            if (PartitionOutboxes.anyLeaves(part.queue(), part.newRuns())) {
+                takeByPartition(part.queue(), part.newRuns(), command, outcomes);
+                continue;
+            }
             if (judgesEach(part.queue(), command)) {
                 takeEach(part.queue(), part.newRuns(), command, outcomes);
                 continue;
@@ -386,6 +391,29 @@ final class PublishCommands {
             } else {
                 refuse(queue, singles.size() - i, 1, outcomes);
                 break;
+            }
+        }
+        queues.touch(queue);
+    }
+
+    /** A full partition refuses the rest of its messages, and the others go on. Partition 0 judges what is unwanted. */
+    private void takeByPartition(Queue queue, List<NewRun> newRuns, CommandReader command, Outcomes outcomes) {
+        boolean judges = judgesEach(queue, command);
+        BitSet full = new BitSet();
+        for (NewRun each : judges ? NewRun.singles(newRuns, command.entry()) : newRuns) {
+            Unwanted why = judges ? queue.unwanted(each, command.entry(), isMandatory(command)) : null;
+            if (why != null) {
+                outcomes.rejectNext(why.code(), why.message(queue));
+                continue;
+            }
+            int taken = full.get(each.partition()) ? 0 : queues.offer(queue, List.of(each), command.entry());
+            int left = each.run().count() - taken;
+            outcomes.confirm(taken);
+            full.set(each.partition(), left > 0 && !queue.definition().isState());
+            if (left > 0 && each.partition() == 0) {
+                refuse(queue, left, 1, outcomes);
+            } else if (left > 0) {
+                outcomes.reject(left, ErrorCode.QUOTA_EXCEEDED, PartitionOutboxes.full(queue, each.partition()));
             }
         }
         queues.touch(queue);

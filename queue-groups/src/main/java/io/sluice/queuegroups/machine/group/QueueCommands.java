@@ -5,6 +5,7 @@ import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.RefusalCause;
+import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
@@ -88,6 +89,7 @@ final class QueueCommands {
     /** Drops everything of a queue, and emits how much: its figures cannot be read any more. */
     void close(Queue queue, String why) {
         long messages = queue.heldMessages()
+                + queues.partitions().drop(queue.definition(), releases)
                 + queues.outboxes().dropParked(queue.definition().queueId(), releases);
         if (messages > 0) {
             String name = queue.definition().name();
@@ -104,7 +106,11 @@ final class QueueCommands {
         if (queue == null) {
             refuse(command, RefusalCause.NO_QUEUE.text());
         } else {
-            queues.purge(queue, releases);
+            if ((command.flags() & ShardCommand.PLACED) == 0) {
+                queues.purge(queue, releases);
+            } else {
+                queues.purgePartition(queue, releases);
+            }
             if (purge.anew()) {
                 purgePulled(queue);
                 queues.deduplication().forget(purge.queueId());
@@ -161,7 +167,12 @@ final class QueueCommands {
         }
         // Clients can name a queue only after its shard has defined it, so a missing one was deleted.
         Queue queue = queues.find(forward.queueId() & ~OutboxId.WILLS);
-        MessageScanner scanner = new MessageScanner(command.entry(), area, firstOrdinal, context);
+        // Other groups send to one partition, and a refill stays in its own.
+        boolean divides = forward.fromGroupId() == context.groupId()
+                && ((forward.queueId() & OutboxId.WILLS) != 0 || OutboxId.isForExchange(forward.queueId()));
+        MessageScanner scanner = divides
+                ? queues.partitions().scanner(command, area, firstOrdinal)
+                : new MessageScanner(command.entry(), area, firstOrdinal, context);
         if (isPaused(forward.fromGroupId(), forward.queueId())) {
             answer(command, 0);
         } else if (OutboxId.isForExchange(forward.queueId())) {
@@ -177,7 +188,7 @@ final class QueueCommands {
 
     /** An outbox within the group is kept with its target. @param otherGroupId the other end of the outbox */
     boolean isPaused(long otherGroupId, long toQueueId) {
-        return otherGroupId == context.groupId() && queues.kept().isFrozen(toQueueId & ~OutboxId.WILLS);
+        return otherGroupId == context.groupId() && queues.kept().isFrozen(OutboxId.queueIn(toQueueId));
     }
 
     private void answer(CommandReader command, long messages) {

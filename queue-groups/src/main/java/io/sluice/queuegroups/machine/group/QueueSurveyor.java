@@ -87,7 +87,8 @@ public final class QueueSurveyor {
         boolean retains = now.isStream() || now.isState();
         long held =
                 now.isStream() ? lines(queue).mapToLong(MessageLoad::messages).sum() : queue.heldMessages();
-        long outside = queues.outboxes().waitingCount(now.queueId())
+        long outside = queues.partitions().waitingCount(now)
+                + queues.outboxes().waitingCount(now.queueId())
                 + queues.outboxes().waitingCount(now.queueId() | OutboxId.WILLS);
         return new QueueSurvey.Surveyed(
                 now.queueId(),

@@ -85,7 +85,7 @@ public final class ShardTransaction {
         if (area.count() != publish.count()) {
             throw new MalformedCommandException("messages of a PUBLISH do not add up");
         }
-        MessageScanner scanner = new MessageScanner(command.entry(), area, firstOrdinal, home.context());
+        MessageScanner scanner = home.queues().partitions().scanner(command, area, firstOrdinal);
         home.publisher().once(command, publish, outcomes -> commit(scanner, outcomes));
         groups.values().forEach(GroupMachine::settleDue);
     }

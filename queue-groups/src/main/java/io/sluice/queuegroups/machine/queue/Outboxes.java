@@ -42,6 +42,10 @@ public final class Outboxes {
     private static final long POSITIONS_PER_MS = 1 << 18;
     private static final long MAX_TIME_MS = 1L << 44;
     private static final long CLOSING_MS = 5_000;
+    private static final long PACING_MS = 1_000;
+    private static final int PACED_ROUNDS = 32;
+    private static final int FULL_ROUND_COUNT = 512;
+    private static final int FULL_ROUND_BYTES = 64 << 10;
     private static final ClientKey NODE = new ClientKey(Origin.INTERNAL.pack(), 0);
 
     private final GroupContext context;
@@ -109,6 +113,17 @@ public final class Outboxes {
         }
     }
 
+    /** The messages of an outbox follow those that wait for room in a queue. */
+    void parkAll(long toQueueId, long queueId) {
+        Box box = boxes.remove(toQueueId);
+        if (box != null) {
+            box.runs.forEach(run -> {
+                park(queueId, run);
+                context.ledger().release(run);
+            });
+        }
+    }
+
     public boolean hasParked(long queueId) {
         return has(queueId | OutboxId.WILLS);
     }
@@ -149,7 +164,20 @@ public final class Outboxes {
         return box == null ? 0 : box.runs.messages();
     }
 
-    /** Whether new messages for the queue must wait outside, so that its refill can end. */
+    long waitingBytes(long queueId) {
+        Box box = boxes.find(queueId);
+        return box == null ? 0 : box.runs.bytes();
+    }
+
+    /** The age of the first message for a queue; 0 if none waits. */
+    long waitedMs(long queueId) {
+        Box box = boxes.find(queueId);
+        return box == null
+                ? 0
+                : context.nowMs() - Objects.requireNonNull(box.runs.first()).publishedMs();
+    }
+
+    /** Whether new messages for the queue must wait outside, so that its refill can end or its outbox catch up. */
     boolean isClosing(long queueId) {
         Box box = boxes.isEmpty() ? null : boxes.find(queueId);
         return box != null && context.nowMs() < box.closingUntilMs;
@@ -157,7 +185,27 @@ public final class Outboxes {
 
     /** After a round of a refill. It closes once the old messages are in, but only while it advances. */
     void refilled(long queueId, boolean advanced) {
-        long untilMs = advanced && inheritedCount(queueId) == 0 ? context.nowMs() + CLOSING_MS : 0;
+        closeUntil(queueId, advanced && inheritedCount(queueId) == 0 ? context.nowMs() + CLOSING_MS : 0);
+    }
+
+    /**
+     * The outbox of a partition closes while it is many rounds behind at full speed. One whose partition is full or away
+     * stays open, or it would hold up the keys of the others.
+     */
+    private void releaseAndPace(long queueId, long endPosition) {
+        long count = waitingCount(queueId);
+        long bytes = waitingBytes(queueId);
+        release(queueId, endPosition);
+        count -= waitingCount(queueId);
+        bytes -= waitingBytes(queueId);
+        if (count > 0) {
+            boolean behind = (count >= FULL_ROUND_COUNT || bytes >= FULL_ROUND_BYTES)
+                    && waitingCount(queueId) > PACED_ROUNDS * count;
+            closeUntil(queueId, behind ? context.nowMs() + PACING_MS : 0);
+        }
+    }
+
+    private void closeUntil(long queueId, long untilMs) {
         Box box = boxes.remove(queueId);
         if (box != null) {
             boxes.put(queueId, new Box(box.id, box.firstPosition, box.inheritedEnd, untilMs, box.runs, box.route));
@@ -180,7 +228,9 @@ public final class Outboxes {
 
     /** A repeated or late command changes nothing. */
     public void forwarded(ForwardedCommand forwarded, PendingReleases releases) {
-        if (forwarded.endPosition() != ForwardedCommand.TARGET_DELETED) {
+        if (OutboxId.partitionIn(forwarded.queueId()) > 0) {
+            releaseAndPace(forwarded.queueId(), forwarded.endPosition());
+        } else if (forwarded.endPosition() != ForwardedCommand.TARGET_DELETED) {
             release(forwarded.queueId(), forwarded.endPosition());
         } else if (has(forwarded.queueId())) {
             long count = drop(forwarded.queueId(), releases);

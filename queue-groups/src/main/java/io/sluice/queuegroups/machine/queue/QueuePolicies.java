@@ -100,7 +100,8 @@ public final class QueuePolicies {
         // A pattern for all names must not drop what the machine keeps in queues of its own.
         boolean exempt =
                 DelayHeader.isDelayQueue(own.name()) || own.name().equals(QueueOption.DEFAULT_DEAD_LETTER_QUEUE);
-        PolicyTarget target = exempt ? null : PolicyTarget.of(own.options());
+        // The other partitions are in groups that do not know the policy.
+        PolicyTarget target = exempt || own.partitions() > 1 ? null : PolicyTarget.of(own.options());
         return target == null ? null : choice.apply(clientName(own), target);
     }
 

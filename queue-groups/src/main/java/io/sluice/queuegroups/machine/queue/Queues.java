@@ -12,7 +12,6 @@ import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.context.QueueTotals;
 import io.sluice.queuegroups.machine.exchange.Exchanges;
 import io.sluice.queuegroups.machine.queue.messages.NewRun;
-import io.sluice.queuegroups.machine.queue.messages.RedriveTarget;
 import io.sluice.queuegroups.machine.queue.messages.RoutingBudget;
 import io.sluice.queuegroups.machine.queue.work.WorkBacklog;
 import io.sluice.queuegroups.machine.state.Check;
@@ -54,6 +53,7 @@ public final class Queues implements DeadLetters {
 
     private final Deduplication deduplication;
     private final Outboxes outboxes;
+    private final PartitionOutboxes partitions;
     private final Inboxes inboxes;
     private final Exchanges exchanges;
     private final DelayQueues delays;
@@ -73,12 +73,13 @@ public final class Queues implements DeadLetters {
 
     private record NamedId(String name, long queueId) {}
 
-    public Queues(GroupContext context) {
+    public Queues(GroupContext context, boolean isHomeGroup) {
         this.context = context;
         this.due = new QueueTimes(context);
         this.inboxes = new Inboxes(context, this);
         this.deduplication = new Deduplication(context);
         this.outboxes = new Outboxes(context);
+        this.partitions = new PartitionOutboxes(context, this, outboxes, isHomeGroup);
         this.delays = new DelayQueues(context, this);
         this.exchanges = new Exchanges(context.ledger(), this::idOf, delays);
         this.policies = new QueuePolicies(context, this, exchanges.policies());
@@ -169,7 +170,7 @@ public final class Queues implements DeadLetters {
 
     /** As {@link #select}, for a client's messages. A queue that is closed for now leaves the command no steps. */
     public List<NewRun> admit(RoutingBudget budget, Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
-        if (inboxes.isClosed(queue.definition().queueId())) {
+        if (inboxes.isClosed(queue.definition().queueId()) || partitions.holdsBack(queue, newRuns)) {
             budget.exhaust();
             return List.of();
         }
@@ -189,6 +190,10 @@ public final class Queues implements DeadLetters {
 
     public Outboxes outboxes() {
         return outboxes;
+    }
+
+    public PartitionOutboxes partitions() {
+        return partitions;
     }
 
     public Inboxes inboxes() {
@@ -245,6 +250,7 @@ public final class Queues implements DeadLetters {
         } else {
             boolean recent = queue.definition().recent();
             deduplication.define(definition);
+            partitions.redefined(queue.definition(), definition);
             if (context.shard().has(FormatFeature.FORM_CHANGES)
                     && definition.form() != queue.definition().form()) {
                 waiting.remove(queue);
@@ -289,6 +295,8 @@ public final class Queues implements DeadLetters {
     public int offer(Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
         if (DelayQueues.includes(queue)) {
             return delays.hold(queue, newRuns, entry);
+        } else if (PartitionOutboxes.anyLeaves(queue, newRuns)) {
+            return partitions.offer(queue, newRuns, entry);
         }
         int taken = store(queue, newRuns, entry);
         context.shard().usage().published(context, queue.definition(), taken, NewRun.bytes(newRuns, taken, entry));
@@ -345,6 +353,12 @@ public final class Queues implements DeadLetters {
 
     /** Drops the messages that no consumer has, also those in outboxes. */
     public void purge(Queue queue, PendingReleases releases) {
+        queue.totals().dropped(partitions.drop(queue.definition(), releases), DropReason.PURGED);
+        purgePartition(queue, releases);
+    }
+
+    /** The same, but spares what waits for other partitions. */
+    public void purgePartition(Queue queue, PendingReleases releases) {
         queue.purge(releases);
         queue.totals().dropped(outboxes.dropDeadLetters(queue.definition(), releases), DropReason.PURGED);
         queue.totals().dropped(outboxes.drop(queue.definition().queueId(), releases), DropReason.PURGED);
@@ -388,7 +402,7 @@ public final class Queues implements DeadLetters {
     @Override
     public @Nullable DeadLetter describe(Run run) {
         DeadLetterOrigin origin = run.origin();
-        WayBack from = origin == null ? null : wayBack(0, run);
+        WayBack from = origin == null ? null : WayBack.of(this, 0, run);
         return origin == null
                 ? null
                 : new DeadLetter(
@@ -400,27 +414,15 @@ public final class Queues implements DeadLetters {
                         origin.atMs());
     }
 
-    private record WayBack(Queue queue, RedriveTarget target) {}
-
-    /** @param toQueueId 0 for where the messages came from */
-    private @Nullable WayBack wayBack(long toQueueId, Run run) {
-        DeadLetterOrigin origin = toQueueId == 0 ? run.origin() : null;
-        Queue queue = find(origin == null ? toQueueId : origin.queueId());
-        RedriveTarget target = queue == null
-                ? null
-                : queue.redriveTarget(origin == null ? Subscription.ONLY : origin.subscriptionId());
-        return queue == null || target == null ? null : new WayBack(queue, target);
-    }
-
     @Override
     public int free(long toQueueId, Run run) {
-        WayBack to = wayBack(toQueueId, run);
+        WayBack to = WayBack.of(this, toQueueId, run);
         return to == null ? -1 : to.target().fitting(run);
     }
 
     @Override
     public void takeBack(long toQueueId, Run run) {
-        WayBack to = Objects.requireNonNull(wayBack(toQueueId, run));
+        WayBack to = Objects.requireNonNull(WayBack.of(this, toQueueId, run));
         to.target().takeBack(run);
         touch(to.queue(), to.target().subscription());
     }

@@ -20,8 +20,8 @@ public final class Renumbering {
     }
 
     long queueId(long stored) {
-        long id = stored & ~OutboxId.WILLS;
-        return id == 0 ? stored : newIds.getOrDefault(id, id | DELETED_QUEUE) | (stored & OutboxId.WILLS);
+        long id = OutboxId.queueIn(stored);
+        return id == 0 ? stored : newIds.getOrDefault(id, id | DELETED_QUEUE) | (stored ^ id);
     }
 
     long groupId(long stored) {

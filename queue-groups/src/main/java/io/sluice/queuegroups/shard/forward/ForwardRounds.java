@@ -3,6 +3,7 @@ package io.sluice.queuegroups.shard.forward;
 import io.sluice.log.api.DamagedLogException;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.QueueGroupsEnvironment;
+import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.queuegroups.api.command.ForwardCommand;
@@ -15,6 +16,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs rounds of forwarding: reads the head of an outbox, sends FORWARD to the target's shard, and logs FORWARDED.
@@ -59,14 +61,17 @@ public final class ForwardRounds {
         if (leader.pausesOutboxes(id.tenantId())) {
             return Future.succeededFuture(0L);
         }
-        int shard = env.tenants().shardOf(id.tenantId(), id.toGroupId());
-        Future<Long> answer = shard < 0
+        QueueId target = target(id);
+        int shard = shardOf(id, target);
+        Future<Long> answer = target == null || shard < 0
                 ? Future.succeededFuture(
                         env.tenants().wasDeleted(id.tenantId(), id.toGroupId()) ? ForwardedCommand.TARGET_DELETED : 0L)
                 : Future.fromCompletionStage(reader.read(head).toCompletionStage(), context)
                         .onFailure(this::unreadable)
-                        .compose(forward -> send(shard, id, forward));
-        return answer.otherwise(0L).compose(count -> {
+                        .compose(forward -> send(shard, id, target, forward));
+        return answer.otherwise(0L).compose(told -> {
+            // A deleted partition may return. Its outbox ends with partition 0.
+            long count = OutboxId.partitionIn(id.toQueueId()) > 0 ? Math.max(0, told) : told;
             figures.note(head, count != 0);
             if (count == ForwardedCommand.TARGET_DELETED) {
                 return release(id, count).map(head.waitingCount());
@@ -77,8 +82,28 @@ public final class ForwardRounds {
         });
     }
 
-    private Future<Long> send(int shard, OutboxId id, ForwardCommand forward) {
-        return router.redrive(shard, forward.forGroup(id.tenantId(), id.toGroupId()));
+    /** As a FORWARD names it; null for a partition that is not ready. */
+    private @Nullable QueueId target(OutboxId id) {
+        int partition = OutboxId.partitionIn(id.toQueueId());
+        if (partition == 0) {
+            return new QueueId(id.toGroupId(), id.toQueueId());
+        }
+        QueueId first = new QueueId(id.groupId(), OutboxId.queueIn(id.toQueueId()));
+        QueueId found = env.tenants().partition(id.tenantId(), first, partition);
+        return found == null ? null : new QueueId(found.groupId(), OutboxId.fromHome(found.queueId()));
+    }
+
+    /** Where an outbox is sent now, or -1. */
+    int shardOf(OutboxId id) {
+        return shardOf(id, target(id));
+    }
+
+    private int shardOf(OutboxId id, @Nullable QueueId target) {
+        return target == null ? -1 : env.tenants().shardOf(id.tenantId(), target.groupId());
+    }
+
+    private Future<Long> send(int shard, OutboxId id, QueueId target, ForwardCommand forward) {
+        return router.redrive(shard, forward.to(target.queueId()).forGroup(id.tenantId(), target.groupId()));
     }
 
     private Future<Void> release(OutboxId id, long endPosition) {

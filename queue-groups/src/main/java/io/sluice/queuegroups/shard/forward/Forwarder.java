@@ -13,13 +13,14 @@ import java.util.Map;
  *
  * <p>It keeps nothing that a new leader needs: both logs record how far each outbox is.
  *
- * <p><em>Invariants:</em> an outbox has at most one round under way, and a tenant {@link #ROUNDS_PER_TENANT}.
+ * <p><em>Invariants:</em> an outbox has at most one round under way, and a tenant {@link #ROUNDS_PER_WAY} to each
+ * shard. So a shard that does not answer holds up no other.
  * <em>Confined to:</em> the shard's context, except where a method says otherwise.
  */
 public final class Forwarder {
 
     /** Bounds the memory that one tenant's messages take on their way. */
-    private static final int ROUNDS_PER_TENANT = 8;
+    private static final int ROUNDS_PER_WAY = 8;
 
     private static final int MAX_ROUND_COUNT = 1024;
     private static final long MIN_PAUSE_MS = 20;
@@ -30,7 +31,9 @@ public final class Forwarder {
     private final ForwardRounds rounds;
     private final OutboxFigures figures;
     private final Map<OutboxId, Task> tasks = new HashMap<>();
-    private final Map<Long, Turns> tenants = new HashMap<>();
+    private final Map<Way, Turns> ways = new HashMap<>();
+
+    private record Way(long tenantId, int toShard) {}
 
     private static final class Task {
         private final OutboxId id;
@@ -50,7 +53,12 @@ public final class Forwarder {
 
     private static final class Turns {
         private final ArrayDeque<Task> waiting = new ArrayDeque<>();
+        private final Way way;
         private int runningCount;
+
+        Turns(Way way) {
+            this.way = way;
+        }
     }
 
     public Forwarder(Context context, ShardLeader leader, ForwardRounds rounds, OutboxFigures figures) {
@@ -84,8 +92,8 @@ public final class Forwarder {
     }
 
     private void enqueue(Task task) {
-        Turns turns = tenants.computeIfAbsent(task.id.tenantId(), any -> new Turns());
-        if (turns.runningCount < ROUNDS_PER_TENANT) {
+        Turns turns = ways.computeIfAbsent(new Way(task.id.tenantId(), rounds.shardOf(task.id)), Turns::new);
+        if (turns.runningCount < ROUNDS_PER_WAY) {
             turns.runningCount++;
             run(task, turns);
         } else {
@@ -100,7 +108,7 @@ public final class Forwarder {
             if (next != null) {
                 run(next, turns);
             } else if (--turns.runningCount == 0) {
-                tenants.remove(task.id.tenantId());
+                ways.remove(turns.way);
             }
             finished(task, count);
         });

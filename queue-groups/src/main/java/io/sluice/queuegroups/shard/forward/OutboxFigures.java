@@ -6,6 +6,8 @@ import io.sluice.metrics.Meters;
 import io.sluice.protocol.DeadLetterRoute;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.MappedNames;
+import io.sluice.protocol.Partitions;
+import io.sluice.protocol.QueueAddress;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.TenantLookup;
 import io.sluice.queuegroups.machine.queue.OutboxHead;
@@ -76,6 +78,12 @@ public final class OutboxFigures {
         DeadLetterRoute route = head.route();
         if (route == null && LocalQueueIds.isLocal(id.toQueueId() & ~OutboxId.WILLS)) {
             return "a local queue";
+        }
+        int partition = OutboxId.partitionIn(id.toQueueId());
+        if (partition > 0) {
+            QueueAddress plain =
+                    QueueAddress.parse(tenants.address(id.tenantId(), id.groupId(), OutboxId.queueIn(id.toQueueId())));
+            return plain == null ? "" : Partitions.address(plain.group(), partition) + "/" + plain.queue();
         }
         return route == null
                 ? tenants.address(id.tenantId(), id.toGroupId(), id.toQueueId() & ~OutboxId.WILLS)

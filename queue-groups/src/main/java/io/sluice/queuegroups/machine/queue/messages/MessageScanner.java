@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,7 @@ public final class MessageScanner {
     private final GroupContext context;
     private int at;
     private int ordinal;
+    private BiFunction<QueueDefinition, List<NewRun>, List<NewRun>> divider = (queue, newRuns) -> newRuns;
 
     /** @param area messages whose lengths have been checked @param ordinal of the first within the entry */
     public MessageScanner(ByteBuffer entry, MessageArea area, int ordinal, GroupContext context) {
@@ -41,7 +43,13 @@ public final class MessageScanner {
 
     /** Another scanner at the same message. */
     public MessageScanner fork() {
-        return new MessageScanner(entry, new MessageArea(at, 0), ordinal, context);
+        return new MessageScanner(entry, new MessageArea(at, 0), ordinal, context).dividing(divider);
+    }
+
+    /** @param byPartition gets the messages that were read for a queue with partitions */
+    public MessageScanner dividing(BiFunction<QueueDefinition, List<NewRun>, List<NewRun>> byPartition) {
+        divider = byPartition;
+        return this;
     }
 
     public void skip(int count) {
@@ -87,7 +95,7 @@ public final class MessageScanner {
             ordinal++;
         }
         newRuns.add(group.newRun(definition));
-        return newRuns;
+        return definition.partitions() > 1 ? divider.apply(definition, newRuns) : newRuns;
     }
 
     /** Name of the header by which the queue orders; empty where the key counts. */

@@ -12,8 +12,17 @@ import java.util.List;
  * @param offset position of the first message in the entry's buffer
  * @param run without a position yet
  * @param delayMs before they become ready, 0 for none; {@link DelayedRuns#OF_QUEUE} for that of their queue
+ * @param partition to which they must be forwarded; 0 if they stay in this group
  */
-public record NewRun(int offset, Run run, long delayMs) {
+public record NewRun(int offset, Run run, long delayMs, int partition) {
+    public NewRun(int offset, Run run, long delayMs) {
+        this(offset, run, delayMs, 0);
+    }
+
+    public NewRun forPartition(int other) {
+        return new NewRun(offset, run, delayMs, other);
+    }
+
     public static long messages(List<NewRun> newRuns) {
         long messages = 0;
         for (NewRun newRun : newRuns) {
@@ -128,6 +137,7 @@ public record NewRun(int offset, Run run, long delayMs) {
                         run.priorityLane(),
                         null,
                         run.overheadEach()),
-                delayMs);
+                delayMs,
+                partition);
     }
 }

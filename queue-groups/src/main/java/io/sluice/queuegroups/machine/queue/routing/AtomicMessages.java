@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.queue.routing;
 
 import io.sluice.protocol.DeadLetterReason;
+import io.sluice.queuegroups.machine.queue.PartitionOutboxes;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.queue.messages.MessageLoad;
@@ -28,7 +29,7 @@ public final class AtomicMessages {
     private final Queues queues;
     private final ByteBuffer entry;
     private final Map<Queue, List<NewRun>> all = new LinkedHashMap<>();
-    /** Without the messages that a queue had before. */
+    /** Without the messages that a queue had before, and those for its other partitions. */
     private final Map<Queue, List<NewRun>> fresh = new LinkedHashMap<>();
     /** Queues that must move messages to their dead-letter queue first. */
     private final Map<Queue, WorkQueueBounds> overflowing = new LinkedHashMap<>();
@@ -46,7 +47,7 @@ public final class AtomicMessages {
     public void add(Queue queue, List<NewRun> newRuns) {
         all.computeIfAbsent(queue, any -> new ArrayList<>()).addAll(newRuns);
         fresh.computeIfAbsent(queue, any -> new ArrayList<>())
-                .addAll(queues.deduplication().fresh(queue, newRuns, entry));
+                .addAll(queues.deduplication().fresh(queue, PartitionOutboxes.staying(queue, newRuns), entry));
     }
 
     /** Evaluates selectors, as far as the budget goes. */
@@ -87,7 +88,9 @@ public final class AtomicMessages {
         for (Map.Entry<Queue, List<NewRun>> each : fresh.entrySet()) {
             Queue queue = each.getKey();
             MessageLoad load = MessageLoad.of(each.getValue());
-            boolean fits = queue.canTake(each.getValue(), entry) || canPushOut(queue, load, arriving);
+            boolean noneStays = load.messages() == 0 && queue.definition().partitions() > 1;
+            boolean fits = queues.partitions().canTake(queue, all.getOrDefault(queue, List.of()))
+                    && (noneStays || queue.canTake(each.getValue(), entry) || canPushOut(queue, load, arriving));
             if (!fits && dispensable.test(queue)) {
                 overflowing.remove(queue);
                 leftOut.put(queue, Objects.requireNonNull(all.remove(queue)));

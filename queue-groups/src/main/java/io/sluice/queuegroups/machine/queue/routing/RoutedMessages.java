@@ -11,6 +11,7 @@ import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.context.ShardScope;
 import io.sluice.queuegroups.machine.exchange.RouteSearch;
 import io.sluice.queuegroups.machine.exchange.RoutingRefusal;
+import io.sluice.queuegroups.machine.queue.PartitionOutboxes;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.queue.Unwanted;
@@ -267,7 +268,7 @@ public final class RoutedMessages {
                 return new RoutingRefusal(why.code(), why.message(queue));
             }
             if (queue instanceof WorkQueue work) {
-                work.makeRoomByDelivery(each.getValue());
+                work.makeRoomByDelivery(PartitionOutboxes.staying(queue, each.getValue()));
                 queues.touch(queue);
             }
             messages.add(queue, each.getValue());

@@ -1,0 +1,108 @@
+package io.sluice.client;
+
+import io.sluice.protocol.Message;
+import io.sluice.protocol.Partitioner;
+import io.sluice.protocol.frame.GroupPartitions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * Sends a publisher's messages straight to their partitions, through one producer for each.
+ *
+ * <p>The server forwards what it gets by the plain name, and a direct message could overtake that. So a queue that was
+ * used by its plain name stays with it, until it grows. Safe for any thread.
+ */
+final class PartitionChannels {
+    /** Messages without a key go to one partition while its batch fills, up to so many. */
+    private static final int TURN_COUNT = 256;
+
+    private final ProducerChannel home;
+    private final String group;
+    private final Map<Integer, ProducerChannel> channels = new HashMap<>();
+    private volatile Map<String, Partitioner> direct = Map.of();
+
+    /** A bit for the hash of each queue that was used by its plain name. A collision only costs speed. */
+    private volatile long plainBits;
+
+    private boolean stopped;
+    private long openedCount;
+    private int turn;
+    private int leftInTurn;
+
+    PartitionChannels(ProducerChannel home, String group) {
+        this.home = home;
+        this.group = group;
+    }
+
+    private static long bitOf(String queue) {
+        return 1L << (queue.hashCode() & (Long.SIZE - 1));
+    }
+
+    /** Returns whether any queue is reached directly now. */
+    synchronized boolean learn(List<GroupPartitions.Divided> queues) {
+        Map<String, Partitioner> next = new HashMap<>();
+        for (GroupPartitions.Divided each : queues) {
+            if (!stopped
+                    && (each.grown() || direct.containsKey(each.queue()) || (plainBits & bitOf(each.queue())) == 0)) {
+                next.put(each.queue(), each.partitioner());
+            }
+        }
+        direct = next;
+        return !next.isEmpty();
+    }
+
+    PublishBuffer bufferFor(String queue, Message message) {
+        return (plainBits & bitOf(queue)) != 0 && !direct.containsKey(queue) ? home.buffer() : choose(queue, message);
+    }
+
+    private synchronized PublishBuffer choose(String queue, Message message) {
+        Partitioner partitioner = direct.get(queue);
+        if (partitioner == null) {
+            plainBits |= bitOf(queue);
+            return home.buffer();
+        }
+        int own = partitioner.partition(message);
+        int partition = own == Partitioner.ANY ? inTurn(partitioner) : own;
+        ProducerChannel channel = channels.get(partition);
+        if (channel == null || channel.buffer().hasFailed()) {
+            channel = home.openPartition(partition, partitioner.count(), ++openedCount);
+            channels.put(partition, channel);
+        }
+        return channel.buffer();
+    }
+
+    /** By chance, since one counter would fall in step with a program that alternates between queues. */
+    private int inTurn(Partitioner partitioner) {
+        ProducerChannel last = channels.get(Math.floorMod(turn, partitioner.count()));
+        if (--leftInTurn <= 0 || last == null || !last.buffer().ask(Outbox::isFilling)) {
+            leftInTurn = TURN_COUNT;
+            turn = ThreadLocalRandom.current().nextInt();
+        }
+        return partitioner.inTurn(
+                turn,
+                each -> channels.containsKey(each)
+                        && channels.get(each).buffer().isStalled());
+    }
+
+    /** A transaction goes by the plain name. It follows the direct messages, and all later ones follow it. */
+    synchronized void beforeCommit(Transaction.Content content) {
+        String prefix = group + "/";
+        for (Transaction.Addressed each : content.messages()) {
+            String queue = each.queue().startsWith(prefix) ? each.queue().substring(prefix.length()) : each.queue();
+            plainBits |= bitOf(queue);
+            if (direct.containsKey(queue)) {
+                stop();
+                home.buffer().followPartitions();
+            }
+        }
+    }
+
+    /** No further message goes directly. Returns the producers that were opened. */
+    synchronized List<ProducerChannel> stop() {
+        stopped = true;
+        direct = Map.of();
+        return List.copyOf(channels.values());
+    }
+}

@@ -1,0 +1,24 @@
+package io.sluice.queuegroups.machine.queue;
+
+import io.sluice.queuegroups.machine.queue.messages.RedriveTarget;
+import io.sluice.queuegroups.machine.store.DeadLetterOrigin;
+import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.subscription.Subscription;
+import org.jspecify.annotations.Nullable;
+
+/** Where a redrive sends messages. */
+record WayBack(Queue queue, RedriveTarget target) {
+    /** Null if they have nowhere to go. @param toQueueId 0 for where the messages came from */
+    static @Nullable WayBack of(Queues queues, long toQueueId, Run run) {
+        DeadLetterOrigin origin = toQueueId == 0 ? run.origin() : null;
+        Queue queue = queues.find(origin == null ? toQueueId : origin.queueId());
+        if (queue == null) {
+            return null;
+        }
+        RedriveTarget target = queues.partitions().redriveTarget(queue, run);
+        if (target == null) {
+            target = queue.redriveTarget(origin == null ? Subscription.ONLY : origin.subscriptionId());
+        }
+        return target == null ? null : new WayBack(queue, target);
+    }
+}
