@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The control machine while no node runs. <em>Confined to:</em> one thread. */
@@ -90,7 +91,7 @@ public final class OfflineControl {
         return DefinitionAlignment.align(state, found);
     }
 
-    /** Records the last backup under a new branch, which the ids of later backups inherit. @param source null for survivors */
+    /** Records the last backup under a new branch, which later ids inherit. @param source null for survivors */
     public void branchOff(@Nullable BackupManifest source, String branch) {
         RecordBackup last =
                 source == null ? state.lastBackup() : new RecordBackup("", source.takenMs(), source.bytes());
@@ -102,10 +103,15 @@ public final class OfflineControl {
 
     /** What was deleted and is past its grace period by then, for people. */
     public List<String> overdueDeletions(long nowMs) {
-        return state.offboarding().kept().values().stream()
+        Map<Long, String> names = new HashMap<>();
+        state.tenants().values().forEach(tenant -> names.put(tenant.id(), "tenant " + tenant.name()));
+        Stream<String> tenants = state.offboarding().kept().values().stream()
                 .filter(kept -> kept.purgeMs() <= nowMs)
-                .map(kept -> "tenant " + kept.record().name())
-                .toList();
+                .map(kept -> "tenant " + kept.record().name());
+        Stream<String> items = state.offboarding().items().all().stream()
+                .filter(item -> item.eraseMs() <= nowMs)
+                .map(item -> item.describe() + " of " + names.getOrDefault(item.tenantId(), "a deleted tenant"));
+        return Stream.concat(tenants, items).toList();
     }
 
     /** The time since the last entry does not count towards grace periods. */
@@ -113,6 +119,7 @@ public final class OfflineControl {
         long awayMs = Math.max(0, nowMs - state.timeMs());
         List.copyOf(state.offboarding().kept().values())
                 .forEach(kept -> state.offboarding().keep(kept.keptLonger(awayMs)));
+        state.offboarding().items().keepLonger(awayMs);
     }
 
     /** After {@link #resetMembership}. Returns whether the version was lower. */

@@ -32,7 +32,8 @@ public final class BackupFolder {
     private static final int READ_ATTEMPTS = 3;
     /** What file systems, filers and desktops put into an empty share, such as .snapshot, #recycle and @eaDir. */
     private static final String OF_SYSTEM =
-            "(?i)[.#@$~].*|lost\\+found|System Volume Information|Thumbs\\.db|desktop\\.ini|Network Trash Folder|Temporary Items";
+            "(?i)[.#@$~].*|lost\\+found|System Volume Information|Thumbs\\.db|desktop\\.ini"
+                    + "|Network Trash Folder|Temporary Items";
 
     private final BackupStore store;
     private BackupStore.WriteLock lock = () -> {};
@@ -196,7 +197,7 @@ public final class BackupFolder {
         return ids.subList(0, ids.size() - keepCount);
     }
 
-    /** Frees a disk of what a failed backup has copied. In an object store it stays, and spares the next one its upload. */
+    /** Frees a disk of what a failed backup has copied. In an object store it stays for the next one. */
     public void abandon() throws IOException {
         if (store instanceof DiskStore) {
             delete(List.of());

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The id of a backup is its time. A restored cluster appends its <em>branch</em>: {@code _r} and the time of the restore.
- * So the backups of a copy and of its original are told apart in one folder. Ids and branches sort by time.
+ * The id of a backup is its time. A restored cluster appends its <em>branch</em>: {@code _r} and the time of the
+ * restore. That tells the backups of a copy from those of its original. Ids and branches sort by time.
  */
 public final class BackupIds {
     private static final String RESTORED = "_r";

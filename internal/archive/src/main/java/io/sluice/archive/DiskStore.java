@@ -59,12 +59,9 @@ record DiskStore(Path path) implements BackupStore {
             Files.move(draft, path.resolve(name), StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw new IOException(
-                    "cannot write %s bytes to %s (%s): if it is full, make room with `sluice backup %s --prune --keep N`"
-                            .formatted(
-                                    expected.bytes(),
-                                    path,
-                                    e instanceof FileSystemException ? e : e.getMessage(),
-                                    path),
+                    "cannot write " + expected.bytes() + " bytes to " + path + " ("
+                            + (e instanceof FileSystemException ? e : e.getMessage())
+                            + "): if it is full, make room with `sluice backup " + path + " --prune --keep N`",
                     e);
         } finally {
             Files.deleteIfExists(draft);

@@ -1,6 +1,5 @@
 package io.sluice.queuegroups.api;
 
-import io.sluice.queuegroups.api.command.GroupState;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -23,5 +22,5 @@ public record ForeignImage(
         long nowMs,
         boolean holdExpiry) {
     /** The image for this cluster, and its queues that are overdue or held. */
-    public record Localized(GroupState state, ByteBuffer bytes, List<ExpiryPage.Row> expiry) {}
+    public record Localized(int version, int crc, ByteBuffer bytes, List<ExpiryPage.Row> expiry) {}
 }

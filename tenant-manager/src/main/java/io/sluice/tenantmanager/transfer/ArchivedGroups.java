@@ -106,12 +106,12 @@ final class ArchivedGroups {
         local.expiry().forEach(row -> expiry.add(row.in(group.name())));
         long moveId = ControlState.indexOf(group.id());
         ByteBuffer image = local.bytes();
+        GroupState state = new GroupState(local.version(), image.remaining(), local.crc());
         for (int at = 0; at < image.limit(); at += STATE_PIECE_BYTES) {
             ByteBuffer piece = image.slice(at, Math.min(STATE_PIECE_BYTES, image.limit() - at));
-            destination.send(
-                    group, new ImportStateCommand(moveId, local.state(), at, piece).forGroup(copy.id(), group.id()));
+            destination.send(group, new ImportStateCommand(moveId, state, at, piece).forGroup(copy.id(), group.id()));
         }
-        return local.state();
+        return state;
     }
 
     private List<MessageRange> checked(Item.Bodies bodies) throws IOException {

@@ -2,6 +2,7 @@ package io.sluice.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sluice.archive.BackupFolder;
 import io.sluice.archive.BackupIds;
 import io.sluice.client.ConsumerOptions;
@@ -11,6 +12,7 @@ import io.sluice.protocol.Message;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -50,8 +52,12 @@ class WaysBackIT {
 
     @Test
     void aHeldMessageComesBackEachWayAndExpiresAtTheRelease() throws Exception {
+        String deletions;
         try (TestNode node = start()) {
             node.define("acme", "g/q", JsonObject.of("ttlMs", 3_600_000));
+            node.define("acme", "g/gone", new JsonObject());
+            node.local().admin("DELETE", TestNode.path("acme", "g/gone"), "");
+            deletions = run(node, "deleted list acme --json");
             run(node, "backup DIR/backups");
             run(node, "tenant export acme --file DIR/acme");
             run(node, "tenant import --file DIR/acme --as imported --hold-expiry");
@@ -69,6 +75,7 @@ class WaysBackIT {
         BackupFolder backups = new BackupFolder(dir.resolve("backups"));
         String original = backups.choose(null);
         try (TestNode copy = TestNode.start(dir.resolve("new"))) {
+            assertThat(keptUntil(run(copy, "deleted list acme --json"))).isAfter(keptUntil(deletions));
             assertHeldUntilRelease(copy, "acme");
             run(copy, "backup DIR/backups --keep 1");
             run(copy, "backup DIR/backups --keep 1");
@@ -80,6 +87,11 @@ class WaysBackIT {
             assertThat(backups.ids()).hasSize(2).doesNotContain(original);
             assertThat(BackupIds.branch(backups.choose(null))).isEmpty();
         }
+    }
+
+    private static Instant keptUntil(String json) throws IOException {
+        return Instant.parse(
+                new ObjectMapper().readTree(json).findPath("keptUntil").asText());
     }
 
     private void assertHeldUntilRelease(TestNode node, String tenant) throws Exception {

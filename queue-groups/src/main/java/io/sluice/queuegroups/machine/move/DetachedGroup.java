@@ -40,7 +40,7 @@ public final class DetachedGroup {
                 image.holdExpiry() ? Math.max(image.version(), FormatFeature.EXPIRY_HOLDS.since()) : image.version();
         List<ExpiryPage.Row> expiry = new ArrayList<>();
         GroupImage local = GroupImage.of(version, rewrite(image, version, expiry));
-        return new ForeignImage.Localized(local.state(), local.slice(0, Integer.MAX_VALUE), expiry);
+        return new ForeignImage.Localized(version, local.state().crc(), local.slice(0, Integer.MAX_VALUE), expiry);
     }
 
     /** A method of its own, so that the decoded group is garbage before its parts are joined. */

@@ -31,7 +31,7 @@ public record Ttl(long ms, long formerMs, ExpiryPause pause) {
         return pause.isInForce() ? Run.NEVER : expiryMs;
     }
 
-    /** For a run that leaves the delayed ones. It does so early if it expires first, and no pause may deliver it then. */
+    /** A run leaves the delayed ones early if it expires first, and no pause may deliver it then. */
     public boolean expiredInDelay(Run run, long nowMs) {
         return pause.isInForce() ? run.expiryMs() <= run.readyMs() : expired(run, nowMs);
     }

@@ -61,4 +61,19 @@ public final class DeletedItems {
             stored.forEach(this::put);
         }
     }
+
+    /** Puts off the end of every grace period. */
+    public void keepLonger(long moreMs) {
+        load(all().stream()
+                .map(item -> new DeletedItem(
+                        item.id(),
+                        item.tenantId(),
+                        item.queue(),
+                        item.parts(),
+                        item.deletedMs(),
+                        item.deletedBy(),
+                        item.eraseMs() + moreMs,
+                        item.contents()))
+                .toList());
+    }
 }
