@@ -36,7 +36,7 @@ final class FormChangePause implements Scenario.Measurement {
                     long pauseNs = longestConfirmNs(publisher, () -> change(server, queue, form));
                     medians.add(FORMS.get(i - 1) + " to " + form, pauseNs, Medians::millis);
                 }
-                server.node().admin("DELETE", path(queue), "");
+                server.node().admin("DELETE", path(queue) + "?purge=true", "");
             }
         }
     }
