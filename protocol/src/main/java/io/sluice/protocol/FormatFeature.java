@@ -80,10 +80,11 @@ public enum FormatFeature {
     DELETION_HOLDS(4),
     /** Deleted queues and groups are kept for a grace period, and shards tell what a change would drop. */
     KEPT_QUEUES(4),
-    /** A definition takes over the messages and bindings of the local queue of its name. */
-    LOCAL_QUEUE_TAKEOVER(4),
-    /** After a change to the form {@code state}, subscriptions get the deletions of keys that have no value. */
-    REFILLED_DELETIONS(4),
+    /**
+     * A definition takes over the local queue of its name, and a change to the form {@code state} passes on the deletions of keys without a value.
+     * Leaders ask for both by a flag, since some logs of this version are older.
+     */
+    LOSSLESS_REDEFINITION(4),
     /** An MQTT session has one subscription for all its filters; see {@link SessionEntries}. */
     SESSION_LINES(4),
     /** Publishes can depend on a presence, and a will enters a topic of MQTT in the step in which it falls due. */

@@ -57,7 +57,7 @@ public enum CommandType {
     FAN_OUT(37),
     SCREEN(38, 3, 4),
     SORT_LANES(45, 3),
-    FORWARD(42, 3),
+    FORWARD(42, 3, 4),
     FORWARDED(43, 3),
     FORGET_USAGE(46, 3),
     OUTAGE(40, 4),
@@ -133,6 +133,7 @@ public enum CommandType {
                         ? 0b11
                         : FormatFeature.SUBSCRIPTION_OPTIONS.isIn(layout) ? 0b1 : 0;
             case DETACH_CONSUMER -> FormatFeature.SUSPECT_TRIALS.isIn(layout) ? 0b11 : 0;
+            case DEFINE_QUEUE, FORWARD -> FormatFeature.LOSSLESS_REDEFINITION.isIn(layout) ? ShardCommand.LOSSLESS : 0;
             case CLOSE_PRODUCER, PICK_MESSAGES, SETTLE -> 0b1;
             default -> 0;
         };

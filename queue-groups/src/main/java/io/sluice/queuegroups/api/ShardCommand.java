@@ -55,6 +55,9 @@ public record ShardCommand(
     /** Of a PUBLISH or PURGE_QUEUE in a home group, from layout 4 on: it concerns partition 0 alone. */
     public static final int PLACED = 0x800;
 
+    /** Of a DEFINE_QUEUE or a FORWARD, from layout 4 on: see {@link FormatFeature#LOSSLESS_REDEFINITION}. */
+    public static final int LOSSLESS = 0x2000;
+
     /** Of a SETTLE: no client waits for its effect. Without meaning to the machine. */
     private static final int MAY_WAIT = 1;
 
@@ -90,6 +93,14 @@ public record ShardCommand(
     public ShardCommand placed() {
         int since = Math.max(layout, FormatFeature.PARTITIONS.since());
         return new ShardCommand(type, since, flags | PLACED, tenantId, groupId, origin, sender, head, tail);
+    }
+
+    /** The same command with the flag {@link #LOSSLESS}, if its type has that in this version. */
+    public ShardCommand losslessIn(int version) {
+        int since = Math.max(layout, FormatFeature.LOSSLESS_REDEFINITION.since());
+        return since <= version && type.knows(since, LOSSLESS)
+                ? new ShardCommand(type, since, flags | LOSSLESS, tenantId, groupId, origin, sender, head, tail)
+                : this;
     }
 
     /** The same command under another sender's number. */

@@ -78,7 +78,8 @@ final class MemoryShard {
                 capacityBytes);
         this.room = new MemoryRoom(log, machine);
         this.parts = new ShardParts(new ShardReplica(shard, log, machine, clock), node, context, deployer);
-        this.definitions = new MemoryShardDefinitions(shard, env.tenants(), this::propose);
+        this.definitions = new MemoryShardDefinitions(
+                shard, env.tenants(), command -> propose(command.losslessIn(machine.machineVersion())));
         parts.leader().limitPublishes(this::admits);
         parts.attach();
         machine.onLeading(term);

@@ -202,7 +202,8 @@ final class ShardRequests {
             return Future.failedFuture(refusal(ErrorCode.UNAVAILABLE, ShardCommand.TOO_NEW));
         }
         long sender = ++nextInternalSender;
-        ShardCommand numbered = command.withSender(sender);
+        ShardCommand numbered =
+                command.losslessIn(replica.machine().machineVersion()).withSender(sender);
         Promise<Long> logged = Promise.promise();
         leader.propose(new Pending(numbered, failure -> applied(numbered, failure, logged)));
         return logged.future();

@@ -16,9 +16,13 @@ import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.Origin;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.command.ClaimCommand;
 import io.sluice.queuegroups.api.command.DeclareCommand;
+import io.sluice.queuegroups.api.command.DefineGroupCommand;
+import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.GatewayLostCommand;
+import io.sluice.queuegroups.api.command.KeepDeletedCommand;
 import io.sluice.queuegroups.api.command.OutageCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
@@ -112,6 +116,30 @@ class IdleClockTest {
 
         group.home().machine.suspensions(tenant -> false).forEach(group.shards::apply);
         assertAllEndAfter(600);
+    }
+
+    @Test
+    void theGracePeriodOfADeletedGroupDoesNotCount() {
+        QueueSurvey.Query ofPresence = new QueueSurvey.Query(GROUP, 0, List.of(), ByteBuffer.allocate(0), 1);
+        assertThat(group.home().machine.survey(ofPresence, 0).presenceMessages())
+                .isOne();
+        group.apply(new KeepDeletedCommand(100, 0));
+        group.pass(HOUR_MS);
+        assertThat(group.home().machine.nextDueMs()).isEqualTo(Long.MAX_VALUE);
+
+        group.apply(new DefineGroupCommand(101, GroupForm.WORK, "acme", "g"));
+        assertAllEndAfter(600);
+    }
+
+    @Test
+    void aPresenceThatEndsTakesItsSubscriptionOutOfADeletedTopic() {
+        group.apply(new KeepDeletedCommand(100, TOPIC));
+        group.pass(HOUR_MS);
+        group.home().restart();
+        group.apply(new DefineQueueCommand(
+                101, TOPIC, 0, "q10", QueueOptions.DEFAULT.with(QueueOption.FORM, GroupForm.TOPIC)));
+
+        assertThat(counts()).containsExactly(0, 1, 0);
     }
 
     @Test

@@ -64,7 +64,7 @@ final class TwoShards {
 
     List<Harness.Sent> apply(Harness shard, ShardCommand command) {
         assertThat(CommandCheck.problem(command)).isNull();
-        List<Harness.Sent> sent = shard.apply(command);
+        List<Harness.Sent> sent = shard.apply(command.losslessIn(shard.machine.machineVersion()));
         assertThat(shard.machine.quarantineCause(command.groupId())).isNull();
         listener.accept(shard, sent);
         return sent;

@@ -121,7 +121,7 @@ record OptionQuestions(Surveys surveys) {
                 "the local queue of that name, with " + several(local.messages(), "message") + " and its bindings";
         QueueOptions own = local.ownOptions();
         if (undeletes
-                || !surveys.state().has(FormatFeature.LOCAL_QUEUE_TAKEOVER)
+                || !surveys.state().has(FormatFeature.LOSSLESS_REDEFINITION)
                 || !QueueSurvey.canTakeOver(own, defined)) {
             String remedy = undeletes
                     ? "--as keeps both"

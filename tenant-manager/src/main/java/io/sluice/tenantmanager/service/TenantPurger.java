@@ -87,6 +87,7 @@ final class TenantPurger implements AutoCloseable {
         left.addAll(added);
         HeapAccount heap = parts.heap();
         long livingBytes = heap.usedBytes()
+                - heap.heldBytes(HeapAccount.KEPT)
                 - left.stream()
                         .mapToLong(each -> heap.heldBytes(each.record().id()))
                         .sum();

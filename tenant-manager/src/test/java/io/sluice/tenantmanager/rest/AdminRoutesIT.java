@@ -299,6 +299,23 @@ class AdminRoutesIT {
     }
 
     @Test
+    void anEarlierFormatEstimatesWhatAChangeDropsAndKeepsNothing() throws Exception {
+        String queue = "/tenants/old/groups/g/queues/q";
+        server.put("/tenants/old", "{'groups':[{'name':'g','queues':[{'name':'q'}]}]}");
+
+        assertThat(server.patch(queue + "?dryRun=true", "{'ttlMs':5}").json().encode())
+                .contains("drops up to 6 of 6");
+        assertThat(server.delete(queue + "?dryRun=true").json().encode())
+                .contains("with 6 messages", "needs format version 4")
+                .doesNotContain("wayBack");
+        assertThat(server.delete(queue + "?keepMs=1000").status()).isEqualTo(409);
+        server.shards.failing(true);
+        assertThat(server.delete(queue + "?keepMessages=true").json().getString("detail"))
+                .contains("did not answer");
+        assertThat(server.get("/tenants/old/definition").json().encode()).contains("\"q\"");
+    }
+
+    @Test
     void quotasOfGroupsAndQueuesNameValueAndUse() throws Exception {
         server.put("/tenants/small", "{'plan':'free','groups':[{'name':'a'},{'name':'b'}]}");
         Answer refused = server.put("/tenants/small/groups/c", "{}");

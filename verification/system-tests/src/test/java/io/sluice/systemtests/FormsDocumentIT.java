@@ -30,7 +30,8 @@ class FormsDocumentIT {
             "concepts/selectors.md",
             "concepts/transactions.md",
             "concepts/state.md",
-            "operations/redeploy.md");
+            "operations/redeploy.md",
+            "operations/undo.md");
     private static final Pattern EXAMPLE = Pattern.compile("```sh\n(.*?)```\n(?:```text\n(.*?)```)?", Pattern.DOTALL);
     /** Needs no pipe and no standard stream, and so no process of its own. */
     private static final Pattern PLAIN = Pattern.compile("\\./sluice ((?:queue|group|publish) [^|<>&;]*)");

@@ -1,192 +1,236 @@
 package io.sluice.systemtests;
 
-import io.vertx.core.json.JsonObject;
-import io.sluice.nodes.EmbeddedNodes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
 import io.sluice.client.Publisher;
+import io.sluice.client.SluiceClient;
+import io.sluice.nodes.EmbeddedNodes;
+import io.sluice.protocol.Message;
+import io.sluice.testkit.Tenant;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.BeforeEach;
-import com.rabbitmq.client.ConnectionFactory;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.sluice.client.SluiceClient;
-import java.io.IOException;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.sluice.testkit.Tenant;
-import java.nio.file.Path;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import com.rabbitmq.client.Channel;
-import com.rabbitmq.client.Connection;
-import io.sluice.protocol.Message;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What changes drop, and the way back, on a real node. */
 @Timeout(180)
 class UndeleteIT {
-private static final String QUEUE = "/groups/g/queues/q";
+    private static final String QUEUE = "/groups/g/queues/q";
 
-@RegisterExtension
-static final EmbeddedNodes sluice = new EmbeddedNodes(1, "--amqp-port", "0", "--log-shards", "2");
+    @RegisterExtension
+    static final EmbeddedNodes sluice = new EmbeddedNodes(1, "--amqp-port", "0", "--log-shards", "2");
 
-private static final TestNode node = new TestNode(sluice);
+    private static final TestNode node = new TestNode(sluice);
 
-@TempDir Path dir;
+    @TempDir
+    Path dir;
 
-private Tenant shop;
+    private Tenant shop;
 
-@BeforeEach void take(Tenant tenant) { shop = tenant; }
+    @BeforeEach
+    void take(Tenant tenant) {
+        shop = tenant;
+    }
 
-private JsonObject admin(String method, String path, String body) throws IOException {
-return new JsonObject(node.local().admin(method, "/v1/tenants/" + shop.name() + path, body.replace('\'', '"')));
-}
+    private JsonObject admin(String method, String path, String body) throws IOException {
+        return new JsonObject(node.local().admin(method, "/v1/tenants/" + shop.name() + path, body.replace('\'', '"')));
+    }
 
-private String run(String words) throws Exception {
-Cli.Ended ended = new Cli(dir, node.local(), shop.name(), shop.key()).call(words);
-return ended.out() + ended.err();
-}
+    private String run(String words) throws Exception {
+        Cli.Ended ended = new Cli(dir, node.local(), shop.name(), shop.key()).call(words);
+        return ended.out() + ended.err();
+    }
 
-private void fill(String options, Message message) throws IOException {
-shop.createQueue("g/q", options.replace('\'', '"'));
-try (SluiceClient client = shop.connect(); Publisher publisher = client.publisher("g")) {
-for (int i = 0; i < 3; i++) { publisher.publish("q", message).join(); }
-}
-}
+    private void fill(String options, Message message) throws IOException {
+        shop.createQueue("g/q", options.replace('\'', '"'));
+        try (SluiceClient client = shop.connect();
+                Publisher publisher = client.publisher("g")) {
+            for (int i = 0; i < 3; i++) {
+                publisher.publish("q", message).join();
+            }
+        }
+    }
 
-private long depth() throws IOException { return admin("GET", QUEUE, "").getLong("depth"); }
+    private long depth() throws IOException {
+        return admin("GET", QUEUE, "").getLong("depth");
+    }
 
-private Connection connect() throws Exception {
-ConnectionFactory factory = new ConnectionFactory();
-factory.setUri(shop.amqpUrl());
-return factory.newConnection();
-}
+    private Connection connect() throws Exception {
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setUri(shop.amqpUrl());
+        return factory.newConnection();
+    }
 
-@ParameterizedTest
-@CsvSource(delimiter = '|', quoteCharacter = '"', value = {
-"DELETE|\"\"|\"\"|3", "DELETE|/groups/g|\"\"|3", "DELETE|Q|\"\"|3", "POST|Q/purge|\"\"|3", "POST|Q/subscriptions/s/purge|\"\"|3",
-"PATCH|Q|{'ttlMs':1}|3", "PATCH|Q|{'maxMessages':1}|2", "PATCH|Q|{'form':'stream','maxMessages':2}|1",
-"POST|/groups/g/policies|{'name':'p','pattern':'^q','definition':{'max-length':1}}|2"})
-void eachDropIsCountedAndCanBeRefused(String method, String route, String body, long count) throws Exception {
-fill("{'form':'topic','subscriptions':{'s':'#'}}", Message.of("m"));
-String path = route.replace("Q", QUEUE);
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "DELETE|\"\"|\"\"|3",
+                "DELETE|/groups/g|\"\"|3",
+                "DELETE|Q|\"\"|3",
+                "POST|Q/purge|\"\"|3",
+                "POST|Q/subscriptions/s/purge|\"\"|3",
+                "PATCH|Q|{'ttlMs':1}|3",
+                "PATCH|Q|{'maxMessages':1}|2",
+                "PATCH|Q|{'form':'stream','maxMessages':2}|1",
+                "POST|/groups/g/policies|{'name':'p','pattern':'^q','definition':{'max-length':1}}|2"
+            })
+    void eachDropIsCountedAndCanBeRefused(String method, String route, String body, long count) throws Exception {
+        fill("{'form':'topic','subscriptions':{'s':'#'}}", Message.of("m"));
+        String path = route.replace("Q", QUEUE);
 
-JsonObject preview = admin(method, path + "?dryRun=true", body);
-assertThat(preview.getBoolean("drops")).isTrue();
-assertThat(preview.encode()).contains("\"messages\":" + count);
-assertThatThrownBy(() -> admin(method, path + "?keepMessages=true", body)).hasMessageContaining("drops messages");
-assertThat(admin("PATCH", QUEUE + "?keepMessages=true", "{'maxMessages':3,'ttlMs':3600000}").fieldNames()).doesNotContain("consequences");
-assertThat(depth()).isEqualTo(3);
+        JsonObject preview = admin(method, path + "?dryRun=true", body);
+        assertThat(preview.getBoolean("drops")).isTrue();
+        assertThat(preview.encode()).contains("\"messages\":" + count);
+        assertThatThrownBy(() -> admin(method, path + "?keepMessages=true", body))
+                .hasMessageContaining("drops messages");
+        assertThat(admin("PATCH", QUEUE + "?keepMessages=true", "{'maxMessages':3,'ttlMs':3600000}")
+                        .fieldNames())
+                .doesNotContain("consequences");
+        assertThat(depth()).isEqualTo(3);
 
-boolean needsForce = preview.getBoolean("needsForce");
-assertThat(needsForce).isEqualTo(body.contains("form"));
-assertThat(admin(method, path + (needsForce ? "?force=true" : ""), body).getJsonArray("consequences").encode()).contains("\"messages\":" + count);
-}
+        boolean needsForce = preview.getBoolean("needsForce");
+        assertThat(needsForce).isEqualTo(body.contains("form"));
+        assertThat(admin(method, path + (needsForce ? "?force=true" : ""), body)
+                        .getJsonArray("consequences")
+                        .encode())
+                .contains("\"messages\":" + count);
+    }
 
-@Test
-void aQueueReturnsBesideItsSuccessorAfterAMoveAnExportAndACrash() throws Exception {
-fill("{}", Message.of("old"));
-assertThat(run("queue delete g/q --dry-run")).contains("! g/q: is deleted with 3 messages");
-assertThat(run("queue delete g/q --yes")).contains("way back: sluice queue undelete " + shop.name() + " g/q");
-fill("{}", Message.of("new"));
-TestNode.move(node.local(), shop.name(), "g", 1 - admin("GET", "/groups/g", "").getInteger("shard"));
-TestNode.awaitInForce(node.local(), shop.name());
-Path archive = dir.resolve("shop.sluice");
-run("tenant export " + shop.name() + " --file " + archive);
-assertThat(run("tenant import --as copy --json --file " + archive)).contains("\"messages\":3");
-node.killAndRestart();
+    @Test
+    void aQueueReturnsBesideItsSuccessorAfterAMoveAnExportAndACrash() throws Exception {
+        fill("{}", Message.of("old"));
+        assertThat(run("queue delete g/q --dry-run")).contains("! g/q: is deleted with 3 messages");
+        assertThat(run("queue delete g/q --yes")).contains("way back: sluice queue undelete " + shop.name() + " g/q");
+        fill("{}", Message.of("new"));
+        TestNode.move(
+                node.local(),
+                shop.name(),
+                "g",
+                1 - admin("GET", "/groups/g", "").getInteger("shard"));
+        TestNode.awaitInForce(node.local(), shop.name());
+        Path archive = dir.resolve("shop.sluice");
+        run("tenant export " + shop.name() + " --file " + archive);
+        assertThat(run("tenant import --as copy --json --file " + archive)).contains("\"messages\":3");
+        node.killAndRestart();
 
-assertThat(run("deleted list")).containsPattern("queue +g/q +3");
-assertThat(run("queue undelete g/q")).contains("--as");
-assertThat(run("queue undelete g/q --as former")).contains("messages: 3");
-try (SluiceClient client = shop.connect(); Inbox inbox = Inbox.of(client, "g/former")) {
-assertThat(inbox.take(3)).containsOnly("old");
-}
-assertThat(depth()).isEqualTo(3);
-}
+        assertThat(run("deleted list")).containsPattern("queue +g/q +3");
+        assertThat(run("queue undelete g/q")).contains("--as");
+        assertThat(run("queue undelete g/q --as former")).contains("messages: 3");
+        try (SluiceClient client = shop.connect();
+                Inbox inbox = Inbox.of(client, "g/former")) {
+            assertThat(inbox.take(3)).containsOnly("old");
+        }
+        assertThat(depth()).isEqualTo(3);
+    }
 
-@Test
-void quotasAreFreeAtOnceAndTheGracePeriodEnds() throws Exception {
-fill("{}", Message.of(new byte[10_000]));
-admin("PATCH", "", "{'limits':{'queues':1,'storageBytes':20000}}");
-try (SluiceClient client = shop.connect(); Publisher publisher = client.publisher("g")) {
-Callable<Boolean> stores = () -> publisher.publish("q", Message.of("m")).handle((done, refusal) -> refusal == null).get();
-Eventually.holds(() -> !stores.call(), () -> "the quota does not hold");
-String id = admin("DELETE", QUEUE, "").getJsonObject("kept").getString("id");
-shop.createQueue("g/q");
-Eventually.holds(stores, () -> "the kept bytes still count");
-assertThat(run("queue undelete g/q --as former")).contains("quota 'queues'");
-assertThat(run("deleted erase " + id + " --yes")).contains("erased g/q");
-}
-admin("DELETE", "/groups/g?keepMs=1", "");
-Eventually.holds(() -> admin("GET", "/deleted", "").getJsonArray("deleted").isEmpty(), () -> "it is still kept");
-assertThat(run("group undelete g")).contains("no deleted group g");
-}
+    @Test
+    void quotasAreFreeAtOnceAndTheGracePeriodEnds() throws Exception {
+        fill("{}", Message.of(new byte[10_000]));
+        admin("PATCH", "", "{'limits':{'queues':1,'storageBytes':20000}}");
+        try (SluiceClient client = shop.connect();
+                Publisher publisher = client.publisher("g")) {
+            Callable<Boolean> stores = () -> publisher
+                    .publish("q", Message.of("m"))
+                    .handle((done, refusal) -> refusal == null)
+                    .get();
+            Eventually.holds(() -> !stores.call(), () -> "the quota does not hold");
+            String id = admin("DELETE", QUEUE, "").getJsonObject("kept").getString("id");
+            shop.createQueue("g/q");
+            Eventually.holds(stores, () -> "the kept bytes still count");
+            assertThat(run("queue undelete g/q --as former")).contains("quota 'queues'");
+            assertThat(run("deleted erase " + id + " --yes")).contains("erased g/q");
+        }
+        admin("DELETE", "/groups/g?keepMs=1", "");
+        Eventually.holds(
+                () -> admin("GET", "/deleted", "").getJsonArray("deleted").isEmpty(), () -> "it is still kept");
+        assertThat(run("group undelete g")).contains("no deleted group g");
+    }
 
-@Test
-void aPublisherGoesOnWhenItsGroupReturns() throws Exception {
-fill("{}", Message.of("m"));
-try (SluiceClient client = shop.connect(); Publisher publisher = client.publisher("g")) {
-Callable<Boolean> stores = () -> publisher.publish("q", Message.of("m")).handle((done, refusal) -> refusal == null).get();
-assertThat(stores.call()).isTrue();
-admin("DELETE", "/groups/g", "");
-assertThat(stores.call()).isFalse();
-assertThat(run("queue undelete g/q")).contains("group undelete");
-run("group undelete g");
-Eventually.holds(stores, () -> "the publisher has ended");
-}
-assertThat(depth()).isEqualTo(5);
-}
+    @Test
+    void aPublisherGoesOnWhenItsGroupReturns() throws Exception {
+        fill("{}", Message.of("m"));
+        try (SluiceClient client = shop.connect();
+                Publisher publisher = client.publisher("g")) {
+            Callable<Boolean> stores = () -> publisher
+                    .publish("q", Message.of("m"))
+                    .handle((done, refusal) -> refusal == null)
+                    .get();
+            assertThat(stores.call()).isTrue();
+            admin("DELETE", "/groups/g", "");
+            assertThat(stores.call()).isFalse();
+            assertThat(run("queue undelete g/q")).contains("group undelete");
+            run("group undelete g");
+            Eventually.holds(stores, () -> "the publisher has ended");
+        }
+        assertThat(depth()).isEqualTo(5);
+    }
 
-@Test
-void anUndeletionNamesExpiredMessagesAndCanHoldThem() throws Exception {
-fill("{'ttlMs':3600000}", Message.of("m"));
-// The hold lets the messages pass their time, however long the deletion takes.
-run("expiry hold " + shop.name());
-admin("PATCH", QUEUE, "{'ttlMs':1}");
-admin("DELETE", QUEUE, "");
-admin("POST", "/expiry/release", "");
+    @Test
+    void anUndeletionNamesExpiredMessagesAndCanHoldThem() throws Exception {
+        fill("{'ttlMs':3600000}", Message.of("m"));
+        // The hold lets the messages pass their time, however long the deletion takes.
+        run("expiry hold " + shop.name());
+        admin("PATCH", QUEUE, "{'ttlMs':1}");
+        admin("DELETE", QUEUE, "");
+        admin("POST", "/expiry/release", "");
 
-assertThat(run("queue undelete g/q --dry-run")).contains("3 messages have expired");
-assertThat(run("queue undelete g/q --hold-expiry")).contains("expiry is held");
-assertThat(depth()).isEqualTo(3);
-}
+        assertThat(run("queue undelete g/q --dry-run")).contains("3 messages have expired");
+        assertThat(run("queue undelete g/q --hold-expiry")).contains("expiry is held");
+        assertThat(depth()).isEqualTo(3);
+    }
 
-@Test
-void aLocalQueueKeepsItsMessagesAndBindingsThroughDefinitionAndDeletions() throws Exception {
-String mail = "/groups/amqp/queues/mail";
-try (Connection connection = connect()) {
-Channel channel = connection.createChannel();
-channel.confirmSelect();
-Map<String, Object> arguments = Map.of("x-expires", 86_400_000, "x-dead-letter-exchange", "amq.fanout");
-channel.queueDeclare("mail", true, false, false, arguments);
-channel.queueBind("mail", "amq.direct", "m");
-assertThat(publish(channel)).isOne();
-assertThat(run("local-queue delete amqp/mail --keep-messages")).contains("is deleted with 1 message");
-assertThatThrownBy(() -> admin("PUT", mail, "{}")).hasMessageContaining("loses deadLetterExchange=amq.fanout");
-assertThatThrownBy(() -> admin("PUT", mail, "{'form':'topic'}")).hasMessageContaining("deletes the local queue");
+    @Test
+    void aLocalQueueKeepsItsMessagesAndBindingsThroughDefinitionAndDeletions() throws Exception {
+        String mail = "/groups/amqp/queues/mail";
+        try (Connection connection = connect()) {
+            Channel channel = connection.createChannel();
+            channel.confirmSelect();
+            Map<String, Object> arguments = Map.of("x-expires", 86_400_000, "x-dead-letter-exchange", "amq.fanout");
+            channel.queueDeclare("mail", true, false, false, arguments);
+            channel.queueBind("mail", "amq.direct", "m");
+            assertThat(publish(channel)).isOne();
+            assertThat(run("local-queue delete amqp/mail --keep-messages")).contains("is deleted with 1 message");
+            assertThatThrownBy(() -> admin("PUT", mail, "{}"))
+                    .hasMessageContaining("loses deadLetterExchange=amq.fanout");
+            assertThatThrownBy(() -> admin("PUT", mail, "{'form':'topic'}"))
+                    .hasMessageContaining("deletes the local queue");
 
-admin("PUT", mail + "?keepMessages=true", "{'deadLetterExchange':'amq.fanout'}");
-assertThat(publish(channel)).isEqualTo(2);
-assertThat(channel.queueDeclare("mail", true, false, false, arguments).getMessageCount()).isEqualTo(2);
-admin("DELETE", mail, "");
-admin("POST", mail + "/undelete", "");
-assertThat(publish(channel)).isEqualTo(3);
-admin("DELETE", "/groups/amqp", "");
-admin("POST", "/groups/amqp/undelete", "");
-}
-try (Connection connection = connect()) {
-Channel channel = connection.createChannel();
-channel.confirmSelect();
-assertThat(publish(channel)).isEqualTo(4);
-}
-}
+            admin("PUT", mail + "?keepMessages=true", "{'deadLetterExchange':'amq.fanout'}");
+            assertThat(publish(channel)).isEqualTo(2);
+            assertThat(channel.queueDeclare("mail", true, false, false, arguments)
+                            .getMessageCount())
+                    .isEqualTo(2);
+            admin("DELETE", mail, "");
+            admin("POST", mail + "/undelete", "");
+            assertThat(publish(channel)).isEqualTo(3);
+            admin("DELETE", "/groups/amqp", "");
+            admin("POST", "/groups/amqp/undelete", "");
+            channel.basicPublish("amq.direct", "m", null, new byte[1]);
+            assertThat(channel.waitForConfirms(60_000))
+                    .as("its producer was closed")
+                    .isFalse();
+            assertThat(publish(channel)).isEqualTo(4);
+        }
+    }
 
-/** Returns the depth of the queue. */
-private static int publish(Channel channel) throws Exception {
-channel.basicPublish("amq.direct", "m", null, new byte[1]);
-channel.waitForConfirmsOrDie(60_000);
-return channel.queueDeclarePassive("mail").getMessageCount();
-}
+    /** Returns the depth of the queue. */
+    private static int publish(Channel channel) throws Exception {
+        channel.basicPublish("amq.direct", "m", null, new byte[1]);
+        channel.waitForConfirmsOrDie(60_000);
+        return channel.queueDeclarePassive("mail").getMessageCount();
+    }
 }

@@ -158,4 +158,9 @@ public final class CommandReader {
     public int payloadEnd() {
         return nextCommand;
     }
+
+    /** Whether the command has the flag {@link ShardCommand#LOSSLESS}. */
+    public boolean isLossless() {
+        return (flags() & ShardCommand.LOSSLESS) != 0;
+    }
 }

@@ -180,7 +180,7 @@ final class QueueCommands {
         } else if (queue == null || queues.kept().isWholeGroup()) {
             answer(command, ForwardedCommand.TARGET_DELETED);
         } else if (forward.fromGroupId() == context.groupId() && (forward.queueId() & OutboxId.WILLS) == 0) {
-            answer(command, queues.inboxes().refill(queue, forward, scanner, command.entry()));
+            answer(command, queues.inboxes().refill(queue, forward, scanner, command.entry(), command.isLossless()));
         } else {
             answer(command, queues.inboxes().take(queue, forward, scanner, command.entry()));
         }

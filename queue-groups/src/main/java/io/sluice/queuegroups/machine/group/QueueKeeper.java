@@ -2,15 +2,16 @@ package io.sluice.queuegroups.machine.group;
 
 import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.TenantCounts;
+import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.entry.CommandReader;
 import io.sluice.queuegroups.machine.exchange.RoutingRules;
 import io.sluice.queuegroups.machine.queue.ExpiryHolds;
 import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
@@ -86,7 +87,8 @@ record QueueKeeper(
     }
 
     /** Applies a definition. It may undelete its queue, or take over the local queue of its name. */
-    void define(QueueDefinition definition) {
+    void define(CommandReader command) {
+        QueueDefinition definition = QueueDefinition.of(DefineQueueCommand.read(command.payload()));
         long queueId = definition.queueId();
         if (queues.kept().has(queueId)
                 && definition.controlIndex() <= queues.kept().controlIndex(queueId)) {
@@ -94,7 +96,7 @@ record QueueKeeper(
         }
         List<RoutingChange> routing = queues.kept().has(queueId) ? undelete(definition) : List.of();
         Queue local = queues.named(definition.name());
-        if (local != null && takesOver(definition, local.definition())) {
+        if (local != null && command.isLossless() && takesOver(definition, local.definition())) {
             takeOver(local, queueId);
         }
         consumers.closeSelective(definition);
@@ -130,8 +132,7 @@ record QueueKeeper(
     }
 
     private boolean takesOver(QueueDefinition defined, QueueDefinition local) {
-        return context.shard().has(FormatFeature.LOCAL_QUEUE_TAKEOVER)
-                && locals.specOf(local.queueId()) != null
+        return locals.specOf(local.queueId()) != null
                 && queues.isUnused(defined.queueId())
                 && !defined.name().equals(QueueOption.DEFAULT_DEAD_LETTER_QUEUE)
                 && QueueSurvey.canTakeOver(local.options(), defined.options());

@@ -67,7 +67,8 @@ public final class Inboxes {
     }
 
     /** The same for the group's own outbox after a change of form. Its head tells what is new, and advances at once. */
-    public int refill(Queue queue, ForwardCommand forward, MessageScanner scanner, ByteBuffer entry) {
+    public int refill(
+            Queue queue, ForwardCommand forward, MessageScanner scanner, ByteBuffer entry, boolean allDeletions) {
         OutboxHead head = queues.outboxes().head(forward.queueId(), 1);
         if (head == null || head.firstPosition() != forward.firstPosition() || forward.count() == 0) {
             return 0;
@@ -83,7 +84,7 @@ public final class Inboxes {
                 newRuns,
                 entry,
                 some -> queue instanceof StateQueue state
-                        ? state.refill(some, entry)
+                        ? state.refill(some, entry, allDeletions)
                         : queues.deduplication().offer(queue, some, entry));
         // They were counted when they were confirmed.
         queue.totals().accepted((int) (accepted - queue.totals().acceptedCount()));

@@ -1,7 +1,6 @@
 package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.DropReason;
@@ -240,10 +239,10 @@ public final class StateQueue implements Queue {
     }
 
     /** Takes confirmed messages with keys beyond its bounds too: no consumer could make room for them. */
-    int refill(List<NewRun> singles, ByteBuffer entry) {
+    int refill(List<NewRun> singles, ByteBuffer entry, boolean allDeletions) {
         for (NewRun single : singles) {
             StateUpdate update = StateUpdate.of(single, entry);
-            apply(update, table.find(update.key()), context.shard().has(FormatFeature.REFILLED_DELETIONS));
+            apply(update, table.find(update.key()), allDeletions);
         }
         return singles.size();
     }

@@ -1,149 +1,183 @@
 package io.sluice.tenantmanager.control.rules;
 
-import io.sluice.tenantmanager.control.tenants.GroupStorage;
-import io.sluice.tenantmanager.control.tenants.TenantRecord;
-import io.sluice.tenantmanager.control.command.NodeCommand;
-import io.sluice.tenantmanager.control.command.ControlResult.Done;
-import io.sluice.tenantmanager.control.Commands;
-import io.sluice.tenantmanager.control.placement.ShardTask;
-import io.sluice.tenantmanager.control.tenants.QueueRecord;
-import io.sluice.tenantmanager.control.SnapshotFile;
-import java.util.Map;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
 import io.sluice.protocol.FormatVersion;
-import io.sluice.tenantmanager.control.command.ControlCommand;
-import io.sluice.tenantmanager.control.command.KeepingCommand;
-import org.junit.jupiter.api.BeforeEach;
+import io.sluice.queuegroups.api.SurvivingGroup;
+import io.sluice.tenantmanager.control.Commands;
 import io.sluice.tenantmanager.control.ControlMachine;
-import io.sluice.tenantmanager.control.command.ControlResult;
-import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.EntryCodec;
-import java.util.TreeMap;
+import io.sluice.tenantmanager.control.SnapshotFile;
+import io.sluice.tenantmanager.control.command.ControlCommand;
+import io.sluice.tenantmanager.control.command.ControlResult;
+import io.sluice.tenantmanager.control.command.ControlResult.Done;
+import io.sluice.tenantmanager.control.command.KeepingCommand;
+import io.sluice.tenantmanager.control.command.NodeCommand;
+import io.sluice.tenantmanager.control.command.OffboardingCommand;
+import io.sluice.tenantmanager.control.placement.ShardTask;
+import io.sluice.tenantmanager.control.placement.ShardTask.Kind;
+import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.control.tenants.GroupStorage;
+import io.sluice.tenantmanager.control.tenants.QueueRecord;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import java.io.IOException;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import io.sluice.tenantmanager.control.command.OffboardingCommand;
-import io.sluice.queuegroups.api.SurvivingGroup;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.tuple;
-import io.sluice.tenantmanager.control.placement.ShardTask.Kind;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Each command is followed by a snapshot, from which the next one starts. */
 class KeepingRulesTest {
-private ControlState state = new ControlState();
-private long index;
-private List<ShardTask> told = List.of();
+    private ControlState state = new ControlState();
+    private long index;
+    private List<ShardTask> told = List.of();
 
-@TempDir Path folder;
+    @TempDir
+    Path folder;
 
-@BeforeEach
-void form() throws IOException {
-apply(new NodeCommand.EnterNode("n1", FormatVersion.NEWEST, List.of("n1"), 2, 1, List.of(), false));
-apply(Commands.tenant("acme", Commands.group("a", Commands.queue("dead"), new ControlCommand.QueueSpec("q", Map.of("deadLetterQueue", "dead"), Map.of()))));
-}
+    @BeforeEach
+    void form() throws IOException {
+        apply(new NodeCommand.EnterNode("n1", FormatVersion.NEWEST, List.of("n1"), 2, 1, List.of(), false));
+        apply(Commands.tenant(
+                "acme",
+                Commands.group(
+                        "a",
+                        Commands.queue("dead"),
+                        new ControlCommand.QueueSpec("q", Map.of("deadLetterQueue", "dead"), Map.of()))));
+    }
 
-private ControlResult apply(ControlCommand command) throws IOException {
-EntryCodec codec = new EntryCodec();
-ControlResult result = new ControlMachine(state).apply(++index, codec.decode(codec.encode(Commands.entry(index, command)))).result();
-told = List.copyOf(state.tasks().values());
-while (!state.tasks().isEmpty()) {
-new ControlMachine(state).apply(++index, Commands.entry(index, new ControlCommand.ConfirmTasks(List.copyOf(state.tasks().keySet()))));
-}
-Path snapshot = Files.createDirectory(folder.resolve("s" + index));
-new SnapshotFile().capture(state).write(snapshot);
-state = new ControlState();
-new SnapshotFile().restore(state, snapshot);
-state.verify();
-return result;
-}
+    private ControlResult apply(ControlCommand command) throws IOException {
+        EntryCodec codec = new EntryCodec();
+        ControlResult result = new ControlMachine(state)
+                .apply(++index, codec.decode(codec.encode(Commands.entry(index, command))))
+                .result();
+        told = List.copyOf(state.tasks().values());
+        while (!state.tasks().isEmpty()) {
+            new ControlMachine(state)
+                    .apply(
+                            ++index,
+                            Commands.entry(
+                                    index,
+                                    new ControlCommand.ConfirmTasks(
+                                            List.copyOf(state.tasks().keySet()))));
+        }
+        Path snapshot = Files.createDirectory(folder.resolve("s" + index));
+        new SnapshotFile().capture(state).write(snapshot);
+        state = new ControlState();
+        new SnapshotFile().restore(state, snapshot);
+        state.verify();
+        return result;
+    }
 
-private long delete(String queue) throws IOException {
-return ((Done) apply(new KeepingCommand.RetireItem("acme", "a", queue, 60_000, null))).index();
-}
+    private long delete(String queue) throws IOException {
+        return ((Done) apply(new KeepingCommand.RetireItem("acme", "a", queue, 60_000, null))).index();
+    }
 
-private ControlResult undelete(long id, String group, String queue) throws IOException { return apply(new KeepingCommand.UndeleteItem("acme", id, group, queue)); }
+    private ControlResult undelete(long id, String group, String queue) throws IOException {
+        return apply(new KeepingCommand.UndeleteItem("acme", id, group, queue));
+    }
 
-private void erase(long id) throws IOException { apply(new KeepingCommand.EraseItems("acme", tenant().id(), List.of(id), "test")); }
+    private void erase(long id) throws IOException {
+        apply(new KeepingCommand.EraseItems("acme", tenant().id(), List.of(id), "test"));
+    }
 
-private TenantRecord tenant() { return state.tenant("acme"); }
+    private TenantRecord tenant() {
+        return state.tenant("acme");
+    }
 
-private List<Long> queueIds() { return tenant().groups().values().stream().flatMap(group -> group.queues().values().stream()).filter(QueueRecord::ready).map(QueueRecord::id).toList(); }
+    private List<Long> queueIds() {
+        return tenant().groups().values().stream()
+                .flatMap(group -> group.queues().values().stream())
+                .filter(QueueRecord::ready)
+                .map(QueueRecord::id)
+                .toList();
+    }
 
-@Test
-void aQueueNeedsItsGroupAndItsDeadLetterQueueFirst() throws IOException {
-List<Long> ids = queueIds();
-long queue = delete("q");
-long dead = delete("dead");
-long group = delete("");
+    @Test
+    void aQueueNeedsItsGroupAndItsDeadLetterQueueFirst() throws IOException {
+        List<Long> ids = queueIds();
+        long queue = delete("q");
+        long dead = delete("dead");
+        long group = delete("");
 
-assertThat(undelete(queue, "a", "q")).asString().contains("group undelete");
-undelete(group, "b", "");
-assertThat(undelete(queue, "b", "q")).asString().contains("dead-letter queue b/dead");
-undelete(dead, "b", "dead");
-undelete(queue, "b", "q");
+        assertThat(undelete(queue, "a", "q")).asString().contains("group undelete");
+        undelete(group, "b", "");
+        assertThat(undelete(queue, "b", "q")).asString().contains("dead-letter queue b/dead");
+        undelete(dead, "b", "dead");
+        undelete(queue, "b", "q");
 
-assertThat(queueIds()).isEqualTo(ids);
-assertThat(state.offboarding().items().isEmpty()).isTrue();
-}
+        assertThat(queueIds()).isEqualTo(ids);
+        assertThat(state.offboarding().items().isEmpty()).isTrue();
+    }
 
-@Test
-void allPartitionsReturnAndTheirSiblingsEndWithTheErasure() throws IOException {
-apply(Commands.tenant("acme", Commands.group("a", new ControlCommand.QueueSpec("wide", Map.of("partitions", 3), Map.of()))));
-List<Long> ids = queueIds();
+    @Test
+    void allPartitionsReturnAndTheirSiblingsEndWithTheErasure() throws IOException {
+        apply(Commands.tenant(
+                "acme", Commands.group("a", new ControlCommand.QueueSpec("wide", Map.of("partitions", 3), Map.of()))));
+        List<Long> ids = queueIds();
 
-long queue = delete("wide");
-assertThat(told).extracting(ShardTask::kind).hasSize(3).containsOnly(Kind.KEEP_DELETED);
-undelete(delete(""), "a", "");
-undelete(queue, "a", "wide");
-assertThat(queueIds()).isEqualTo(ids);
+        long queue = delete("wide");
+        assertThat(told).extracting(ShardTask::kind).hasSize(3).containsOnly(Kind.KEEP_DELETED);
+        undelete(delete(""), "a", "");
+        undelete(queue, "a", "wide");
+        assertThat(queueIds()).isEqualTo(ids);
 
-erase(delete("wide"));
-assertThat(tenant().groups()).containsOnlyKeys("a");
-}
+        erase(delete("wide"));
+        assertThat(tenant().groups()).containsOnlyKeys("a");
+    }
 
-@Test
-void aQueueIsErasedWhereItsGroupIsNow() throws IOException {
-long id = delete("q");
-apply(new ControlCommand.MoveGroup("acme", "a", 1, 2));
+    @Test
+    void aQueueIsErasedWhereItsGroupIsNow() throws IOException {
+        long id = delete("q");
+        apply(new ControlCommand.MoveGroup("acme", "a", 1, 2));
 
-erase(id);
+        erase(id);
 
-assertThat(told).extracting(ShardTask::kind, ShardTask::shard).containsExactly(tuple(Kind.DELETE_QUEUE, 1));
-}
+        assertThat(told).extracting(ShardTask::kind, ShardTask::shard).containsExactly(tuple(Kind.DELETE_QUEUE, 1));
+    }
 
-@Test
-void nothingIsKeptInMemory() throws IOException {
-delete("q");
-apply(Commands.tenant("acme", new ControlCommand.GroupSpec("a", null, List.of(), GroupStorage.MEMORY)));
-assertThat(told).extracting(ShardTask::kind).containsExactly(Kind.DELETE_QUEUE, Kind.MOVE_GROUP);
+    @Test
+    void nothingIsKeptInMemory() throws IOException {
+        delete("q");
+        apply(Commands.tenant("acme", new ControlCommand.GroupSpec("a", null, List.of(), GroupStorage.MEMORY)));
+        assertThat(told).extracting(ShardTask::kind).containsExactly(Kind.DELETE_QUEUE, Kind.MOVE_GROUP);
 
-delete("dead");
-assertThat(state.offboarding().items().isEmpty()).isTrue();
-}
+        delete("dead");
+        assertThat(state.offboarding().items().isEmpty()).isTrue();
+    }
 
-@Test
-void aPurgedTenantLeavesNothing() throws IOException {
-delete("q");
-delete("");
+    @Test
+    void aPurgedTenantLeavesNothing() throws IOException {
+        delete("q");
+        delete("");
 
-apply(new OffboardingCommand.RetireTenant("acme", 0, null));
+        apply(new OffboardingCommand.RetireTenant("acme", 0, null));
 
-assertThat(told).extracting(ShardTask::kind).containsExactly(Kind.DELETE_GROUP);
-assertThat(state.offboarding().items().heapBytes()).isZero();
-}
+        assertThat(told).extracting(ShardTask::kind).containsExactly(Kind.DELETE_GROUP);
+        assertThat(state.offboarding().items().heapBytes()).isZero();
+    }
 
-@Test
-void aRecoveryKeepsWhatTheSurvivorHas() throws IOException {
-Map<Long, SurvivingGroup.Defined> queues = new TreeMap<>();
-queueIds().forEach(id -> queues.put(id, new SurvivingGroup.Defined("q", 1, 7)));
-SurvivingGroup found = new SurvivingGroup(1, tenant().id(), tenant().groups().get("a").id(), "acme/a", queues);
-delete("q");
-delete("");
+    @Test
+    void aRecoveryKeepsWhatTheSurvivorHas() throws IOException {
+        Map<Long, SurvivingGroup.Defined> queues = new TreeMap<>();
+        queueIds().forEach(id -> queues.put(id, new SurvivingGroup.Defined("q", 1, 7)));
+        SurvivingGroup found =
+                new SurvivingGroup(1, tenant().id(), tenant().groups().get("a").id(), "acme/a", queues);
+        delete("q");
+        delete("");
 
-assertThat(DefinitionAlignment.align(state, List.of(found))).isEmpty();
-assertThat(state.tasks().values()).extracting(ShardTask::kind, ShardTask::shard).hasSize(2).containsOnly(tuple(Kind.KEEP_DELETED, 1));
-assertThat(DefinitionAlignment.align(state, List.of())).hasSize(2).allMatch(loss -> loss.contains("cannot be undeleted"));
-}
+        assertThat(DefinitionAlignment.align(state, List.of(found))).isEmpty();
+        assertThat(state.tasks().values())
+                .extracting(ShardTask::kind, ShardTask::shard)
+                .hasSize(2)
+                .containsOnly(tuple(Kind.KEEP_DELETED, 1));
+        assertThat(DefinitionAlignment.align(state, List.of()))
+                .hasSize(2)
+                .allMatch(loss -> loss.contains("cannot be undeleted"));
+    }
 }
