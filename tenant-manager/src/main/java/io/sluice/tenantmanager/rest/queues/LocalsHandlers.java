@@ -4,9 +4,9 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.queuegroups.api.LocalsPage;
+import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.DeclareCommand;
 import io.sluice.queuegroups.api.command.EndPresenceCommand;
-import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -23,6 +23,7 @@ import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** The presences and local queues of a group. Only its data shard knows them. */
@@ -145,7 +146,7 @@ public record LocalsHandlers(ControlState state, ChangeResponder changes, DataSh
                 request,
                 "presence",
                 id,
-                new EndPresenceCommand(Long.parseLong(id)),
+                (tenantId, groupId) -> new EndPresenceCommand(Long.parseLong(id)).forGroup(tenantId, groupId),
                 group -> changes.consequences().ofEndingPresence(group, Long.parseLong(id), request.requester()));
     }
 
@@ -155,7 +156,7 @@ public record LocalsHandlers(ControlState state, ChangeResponder changes, DataSh
                 request,
                 "local queue",
                 name,
-                DeclareCommand.deletion(name),
+                (tenantId, groupId) -> DeclareCommand.deletion(name).forGroup(tenantId, groupId),
                 group -> changes.consequences().ofDeletingLocal(group, name, request.requester()));
     }
 
@@ -163,7 +164,7 @@ public record LocalsHandlers(ControlState state, ChangeResponder changes, DataSh
             Request request,
             String kind,
             String name,
-            Payload command,
+            BiFunction<Long, Long, ShardCommand> command,
             Function<GroupRecord, Future<Forecast>> forecast) {
         TenantRecord tenant = request.tenant(state);
         GroupRecord group = tenant == null ? null : QueuePath.group(tenant, request);
@@ -173,7 +174,7 @@ public record LocalsHandlers(ControlState state, ChangeResponder changes, DataSh
         changes.checked(
                 request,
                 forecast.apply(group),
-                told -> await(request, group, shards.tell(group.shard(), command.forGroup(tenant.id(), group.id())))
+                told -> await(request, group, shards.tell(group.shard(), command.apply(tenant.id(), group.id())))
                         .onSuccess(refusal -> {
                             if (refusal.isPresent()) {
                                 request.refuse(Problem.notFound(
