@@ -49,6 +49,10 @@ final class PartitionChannels {
                 next.put(each.queue(), each.partitioner());
             }
         }
+        // A node that lags behind may not know the queues yet.
+        if (next.isEmpty() && !direct.isEmpty()) {
+            home.buffer().followPartitions();
+        }
         direct = next;
         return !next.isEmpty();
     }

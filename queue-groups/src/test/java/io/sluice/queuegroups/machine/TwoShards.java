@@ -50,8 +50,12 @@ final class TwoShards {
     }
 
     void group(long groupId, int shard) {
+        group(groupId, shard, "g" + groupId);
+    }
+
+    void group(long groupId, int shard, String name) {
         homes.put(groupId, shards.get(shard));
-        apply(new DefineGroupCommand(++lastNumber, GroupForm.WORK, "acme", "g" + groupId).forGroup(TENANT, groupId));
+        apply(new DefineGroupCommand(++lastNumber, GroupForm.WORK, "acme", name).forGroup(TENANT, groupId));
     }
 
     void queue(long groupId, long queueId, QueueOptions options) {

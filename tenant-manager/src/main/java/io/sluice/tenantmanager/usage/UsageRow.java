@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.usage;
 
+import io.sluice.protocol.Partitions;
 import io.sluice.queuegroups.api.UsagePage;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +29,10 @@ record UsageRow(Id id, String tenant, String queue, long[] values) {
         values[UsageFigure.DELIVERED_BYTES.ordinal()] = row.counts().deliveredBytes();
         values[UsageFigure.ACKED.ordinal()] = row.counts().acked();
         values[UsageFigure.STORED_BYTES.ordinal()] = row.storedBytes();
-        String[] names = row.address().split("/", 2);
-        return new UsageRow(new Id(row.hour(), row.tenantId(), row.queueId(), source), names[0], names[1], values);
+        String[] names = row.address().split("/", 3);
+        // Reports add up the rows of one name.
+        String queue = Partitions.home(names[1]) + "/" + names[2];
+        return new UsageRow(new Id(row.hour(), row.tenantId(), row.queueId(), source), names[0], queue, values);
     }
 
     long hour() {
