@@ -4,6 +4,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.Names;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -30,12 +31,17 @@ public final class Checkpoint implements AutoCloseable {
     private static final long WAIT_MS = 60_000;
     private static final long POLL_MS = 200;
 
+    /** After these, nothing was stored. */
+    private static final Set<ErrorCode> REFUSALS =
+            Set.of(ErrorCode.QUOTA_EXCEEDED, ErrorCode.THROTTLED, ErrorCode.TOO_LARGE, ErrorCode.FORBIDDEN);
+
     private final String queue;
     private final String id;
     private final BlockingQueue<Delivery> arrivals = new LinkedBlockingQueue<>();
     private final Consumer consumer;
     private final CompletableFuture<Void> ended;
     private @Nullable Delivery held;
+    private @Nullable Delivery acked;
     private @Nullable CompletableFuture<Confirmation> outcome;
 
     /** A token that no other write has, a space, and the value. */
@@ -157,12 +163,22 @@ public final class Checkpoint implements AutoCloseable {
         if (current == null) {
             throw new IllegalStateException("the last commit is not confirmed: await it, or open the checkpoint again");
         }
-        held = null;
-        stored = token() + " " + value;
+        String next = token() + " " + value;
         outcome = transaction
                 .ack(current)
-                .publish(queue, Message.of(stored).withKey(id))
+                .publish(queue, Message.of(next).withKey(id))
                 .commit();
+        acked = current;
+        held = null;
+        stored = next;
+    }
+
+    /**
+     * Whether {@link #commit} may be called. That is also so after a limit or a permission has refused a transaction:
+     * the checkpoint then has its former value, and need not be opened again.
+     */
+    public boolean isHeld() {
+        return held != null;
     }
 
     /** Waits until the last commit is on disk. */
@@ -170,7 +186,16 @@ public final class Checkpoint implements AutoCloseable {
         if (outcome == null) {
             return;
         }
-        confirm(outcome);
+        try {
+            confirm(outcome);
+        } catch (SluiceException e) {
+            if (acked != null && REFUSALS.contains(e.code())) {
+                held = acked;
+                stored = new String(acked.body(), StandardCharsets.UTF_8);
+                outcome = null;
+            }
+            throw e;
+        }
         Delivery next = next();
         // The client subscribes again by itself, and another holder may have come and gone meanwhile.
         if (next == null || !new String(next.body(), StandardCharsets.UTF_8).equals(stored)) {

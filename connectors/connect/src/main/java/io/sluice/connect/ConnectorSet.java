@@ -4,14 +4,17 @@ import io.sluice.client.ClientOptions;
 import io.sluice.connect.cdc.ChangeSource;
 import io.sluice.connect.outbox.OutboxSource;
 import io.sluice.connect.run.ConnectorRunner;
+import io.sluice.connect.run.ConnectorSpec;
 import io.sluice.connect.run.ConnectorStatus;
 import io.sluice.connect.run.TableConnector;
 import io.sluice.connect.settings.YamlSection;
 import io.sluice.connect.sink.JdbcSink;
 import io.sluice.connect.sink.SchemaSink;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /** The connectors of one file. */
@@ -53,6 +56,16 @@ public record ConnectorSet(List<ConnectorRunner> runners) implements AutoCloseab
                 settings.names().contains("tables") ? new SchemaSink(name, settings) : new JdbcSink(name, settings);
             default -> throw settings.wrong("type", "'" + settings.text("type") + "' is none of outbox, cdc, sink");
         };
+    }
+
+    /** Returns the first problem of each connector by its name, or an empty text. */
+    public Map<String, String> check() {
+        List<ConnectorSpec> all =
+                runners.stream().map(runner -> runner.connector().spec()).toList();
+        Map<String, String> problems = new LinkedHashMap<>();
+        runners.forEach(
+                runner -> problems.put(runner.status().name(), Objects.requireNonNullElse(runner.check(all), "")));
+        return problems;
     }
 
     public ConnectorSet start() {

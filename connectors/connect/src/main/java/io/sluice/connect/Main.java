@@ -2,12 +2,12 @@ package io.sluice.connect;
 
 import io.sluice.client.SluiceUrl;
 import io.sluice.config.TextFiles;
-import io.sluice.connect.run.ConnectorRunner;
 import io.sluice.connect.run.ConnectorStatus;
 import io.sluice.connect.settings.ConnectorProblem;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -86,12 +86,12 @@ public final class Main implements Callable<Integer> {
 
     private int check(ConnectorSet connectors) {
         int exitCode = CommandLine.ExitCode.OK;
-        for (ConnectorRunner runner : connectors.runners()) {
-            String problem = runner.check();
-            if (problem == null) {
-                spec.commandLine().getOut().println(runner.status().name() + ": ok");
+        for (Map.Entry<String, String> each : connectors.check().entrySet()) {
+            String problem = each.getValue();
+            if (problem.isEmpty()) {
+                spec.commandLine().getOut().println(each.getKey() + ": ok");
             } else {
-                spec.commandLine().getErr().println("sluice: " + runner.status().name() + ": " + problem);
+                spec.commandLine().getErr().println("sluice: " + each.getKey() + ": " + problem);
                 exitCode = CommandLine.ExitCode.SOFTWARE;
             }
         }

@@ -199,7 +199,7 @@ final class RealDatabasesIT {
                         jdbc,
                         "SELECT confirmed_flush_lsn - '0/0' FROM pg_replication_slots WHERE database = 'released'")
                 .get(0);
-        release.restoreCheckpoints("capture", rig, value -> value.replaceFirst(" \\d+ ", " " + lsn + " "));
+        release.restoreCheckpoints("capture", rig, value -> value.replaceFirst("(?<= |\"lsn\":)\\d+", lsn));
         sql(jdbc, FOUR_ROWS);
         Queue<String> seen = rig.watch("g/work", each -> each.headers().get("op") + each.key());
         try (ConnectorSet unused = rig.start(captureOfARelease(jdbc))) {

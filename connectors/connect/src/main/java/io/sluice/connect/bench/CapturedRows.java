@@ -3,7 +3,7 @@ package io.sluice.connect.bench;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sluice.client.SluiceClient;
 import io.sluice.client.Transaction;
-import io.sluice.connect.change.Changes;
+import io.sluice.connect.change.ChangeLayout;
 import io.sluice.protocol.Message;
 import java.io.IOException;
 import java.util.List;
@@ -27,12 +27,12 @@ final class CapturedRows {
     }
 
     void publish(int rowCount, int rowsInATransaction) throws IOException {
-        add(Changes.BEGIN_SNAPSHOT, Map.of(Changes.TABLES, List.of(table)));
-        add(Changes.END_SNAPSHOT, Map.of());
+        add(ChangeLayout.BEGIN_SNAPSHOT, Map.of(ChangeLayout.TABLES, List.of(table)));
+        add(ChangeLayout.END_SNAPSHOT, Map.of());
         for (long id = 1; id <= rowCount; id++) {
-            add(Changes.INSERT, Map.of("id", id, "message_key", PlainJdbc.key(id), "body", PlainJdbc.body(id)));
+            add(ChangeLayout.INSERT, Map.of("id", id, "message_key", PlainJdbc.key(id), "body", PlainJdbc.body(id)));
             if (id % rowsInATransaction == 0 || id == rowCount) {
-                add(Changes.COMMIT, Map.of());
+                add(ChangeLayout.COMMIT, Map.of());
             }
         }
         batch.commit().join();
@@ -47,6 +47,6 @@ final class CapturedRows {
                 queue,
                 Message.of(JSON.writeValueAsBytes(body))
                         .withKey(table)
-                        .withHeaders(Map.of(Changes.OP, op, Changes.SEQ, String.valueOf(seq))));
+                        .withHeaders(Map.of(ChangeLayout.OP, op, ChangeLayout.SEQ, String.valueOf(seq))));
     }
 }

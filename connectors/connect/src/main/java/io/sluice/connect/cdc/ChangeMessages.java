@@ -1,49 +1,78 @@
 package io.sluice.connect.cdc;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sluice.connect.change.ChangeLayout;
+import io.sluice.connect.change.OlderSpelling;
+import io.sluice.connect.change.TableDescription;
+import io.sluice.connect.postgres.PgTable;
 import io.sluice.protocol.Message;
-import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.connect.data.Field;
-import org.apache.kafka.connect.data.Struct;
-import org.apache.kafka.connect.source.SourceRecord;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Turns Debezium's records into messages: the primary key and the new row as JSON. Stateless. */
-final class ChangeMessages {
+/**
+ * Makes the messages of a capture.
+ *
+ * @param many whether it has the setting {@code tables}. Otherwise a message's key is the row's primary key
+ */
+record ChangeMessages(boolean many) {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Map<String, String> OPERATIONS =
-            Map.of("r", "snapshot", "c", "insert", "u", "update", "d", "delete", "t", "truncate");
 
-    private ChangeMessages() {}
-
-    /** Returns null for heartbeats and other records that are no change of the table. */
-    static @Nullable Message of(SourceRecord record) throws IOException {
-        if (!(record.value() instanceof Struct change) || change.schema().field("op") == null) {
-            return null;
+    Message row(String operation, RowLayout layout, List<@Nullable String> values) {
+        boolean deleted = operation.equals(ChangeLayout.DELETE);
+        if (many) {
+            return message(operation, layout.table(), RowLayout.json(deleted ? layout.key() : layout.fields(), values));
         }
-        String operation = OPERATIONS.get(change.getString("op"));
-        if (operation == null) {
-            return null;
-        }
-        Struct row = change.getStruct("after");
-        return Message.of(row == null ? "" : JSON.writeValueAsString(plain(row)))
-                .withKey(operation.equals("truncate") ? operation : JSON.writeValueAsString(plain(record.key())))
-                .withHeader("op", operation);
+        ObjectNode ways = JSON.createObjectNode();
+        RowLayout.Spelling older =
+                (field, text) -> OlderValues.of(field.type(), text, way -> ways.put(field.name(), way));
+        Message message = message(
+                operation,
+                RowLayout.json(layout.key(), values, older),
+                deleted ? "" : RowLayout.json(layout.fields(), values, older));
+        return ways.isEmpty() ? message : message.withHeader(OlderSpelling.HEADER, ways.toString());
     }
 
-    private static @Nullable Object plain(@Nullable Object value) {
-        if (value instanceof Struct struct) {
-            Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-            for (Field field : struct.schema().fields()) {
-                fields.put(field.name(), plain(struct.getWithoutDefault(field.name())));
-            }
-            return fields;
+    /** @param before null for an insert @param after null for a delete */
+    List<Message> change(
+            RowLayout layout, @Nullable List<@Nullable String> before, @Nullable List<@Nullable String> after) {
+        if (after == null) {
+            return List.of(row(ChangeLayout.DELETE, layout, Objects.requireNonNull(before)));
+        } else if (before == null || layout.haveSameKey(before, after)) {
+            return List.of(row(before == null ? ChangeLayout.INSERT : ChangeLayout.UPDATE, layout, after));
         }
-        return value instanceof List<?> list
-                ? list.stream().map(ChangeMessages::plain).toList()
-                : value;
+        return many
+                ? List.of(row(ChangeLayout.UPDATE, layout, after)
+                        .withHeader(ChangeLayout.OLD_KEY, RowLayout.json(layout.key(), before)))
+                : List.of(row(ChangeLayout.DELETE, layout, before), row(ChangeLayout.INSERT, layout, after));
+    }
+
+    Message truncate(List<PgTable> tables) {
+        return many ? about(ChangeLayout.TRUNCATE, tables) : message(ChangeLayout.TRUNCATE, ChangeLayout.TRUNCATE, "");
+    }
+
+    static Message about(String operation, List<PgTable> tables) {
+        return message(
+                operation,
+                operation,
+                JSON.valueToTree(Map.of(
+                                ChangeLayout.TABLES,
+                                tables.stream().map(PgTable::fullName).toList()))
+                        .toString());
+    }
+
+    static Message describing(TableDescription table) {
+        return message(
+                ChangeLayout.TABLE, table.fullName(), JSON.valueToTree(table).toString());
+    }
+
+    static Message marker(String operation) {
+        return message(operation, operation, "{}");
+    }
+
+    private static Message message(String operation, String key, String body) {
+        return Message.of(body).withKey(key).withHeaders(Map.of(ChangeLayout.OP, operation));
     }
 }

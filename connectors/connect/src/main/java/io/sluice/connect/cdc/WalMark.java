@@ -1,31 +1,19 @@
 package io.sluice.connect.cdc;
 
 /**
- * How far the changes of a table are published. PostgreSQL replays whole transactions in the order of their commits, so
- * this names a message exactly, also where many rows share one LSN.
+ * How far changes are published. PostgreSQL replays whole transactions in the order of their commits, so this names a
+ * message exactly, also where many rows share one LSN.
  *
- * @param commitLsn the end of the last transaction that is published whole
- * @param count messages that are published of the next one
+ * @param lsn all transactions before it are published
+ * @param eventCount changes of the next transaction that are done
+ * @param messageCount messages that are published after those changes
  */
-record WalMark(long commitLsn, long count) {
-    static WalMark parse(String text) {
-        String[] words = text.split(" ");
-        return new WalMark(Long.parseLong(words[0]), Long.parseLong(words[1]));
+record WalMark(long lsn, long eventCount, long messageCount) {
+    static WalMark at(long lsn) {
+        return new WalMark(lsn, 0, 0);
     }
 
-    /** The mark after a record that follows this commit, and yields so many messages. */
-    WalMark then(long lastCommitLsn, int messageCount) {
-        return lastCommitLsn > commitLsn
-                ? new WalMark(lastCommitLsn, messageCount)
-                : new WalMark(commitLsn, count + messageCount);
-    }
-
-    boolean isAfter(WalMark other) {
-        return commitLsn > other.commitLsn || (commitLsn == other.commitLsn && count > other.count);
-    }
-
-    @Override
-    public String toString() {
-        return commitLsn + " " + count;
+    boolean splitsTransaction() {
+        return eventCount > 0 || messageCount > 0;
     }
 }

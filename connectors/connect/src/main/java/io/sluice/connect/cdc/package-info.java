@@ -1,4 +1,4 @@
-/** Publishes the changes of a PostgreSQL table, with Debezium. */
+/** Publishes snapshots and changes of PostgreSQL tables. */
 @NullMarked
 package io.sluice.connect.cdc;
 

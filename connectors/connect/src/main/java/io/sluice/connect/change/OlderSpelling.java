@@ -9,8 +9,11 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.BitSet;
+import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Reads the values that the capture of one table spells in a way that PostgreSQL does not read. The message's header
@@ -31,6 +34,13 @@ public final class OlderSpelling {
     /** The text of a JSON object. */
     public static final String HSTORE = "hstore";
 
+    /** An object with PostgreSQL's text in its field text. */
+    public static final String SHAPE = "shape";
+
+    /** ISO 8601 with a year before 1 or after 9999. */
+    public static final String YEAR = "year";
+
+    private static final Pattern DATED = Pattern.compile("([+-]?\\d+)(-.*)");
     private static final int MAX_BITS = 8 << 20;
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -43,7 +53,7 @@ public final class OlderSpelling {
      */
     public static void restore(Map<String, String> headers, JsonNode row) {
         String header = headers.get(HEADER);
-        if (header == null || !headers.containsKey(Changes.OP) || !(row instanceof ObjectNode fields)) {
+        if (header == null || !headers.containsKey(ChangeLayout.OP) || !(row instanceof ObjectNode fields)) {
             return;
         }
         for (Map.Entry<String, JsonNode> way : parse(header).properties()) {
@@ -63,15 +73,30 @@ public final class OlderSpelling {
     }
 
     private static String text(String way, JsonNode value) {
-        if (way.startsWith(BITS)) {
+        if (value.isBoolean()) {
+            return value.asBoolean() ? "1" : "0";
+        } else if (way.startsWith(BITS)) {
             return bits(Integer.parseInt(way.substring(BITS.length())), value.asText());
         }
         return switch (way) {
             case BASE64 -> new String(Base64.getDecoder().decode(value.asText()), StandardCharsets.UTF_8);
             case POINT -> "(" + value.path("x").asText() + "," + value.path("y").asText() + ")";
+            case SHAPE -> value.path("text").asText();
+            case YEAR -> dated(value.asText());
             case HSTORE -> pairs(parse(value.asText()));
             default -> throw new IllegalArgumentException("the spelling '" + way + "' is not known");
         };
+    }
+
+    private static String dated(String iso) {
+        Matcher parts = DATED.matcher(iso);
+        if (!parts.matches()) {
+            return iso;
+        }
+        int year = Integer.parseInt(parts.group(1));
+        String rest =
+                parts.group(2).replace("Z", iso.contains("T") ? "+00" : "").replace('T', ' ');
+        return String.format(Locale.ROOT, "%04d%s%s", year < 1 ? 1 - year : year, rest, year < 1 ? " BC" : "");
     }
 
     private static String bits(int count, String base64) {

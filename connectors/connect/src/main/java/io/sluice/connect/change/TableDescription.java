@@ -3,7 +3,7 @@ package io.sluice.connect.change;
 import java.util.List;
 
 /**
- * The body of a {@link Changes#TABLE} message.
+ * The body of a {@link ChangeLayout#TABLE} message.
  *
  * @param key the columns of the primary key
  */

@@ -6,12 +6,14 @@ import io.sluice.client.Transaction;
 import io.sluice.connect.jdbc.SqlSession;
 import io.sluice.connect.outbox.OutboxTable.Row;
 import io.sluice.connect.run.ConnectorSpec;
+import io.sluice.connect.run.PublishProbe;
 import io.sluice.connect.run.QueueProbes;
 import io.sluice.connect.run.TableConnector;
 import io.sluice.connect.run.Tenure;
 import io.sluice.connect.settings.ConnectorProblem;
 import io.sluice.connect.settings.YamlSection;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Message;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -55,6 +57,12 @@ public final class OutboxSource implements TableConnector {
     public void check(SqlSession database, SluiceClient client) throws SQLException {
         new OutboxTable(database, spec.table(), layout).check();
         QueueProbes.requireQueue(client, spec.queue());
+    }
+
+    @Override
+    public void checkRights(SqlSession database, SluiceClient client) {
+        PublishProbe.require(
+                client, spec.positions(), spec.queue(), Message.of("check").withKey("check"), "a row");
     }
 
     @Override

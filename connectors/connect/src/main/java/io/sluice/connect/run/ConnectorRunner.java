@@ -13,6 +13,8 @@ import io.sluice.connect.run.ConnectorStatus.Phase;
 import io.sluice.connect.settings.ConnectorProblem;
 import io.sluice.protocol.ErrorCode;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -60,16 +62,29 @@ public final class ConnectorRunner implements AutoCloseable {
 
     /** Tries the settings once, and returns the first problem, or null. */
     public @Nullable String check() {
+        return check(List.of(spec));
+    }
+
+    /** @param together all connectors of its file, which share quotas and slots */
+    public @Nullable String check(List<ConnectorSpec> together) {
+        List<SluiceClient> others = new ArrayList<>();
         try (SqlSession database = spec.database().open();
                 SluiceClient client = SluiceClient.connect(sluice.get().build())) {
+            // The first one tries the quota of connections for all.
+            while (together.indexOf(spec) == 0 && others.size() < together.size() - 1) {
+                others.add(SluiceClient.connect(sluice.get().build()));
+            }
             QueueProbes.requirePositions(client, spec.positions());
             spec.row(database).checkRights();
             var unused = spec.row(database).checkpointId();
             connector.check(database, client);
             connector.checkRights(database, client);
+            connector.checkRoom(database, together);
             return null;
         } catch (SQLException | RuntimeException e) {
             return describe(e);
+        } finally {
+            others.forEach(SluiceClient::close);
         }
     }
 
@@ -137,6 +152,9 @@ public final class ConnectorRunner implements AutoCloseable {
                 position.prepare();
                 id = Checkpoint.create(client, spec.positions(), spec.name());
                 position.create(id);
+            } else {
+                // After a restore or a purge. Each connector finds by its row that it has run before.
+                var unused = Checkpoint.createIfGone(client, spec.positions(), id);
             }
             // It ends with the client.
             Checkpoint checkpoint = Checkpoint.open(client, spec.positions(), id);
@@ -163,9 +181,9 @@ public final class ConnectorRunner implements AutoCloseable {
                     || refusal.code() == ErrorCode.CONFLICT
                     || refusal.code() == ErrorCode.ALREADY_EXISTS;
         }
-        // Connection, rollback, resources, object in use, shutdown, killed session, and H2's locked file.
+        // Connection, rollback, resources, object in use or locked, shutdown, killed session, and H2's locked file.
         return (failure instanceof SQLException sql
-                        && String.valueOf(sql.getSQLState()).matches("(08|40|53|57|70).*|55006|90020"))
+                        && String.valueOf(sql.getSQLState()).matches("(08|40|53|57|70).*|55006|55P03|90020"))
                 || (failure.getCause() != null && passes(failure.getCause()));
     }
 

@@ -69,9 +69,14 @@ public final class QueueProbes {
     }
 
     /** Only a state queue takes a subscription, but none with a selector. */
+    public static boolean isState(SluiceClient client, String queue) {
+        return refusal(client, queue, probe()) == null
+                && refusal(client, queue, probe().withWhere("nothing = 1")) != null;
+    }
+
     static void requirePositions(SluiceClient client, String queue) {
-        SluiceException refusal = refusal(client, queue, probe());
-        if (refusal != null || refusal(client, queue, probe().withWhere("nothing = 1")) == null) {
+        if (!isState(client, queue)) {
+            SluiceException refusal = refusal(client, queue, probe());
             throw new ConnectorProblem("positions need a state queue that the key may consume. Check the"
                     + " settings queue and positions; if nothing else uses that queue: `sluice queue put " + queue
                     + " --set form=state`" + (refusal == null ? "" : " (" + refusal.getMessage() + ")"));

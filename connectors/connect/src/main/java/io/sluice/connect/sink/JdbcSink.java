@@ -7,11 +7,13 @@ import io.sluice.connect.jdbc.SqlSession;
 import io.sluice.connect.jdbc.SqlTable;
 import io.sluice.connect.jdbc.TableRules;
 import io.sluice.connect.run.ConnectorSpec;
+import io.sluice.connect.run.PublishProbe;
 import io.sluice.connect.run.QueueProbes;
 import io.sluice.connect.run.TableConnector;
 import io.sluice.connect.run.Tenure;
 import io.sluice.connect.settings.YamlSection;
 import io.sluice.connect.sink.SinkSettings.Mode;
+import io.sluice.protocol.Message;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -72,6 +74,12 @@ public final class JdbcSink implements TableConnector, CopyTarget {
             statements.requireRights(mapping.written(), settings.mode().name());
         }
         SinkFeed.requirePrefetch(client, spec);
+        PublishProbe.require(
+                client,
+                spec.positions(),
+                settings.deadLetters(),
+                Message.of("check").withKey("check"),
+                "a dead letter");
     }
 
     /** Only the columns that take a whole field are copies. */

@@ -13,11 +13,18 @@ final class MessageContent {
     private final BodyParser parser;
     private @Nullable JsonNode json;
     private @Nullable Document xml;
+    private @Nullable MessageContent respelled;
+    private final boolean olderSpelling;
 
     MessageContent(Delivery delivery, byte[] body, BodyParser parser) {
         this.delivery = delivery;
         this.body = body;
         this.parser = parser;
+        this.olderSpelling = delivery.headers().containsKey(OlderSpelling.HEADER) && RowMapping.isCaptured(delivery);
+    }
+
+    boolean hasOlderSpelling() {
+        return olderSpelling;
     }
 
     Delivery delivery() {
@@ -31,13 +38,22 @@ final class MessageContent {
     JsonNode json() throws Misfit {
         if (json == null) {
             json = BodyParser.json(body);
+        }
+        return json;
+    }
+
+    /** The same message with PostgreSQL's text for the values that have an {@link OlderSpelling}. */
+    MessageContent respelled() throws Misfit {
+        if (respelled == null) {
+            MessageContent other = new MessageContent(delivery, body, parser);
             try {
-                OlderSpelling.restore(delivery.headers(), json);
+                OlderSpelling.restore(delivery.headers(), other.json());
             } catch (IllegalArgumentException e) {
                 throw new Misfit("the header spelling does not fit the body: " + e.getMessage());
             }
+            respelled = other;
         }
-        return json;
+        return respelled;
     }
 
     Document xml() throws Misfit {

@@ -2,7 +2,7 @@ package io.sluice.connect.sink;
 
 import io.sluice.client.DamagedBodyException;
 import io.sluice.client.Delivery;
-import io.sluice.connect.change.Changes;
+import io.sluice.connect.change.ChangeLayout;
 import io.sluice.connect.jdbc.SqlColumn;
 import io.sluice.connect.jdbc.SqlDialect;
 import io.sluice.connect.jdbc.SqlTable;
@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -24,8 +25,12 @@ final class RowMapping {
     /** A parsed body takes many times its size. */
     private static final int MAX_BODY_BYTES = 4 << 20;
 
-    private static final Set<String> CAPTURED =
-            Set.of(Changes.SNAPSHOT, Changes.INSERT, Changes.UPDATE, Changes.DELETE, Changes.TRUNCATE);
+    private static final Set<String> CAPTURED = Set.of(
+            ChangeLayout.SNAPSHOT,
+            ChangeLayout.INSERT,
+            ChangeLayout.UPDATE,
+            ChangeLayout.DELETE,
+            ChangeLayout.TRUNCATE);
 
     private final SqlTable table;
     private final Mode mode;
@@ -41,7 +46,19 @@ final class RowMapping {
             if (value == null && needed) {
                 throw new Misfit("column " + column.name() + ": the message has no value for it");
             }
+            if (message.hasOlderSpelling() && value instanceof String text && !takesAsItIs(text)) {
+                // A path into such a value, as to the x of a point, finds nothing in its text.
+                value = Objects.requireNonNullElse(path.read(message.respelled()), text);
+            }
             return values.convert(value);
+        }
+
+        /** Whether the column stores the Base64 as bytes, or the JSON as a document. */
+        private boolean takesAsItIs(String text) {
+            String type = column.typeName().toLowerCase(Locale.ROOT);
+            return column.isBinary()
+                    || type.matches("_?jsonb?")
+                    || (text.startsWith("{") && (type.contains("text") || type.contains("char")));
         }
     }
 
@@ -93,12 +110,12 @@ final class RowMapping {
 
     /** Whether the connector cdc has made the message. */
     static boolean isCaptured(Delivery delivery) {
-        return CAPTURED.contains(delivery.headers().getOrDefault(Changes.OP, ""))
-                && (delivery.key().startsWith("{") || delivery.key().equals(Changes.TRUNCATE));
+        return CAPTURED.contains(delivery.headers().getOrDefault(ChangeLayout.OP, ""))
+                && (delivery.key().startsWith("{") || delivery.key().equals(ChangeLayout.TRUNCATE));
     }
 
     private static boolean isOfManyTables(Delivery delivery) {
-        return Changes.BEGIN_SNAPSHOT.equals(delivery.headers().get(Changes.OP));
+        return ChangeLayout.BEGIN_SNAPSHOT.equals(delivery.headers().get(ChangeLayout.OP));
     }
 
     synchronized RowChange map(Delivery delivery) {
@@ -113,7 +130,7 @@ final class RowMapping {
             if (body.length > MAX_BODY_BYTES && (delivery.isCompressed() || !isCaptured(delivery))) {
                 throw new Misfit("the body has over " + MAX_BODY_BYTES + " bytes");
             } else if (body.length == 0) {
-                return Changes.TRUNCATE.equals(delivery.headers().get(Changes.OP))
+                return ChangeLayout.TRUNCATE.equals(delivery.headers().get(ChangeLayout.OP))
                         ? RowChange.without(delivery, Effect.TRUNCATE, "")
                         : new RowChange(delivery, Effect.DELETE, deletedKey(delivery), 0, "");
             }

@@ -1,7 +1,7 @@
 package io.sluice.connect.sink;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sluice.connect.change.Changes;
+import io.sluice.connect.change.ChangeLayout;
 import io.sluice.connect.jdbc.ForeignKey;
 import io.sluice.connect.jdbc.RowStatements;
 import io.sluice.connect.jdbc.SqlColumn;
@@ -64,7 +64,7 @@ final class RowRuns {
         count++;
         bytes += change.bodyBytes();
         JsonNode body = change.body();
-        if (change.op().equals(Changes.DELETE)) {
+        if (change.op().equals(ChangeLayout.DELETE)) {
             run(copy, Verb.DELETE, List.of()).keys().add(copy.key(body));
             return;
         }
@@ -75,7 +75,7 @@ final class RowRuns {
             run.rows().add(copy.key(body));
         }
         CopyTable.Row row = change.row(copy);
-        Run run = run(copy, change.op().equals(Changes.UPDATE) ? Verb.UPSERT : Verb.INSERT, row.columns());
+        Run run = run(copy, change.op().equals(ChangeLayout.UPDATE) ? Verb.UPSERT : Verb.INSERT, row.columns());
         run.rows().add(row.values());
         if (!copy.toParents().isEmpty()) {
             run.keys().add(copy.key(body));

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sluice.client.DamagedBodyException;
 import io.sluice.client.Delivery;
-import io.sluice.connect.change.Changes;
+import io.sluice.connect.change.ChangeLayout;
 import io.sluice.connect.change.TableDescription;
 import io.sluice.connect.settings.ConnectorProblem;
 import java.nio.charset.StandardCharsets;
@@ -30,13 +30,13 @@ record SchemaChange(
     /** Any other message gets the {@code seq} 0. */
     static SchemaChange of(Delivery delivery) {
         Map<String, String> headers = delivery.headers();
-        String oldKey = headers.get(Changes.OLD_KEY);
+        String oldKey = headers.get(ChangeLayout.OLD_KEY);
         try {
             byte[] body = delivery.body();
             return new SchemaChange(
                     delivery,
-                    headers.getOrDefault(Changes.OP, ""),
-                    Long.parseLong(headers.getOrDefault(Changes.SEQ, "0")),
+                    headers.getOrDefault(ChangeLayout.OP, ""),
+                    Long.parseLong(headers.getOrDefault(ChangeLayout.SEQ, "0")),
                     delivery.key(),
                     BodyParser.json(body),
                     oldKey == null ? null : BodyParser.json(oldKey.getBytes(StandardCharsets.UTF_8)),
@@ -49,7 +49,10 @@ record SchemaChange(
 
     /** Converts its row ahead, while the database works. If that fails, {@link #row} will say why in its turn. */
     SchemaChange convertedFor(@Nullable CopyTable copy) {
-        if (copy == null || !(op.equals(Changes.INSERT) || op.equals(Changes.UPDATE) || op.equals(Changes.SNAPSHOT))) {
+        if (copy == null
+                || !(op.equals(ChangeLayout.INSERT)
+                        || op.equals(ChangeLayout.UPDATE)
+                        || op.equals(ChangeLayout.SNAPSHOT))) {
             return this;
         }
         try {
@@ -64,11 +67,14 @@ record SchemaChange(
     }
 
     boolean describesTables() {
-        return op.equals(Changes.BEGIN_SNAPSHOT) || op.equals(Changes.TABLE);
+        return op.equals(ChangeLayout.BEGIN_SNAPSHOT) || op.equals(ChangeLayout.TABLE);
     }
 
     List<String> tables() {
-        return body.path(Changes.TABLES).valueStream().map(JsonNode::asText).toList();
+        return body.path(ChangeLayout.TABLES)
+                .valueStream()
+                .map(JsonNode::asText)
+                .toList();
     }
 
     TableDescription description() {

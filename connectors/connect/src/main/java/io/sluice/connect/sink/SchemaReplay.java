@@ -1,6 +1,6 @@
 package io.sluice.connect.sink;
 
-import io.sluice.connect.change.Changes;
+import io.sluice.connect.change.ChangeLayout;
 import io.sluice.connect.jdbc.SqlRefusal;
 import io.sluice.connect.run.ConnectorSpec;
 import io.sluice.connect.run.ConnectorStatus;
@@ -19,7 +19,7 @@ import java.util.concurrent.ExecutionException;
  */
 final class SchemaReplay implements StreamWatch.Policy {
     static final String NEW_SNAPSHOT =
-            "in the source database, run " + Changes.askForSnapshot("CAPTURE") + " with the name of the capture";
+            "in the source database, run " + ChangeLayout.askForSnapshot("CAPTURE") + " with the name of the capture";
 
     private final Tenure tenure;
     private final ConnectorSpec spec;
@@ -95,7 +95,7 @@ final class SchemaReplay implements StreamWatch.Policy {
                 begin(change);
             }
             writer.apply(change);
-            if (change.op().equals(Changes.COMMIT) && !canJoinNext(batch, i)) {
+            if (change.op().equals(ChangeLayout.COMMIT) && !canJoinNext(batch, i)) {
                 int rowCount = writer.commit(StreamMark.of(change.delivery(), change.seq()));
                 ledger.committed();
                 tenure.status().copied(rowCount);
@@ -140,7 +140,7 @@ final class SchemaReplay implements StreamWatch.Policy {
             if (batch.get(i).describesTables()
                     || batch.get(i).seq() != batch.get(i - 1).seq() + 1) {
                 return false;
-            } else if (batch.get(i).op().equals(Changes.COMMIT)) {
+            } else if (batch.get(i).op().equals(ChangeLayout.COMMIT)) {
                 return true;
             }
         }

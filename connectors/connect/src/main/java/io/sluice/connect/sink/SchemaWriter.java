@@ -1,7 +1,7 @@
 package io.sluice.connect.sink;
 
 import io.sluice.client.Delivery;
-import io.sluice.connect.change.Changes;
+import io.sluice.connect.change.ChangeLayout;
 import io.sluice.connect.change.TableDescription;
 import io.sluice.connect.jdbc.SqlDialect;
 import io.sluice.connect.jdbc.SqlSession;
@@ -67,31 +67,31 @@ final class SchemaWriter {
         }
         String table = change.table();
         switch (change.op()) {
-            case Changes.SNAPSHOT, Changes.INSERT, Changes.UPDATE, Changes.DELETE -> {
+            case ChangeLayout.SNAPSHOT, ChangeLayout.INSERT, ChangeLayout.UPDATE, ChangeLayout.DELETE -> {
                 if (ledger.takes(table)) {
                     runs.add(copies.get(table), change);
                     dirty = true;
                     rowCount++;
                 }
             }
-            case Changes.BEGIN_SNAPSHOT -> {
+            case ChangeLayout.BEGIN_SNAPSHOT -> {
                 ledger.replacing(change.tables(), change.seq() == 1);
                 change.tables().stream().filter(ledger::takes).forEach(replaced::add);
             }
-            case Changes.TABLE -> {
+            case ChangeLayout.TABLE -> {
                 if (ledger.takes(table)) {
                     described.put(table, change.description());
                 }
             }
-            case Changes.TRUNCATE ->
+            case ChangeLayout.TRUNCATE ->
                 empty(change.tables().stream().filter(ledger::takes).toList());
-            case Changes.FORGET -> {
+            case ChangeLayout.FORGET -> {
                 if (ledger.takes(table)) {
                     tenure.status().warn(table + " is no longer captured, and its copy keeps the old rows");
                 }
                 ledger.forget(table);
             }
-            case Changes.END_SNAPSHOT, Changes.COMMIT -> {}
+            case ChangeLayout.END_SNAPSHOT, ChangeLayout.COMMIT -> {}
             default ->
                 throw new ConnectorProblem(
                         "the operation '" + change.op() + "' is not known: upgrade the sink to the capture's version");

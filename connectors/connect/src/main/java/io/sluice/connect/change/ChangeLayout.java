@@ -1,7 +1,7 @@
 package io.sluice.connect.change;
 
 /** The headers and operations of change messages, which docs/start/capture.md describes. */
-public final class Changes {
+public final class ChangeLayout {
     /** The header with the operation. */
     public static final String OP = "op";
 
@@ -25,7 +25,7 @@ public final class Changes {
     public static final String FORGET = "forget";
     public static final String COMMIT = "commit";
 
-    private Changes() {}
+    private ChangeLayout() {}
 
     /** The statement for the source database that makes a capture replace all rows of its copies. */
     public static String askForSnapshot(String connector) {

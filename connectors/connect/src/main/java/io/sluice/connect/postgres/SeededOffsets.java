@@ -1,4 +1,4 @@
-package io.sluice.connect.cdc;
+package io.sluice.connect.postgres;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package io.sluice.connect.cdc;
+package io.sluice.connect.postgres;
 
 import io.debezium.embedded.Connect;
 import io.debezium.engine.ChangeEvent;
@@ -6,37 +6,42 @@ import io.debezium.engine.DebeziumEngine;
 import io.debezium.engine.DebeziumEngine.RecordCommitter;
 import io.sluice.connect.settings.ConnectorProblem;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Properties;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.source.SourceRecord;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * One run of Debezium's engine, whose batches the connector's thread pulls.
  *
- * <p><em>Invariants:</em> Debezium learns that a batch is done only when the next one is asked for.
+ * <p><em>Invariants:</em> the slot advances only to commits that were confirmed. Other records may name an LSN within a transaction.
  */
 final class DebeziumFeed implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DebeziumFeed.class);
     private static final long POLL_MS = 200;
-    private static final long STOP_WAIT_MS = 30_000;
+    private static final long FIRST_POLL_MS = 2_000;
+    private static final long STOP_WAIT_MS = 5_000;
 
-    private final BlockingQueue<Handover> batches = new LinkedBlockingQueue<>();
+    private final BlockingQueue<List<SourceRecord>> batches = new SynchronousQueue<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final CompletableFuture<Void> polling = new CompletableFuture<>();
     private final DebeziumEngine<ChangeEvent<SourceRecord, SourceRecord>> engine;
-    private @Nullable Handover current;
-    private volatile boolean closed;
 
-    private record Handover(List<SourceRecord> records, CountDownLatch done) {}
+    /** The last commit of each batch, until it is confirmed. Only Debezium's thread uses it. */
+    private final Queue<ChangeEvent<SourceRecord, SourceRecord>> commits = new ArrayDeque<>();
+
+    private volatile long confirmedLsn;
+    private volatile boolean closed;
 
     DebeziumFeed(Properties properties) {
         engine = DebeziumEngine.create(Connect.class)
@@ -46,7 +51,7 @@ final class DebeziumFeed implements AutoCloseable {
                 .using(new DebeziumEngine.ConnectorCallback() {
                     @Override
                     public void pollingStarted() {
-                        polling.complete(null);
+                        var unused = polling.completeOnTimeout(null, FIRST_POLL_MS, TimeUnit.MILLISECONDS);
                     }
                 })
                 .notifying(this::handOver)
@@ -60,33 +65,48 @@ final class DebeziumFeed implements AutoCloseable {
             List<ChangeEvent<SourceRecord, SourceRecord>> events,
             RecordCommitter<ChangeEvent<SourceRecord, SourceRecord>> committer)
             throws InterruptedException {
+        polling.complete(null);
         if (events.isEmpty() || closed) {
             return;
         }
-        Handover batch = new Handover(events.stream().map(ChangeEvent::value).toList(), new CountDownLatch(1));
-        batches.add(batch);
-        while (!batch.done().await(POLL_MS, TimeUnit.MILLISECONDS)) {
+        List<SourceRecord> records = events.stream().map(ChangeEvent::value).toList();
+        while (!batches.offer(records, POLL_MS, TimeUnit.MILLISECONDS)) {
             if (closed) {
                 return;
             }
         }
-        committer.markProcessed(events.get(events.size() - 1));
+        events.stream()
+                .filter(event -> commitLsn(event.value()) > 0)
+                .reduce((earlier, later) -> later)
+                .ifPresent(commits::add);
+        while (!commits.isEmpty() && commitLsn(commits.element().value()) <= confirmedLsn) {
+            committer.markProcessed(commits.remove());
+        }
         committer.markBatchFinished();
     }
 
-    /** Declares the last batch confirmed. Returns the next one, or no records after a short wait. */
+    /** The end of the transaction that this record closes, or 0. */
+    static long commitLsn(SourceRecord record) {
+        boolean closes = record.value() instanceof Struct value
+                && value.schema().field("status") != null
+                && value.getString("status").equals("END");
+        return closes ? (Long) Objects.requireNonNull(record.sourceOffset().get("lsn_commit")) : 0;
+    }
+
+    /** Takes effect with the next batch, which is a heartbeat at the latest. */
+    void confirm(long lsn) {
+        confirmedLsn = lsn;
+    }
+
+    /** Returns the next batch, or no records after a short wait. */
     List<SourceRecord> next() throws InterruptedException, ExecutionException {
-        if (current != null) {
-            current.done().countDown();
-        }
         if (ended.isDone()) {
             ended.get();
         }
-        current = batches.poll(POLL_MS, TimeUnit.MILLISECONDS);
-        return current == null ? List.of() : current.records();
+        return Objects.requireNonNullElse(batches.poll(POLL_MS, TimeUnit.MILLISECONDS), List.of());
     }
 
-    /** The engine cannot be closed while it starts. */
+    /** The engine cannot be closed while it starts, and may never end if it is closed before its first poll. */
     @Override
     public void close() {
         closed = true;

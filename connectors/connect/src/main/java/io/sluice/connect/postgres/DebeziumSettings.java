@@ -1,21 +1,20 @@
-package io.sluice.connect.cdc;
+package io.sluice.connect.postgres;
 
-import io.sluice.connect.jdbc.SqlTable;
-import io.sluice.connect.run.ConnectorSpec;
+import io.sluice.connect.jdbc.JdbcDatabase;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.regex.Pattern;
 import org.postgresql.Driver;
 
-/** The properties of Debezium's engine for one table. */
-record DebeziumSettings(ConnectorSpec spec, SqlTable table, String slot) {
-    Properties snapshot() {
-        Properties all = common();
-        all.setProperty("snapshot.mode", "initial_only");
-        all.setProperty("snapshot.fetch.size", String.valueOf(Math.min(100, spec.batchSize())));
-        return all;
-    }
+/**
+ * The properties of Debezium's engine.
+ *
+ * @param slot also the name of the publication
+ * @param onlyTable {@code schema.table} if no other table or partition can join it, else empty
+ */
+public record DebeziumSettings(JdbcDatabase database, String slot, String onlyTable) {
+    private static final int BATCH_RECORDS = 1_000;
 
     Properties changesFrom(long lsn) {
         Properties all = common();
@@ -26,14 +25,19 @@ record DebeziumSettings(ConnectorSpec spec, SqlTable table, String slot) {
 
     private Properties common() {
         Properties all = connection();
-        all.setProperty("name", spec.name());
-        all.setProperty("topic.prefix", spec.name());
+        all.setProperty("name", slot);
+        all.setProperty("topic.prefix", slot);
         all.setProperty("connector.class", "io.debezium.connector.postgresql.PostgresConnector");
         all.setProperty("plugin.name", "pgoutput");
         all.setProperty("slot.name", slot);
         all.setProperty("publication.name", slot);
         all.setProperty("publication.autocreate.mode", "disabled");
-        all.setProperty("table.include.list", Pattern.quote(table.schema() + "." + table.name()));
+        if (!onlyTable.isEmpty()) {
+            all.setProperty("table.include.list", Pattern.quote(onlyTable));
+        }
+        all.setProperty("provide.transaction.metadata", "true");
+        all.setProperty("converters", "texts");
+        all.setProperty("texts.type", ValueTexts.class.getName());
         all.setProperty("offset.storage", SeededOffsets.class.getName());
         all.setProperty("offset.flush.interval.ms", "0");
         all.setProperty("heartbeat.interval.ms", "1000");
@@ -43,27 +47,31 @@ record DebeziumSettings(ConnectorSpec spec, SqlTable table, String slot) {
         all.setProperty("skipped.operations", "none");
         all.setProperty("tombstones.on.delete", "false");
         all.setProperty("extended.headers.enabled", "false");
-        all.setProperty("event.converting.failure.handling.mode", "fail");
+        // Only the default of a column can fail to convert, and none is used.
+        all.setProperty("event.converting.failure.handling.mode", "skip");
         all.setProperty("include.unknown.datatypes", "true");
         all.setProperty("decimal.handling.mode", "string");
         all.setProperty("interval.handling.mode", "string");
         all.setProperty("time.precision.mode", "isostring");
         all.setProperty("poll.interval.ms", "50");
         all.setProperty("record.processing.threads", "1");
-        all.setProperty("max.batch.size", String.valueOf(spec.batchSize()));
-        all.setProperty("max.queue.size", String.valueOf(4 * spec.batchSize()));
+        all.setProperty("max.batch.size", String.valueOf(BATCH_RECORDS));
+        all.setProperty("max.queue.size", String.valueOf(4 * BATCH_RECORDS));
         all.setProperty("max.queue.size.in.bytes", String.valueOf(16 << 20));
         return all;
     }
 
     private Properties connection() {
-        Properties url = Objects.requireNonNull(
-                Driver.parseURL(spec.database().url(), spec.database().credentials()));
+        Properties url = Objects.requireNonNull(Driver.parseURL(database.url(), database.credentials()));
         Map<String, String> renamed = Map.of("PGHOST", "hostname", "PGPORT", "port", "PGDBNAME", "dbname");
         Properties all = new Properties();
         for (String name : url.stringPropertyNames()) {
             all.setProperty("database." + renamed.getOrDefault(name, name), url.getProperty(name));
         }
+        all.setProperty(
+                "database.options",
+                url.getProperty("options", "")
+                        + " -c IntervalStyle=iso_8601 -c bytea_output=hex -c extra_float_digits=3");
         return all;
     }
 }

@@ -1,0 +1,86 @@
+package io.sluice.connect.cdc;
+
+import io.sluice.connect.jdbc.SqlSession;
+import io.sluice.connect.postgres.PgCatalog;
+import io.sluice.connect.postgres.PgQueries;
+import io.sluice.connect.postgres.ReplicationSlot;
+import io.sluice.connect.run.Tenure;
+import java.sql.SQLException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** Finds where a run begins, and refuses one that would skip changes. <em>Confined to:</em> the connector's thread. */
+record CaptureStart(Tenure tenure, SourceTables source) {
+    CaptureCheckpoint find() throws SQLException, InterruptedException {
+        SourceBeat beat = new SourceBeat(tenure, source.spec().name());
+        boolean asked = beat.asksForSnapshot();
+        source.slot(tenure.database()).take();
+        String text = tenure.checkpoint().value();
+        if (!asked && !text.isEmpty()) {
+            return resume(CaptureCheckpoint.parse(text), beat);
+        } else if (!asked
+                && SourceBeat.hasStarted(tenure.database(), source.spec().name())) {
+            throw source.lost();
+        }
+        // It must exceed the beats in all backups, also where the checkpoint that counted them is lost.
+        long first = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+        CaptureCheckpoint fresh = new CaptureCheckpoint(anew(asked), 0, 0, false);
+        tenure.checkpoint().commit(tenure.client().transaction(), fresh.text());
+        tenure.checkpoint().await();
+        // Only now is the request forgotten.
+        beat.set(first);
+        return fresh;
+    }
+
+    private CaptureCheckpoint resume(CaptureCheckpoint stored, SourceBeat beat) throws SQLException {
+        SqlSession session = tenure.database();
+        WalMark wal = stored.position().wal();
+        if (wal.lsn() > PgQueries.endOfWal(session)) {
+            // The WAL will grow past the position, so the finding is stored.
+            beat.spoil();
+        }
+        var unused = beat.next(stored.beat());
+        if (source.slot(session).start() > wal.lsn()) {
+            throw source.lost();
+        } else if (!stored.position().tables().isEmpty()) {
+            return stored;
+        } else if (!isPublished()) {
+            throw source.lost();
+        }
+        return new CaptureCheckpoint(position(wal, source.publish(session), SnapshotNeed.NONE), 0, 0, false);
+    }
+
+    /**
+     * The snapshot of one table does not tell its consumers to drop their rows. So a slot that is left from an earlier
+     * start is read first, for its deletions.
+     */
+    private CapturePosition anew(boolean asked) throws SQLException {
+        ReplicationSlot slot = source.slot(tenure.database());
+        boolean one = !source.spec().hasManyTables();
+        SnapshotNeed need = SnapshotNeed.FIRST;
+        if (one && (asked || slot.exists())) {
+            need = !asked && slot.start() != ReplicationSlot.LOST && isPublished()
+                    ? SnapshotNeed.VALUES
+                    : SnapshotNeed.ROWS;
+        }
+        PgCatalog catalog = source.publish(tenure.database());
+        if (need != SnapshotNeed.VALUES) {
+            slot.renew();
+        }
+        return position(WalMark.at(slot.start()), catalog, need);
+    }
+
+    private boolean isPublished() throws SQLException {
+        return source.publication(tenure.database())
+                .missing(source.read(tenure.database()).tables())
+                .isEmpty();
+    }
+
+    private static CapturePosition position(WalMark wal, PgCatalog catalog, SnapshotNeed need) {
+        Map<String, TableMark> marks = new LinkedHashMap<>();
+        catalog.tables().forEach(table -> marks.put(table.fullName(), TableMark.of(need, catalog, table)));
+        return new CapturePosition(wal, marks, List.of());
+    }
+}

@@ -1,0 +1,91 @@
+package io.sluice.connect.postgres;
+
+import io.sluice.connect.change.TableDescription;
+import io.sluice.connect.jdbc.SqlSession;
+import java.sql.SQLException;
+import java.util.List;
+
+/**
+ * A table as PostgreSQL's catalogue describes it.
+ *
+ * @param sql its quoted name
+ * @param inherited whether it has children that are not partitions
+ * @param filtered whether row-level security applies to this user
+ * @param membership changes whenever the publication may have missed changes of the table
+ * @param leaves the tables that store its rows, oldest first: itself, or its partitions
+ */
+public record PgTable(
+        long oid,
+        String schema,
+        String name,
+        String sql,
+        String kind,
+        boolean inherited,
+        boolean readable,
+        boolean owned,
+        boolean filtered,
+        boolean deferrable,
+        String membership,
+        List<Column> columns,
+        List<String> key,
+        List<TableDescription.ForeignKey> foreignKeys,
+        List<Leaf> leaves) {
+    /**
+     * @param collation its COLLATE clause, or empty
+     * @param expression empty unless it is generated
+     * @param backfilled whether it was added with a value for the existing rows
+     * @param version changes with each ALTER of the column
+     */
+    public record Column(
+            int number,
+            String name,
+            String sql,
+            long typeOid,
+            int modifier,
+            String type,
+            String collation,
+            boolean nullable,
+            String expression,
+            boolean virtual,
+            boolean backfilled,
+            String version) {
+        public boolean isGenerated() {
+            return !expression.isEmpty();
+        }
+    }
+
+    /**
+     * @param file changes when the table is rewritten
+     * @param attachment changes when the partition is attached again
+     * @param full whether it has REPLICA IDENTITY FULL
+     */
+    public record Leaf(
+            long oid,
+            String fullName,
+            String sql,
+            long file,
+            String attachment,
+            boolean foreign,
+            boolean logged,
+            boolean full,
+            boolean owned) {}
+
+    public String fullName() {
+        return schema + "." + name;
+    }
+
+    /** Names its rows in a statement: with those of partitions, and without those of other children. */
+    String rowsSql() {
+        return (kind.equals("p") ? "" : "ONLY ") + sql;
+    }
+
+    /** Whether one of these partitions has or had a row. */
+    public boolean hasRowsIn(SqlSession session, List<Leaf> some) throws SQLException {
+        for (Leaf leaf : some) {
+            if (PgQueries.holds(session, "pg_relation_size(?::oid) > 0", leaf.oid())) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,61 @@
+package io.sluice.connect.run;
+
+import io.sluice.client.Consumer;
+import io.sluice.client.Delivery;
+import io.sluice.client.PublishRejectedException;
+import io.sluice.client.SluiceClient;
+import io.sluice.connect.settings.ConnectorProblem;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Message;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Tries the permissions and quotas that a publish needs, without storing the message. Its transaction also acks a
+ * message for the second time, so Sluice refuses it in any case: as {@code CONFLICT} if nothing else is wrong.
+ */
+public final class PublishProbe {
+    private static final long WAIT_SECONDS = 60;
+
+    private PublishProbe() {}
+
+    /**
+     * @param positions a state queue, in which it makes a key and deletes it again
+     * @param subject names the message for people
+     */
+    public static void require(SluiceClient client, String positions, String queue, Message message, String subject) {
+        String key = "check-" + UUID.randomUUID();
+        CompletableFuture<Delivery> arrival = new CompletableFuture<>();
+        try (Consumer unused = client.consumer(positions, QueueProbes.idle(key).withFilter(key), arrival::complete)) {
+            await(client.transaction()
+                    .publish(positions, Message.of(key).withKey(key))
+                    .commit());
+            Delivery held = await(arrival);
+            await(client.transaction()
+                    .ack(held)
+                    .publish(positions, Message.of("").withKey(key))
+                    .commit());
+            await(client.transaction().ack(held).publish(queue, message).commit());
+        } catch (ExecutionException | IllegalArgumentException e) {
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            if (!(cause instanceof PublishRejectedException rejected && rejected.code() == ErrorCode.CONFLICT)) {
+                throw new ConnectorProblem(subject + " cannot be published: " + cause.getMessage());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ConnectorProblem("the check was interrupted");
+        } catch (TimeoutException e) {
+            throw new ConnectorProblem(
+                    positions + " did not answer within " + WAIT_SECONDS + " s: if it is paused, resume it");
+        }
+    }
+
+    private static <T> T await(CompletableFuture<T> outcome)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        return outcome.get(WAIT_SECONDS, TimeUnit.SECONDS);
+    }
+}
