@@ -26,6 +26,7 @@ public enum CommandType {
     END_PRESENCE(13, 3),
     KEEP_DELETED(14, 4),
     HOLD_EXPIRY(44, 4),
+    EXPECT_LOCKOUT(15, 4),
     /** From an archive of tenants. */
     RESTORE_MESSAGES(9, 2),
     RESTORE_PRODUCER(10, 2),

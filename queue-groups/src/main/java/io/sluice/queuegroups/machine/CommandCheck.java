@@ -16,6 +16,7 @@ import io.sluice.queuegroups.api.command.DeleteGroupCommand;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.DetachConsumerCommand;
 import io.sluice.queuegroups.api.command.EndPresenceCommand;
+import io.sluice.queuegroups.api.command.ExpectLockoutCommand;
 import io.sluice.queuegroups.api.command.ForgetImportCommand;
 import io.sluice.queuegroups.api.command.ForgetUsageCommand;
 import io.sluice.queuegroups.api.command.ForwardCommand;
@@ -124,9 +125,7 @@ public final class CommandCheck {
             case SEEK -> SeekCommand.read(in);
             case CHANGE_SUBSCRIPTION -> ChangeSubscriptionCommand.read(in);
             case PICK_MESSAGES -> PickMessagesCommand.read(in);
-            case RESTORE_MESSAGES -> checkRestore(RestoreMessagesCommand.read(in));
-            case RESTORE_PRODUCER -> RestoreProducerCommand.read(in);
-            case RESTORE_COUNTERS -> RestoreCountersCommand.read(in);
+            case RESTORE_MESSAGES, RESTORE_PRODUCER, RESTORE_COUNTERS -> readRestore(type, in);
             case OPEN_PRODUCER -> OpenProducerCommand.read(in);
             case CLOSE_PRODUCER -> CloseProducerCommand.read(in);
             case PUBLISH -> checkPublish(PublishCommand.read(in), tail);
@@ -150,6 +149,7 @@ public final class CommandCheck {
             case RELOCATE -> checkRelocate(RelocateCommand.read(in));
             case OUTAGE -> OutageCommand.read(in);
             case SUSPEND_GROUP -> SuspendGroupCommand.read(in);
+            case EXPECT_LOCKOUT -> ExpectLockoutCommand.read(in);
             case HOLD_EXPIRY -> HoldExpiryCommand.read(in);
             case FORGET_USAGE -> ForgetUsageCommand.read(in);
             case RAISE_VERSION -> RaiseVersionCommand.read(in);
@@ -160,6 +160,15 @@ public final class CommandCheck {
             case SCREEN -> ScreenCommand.read(in);
             case HOLD_GROUP, LEAVE_GROUP, IMPORT_STATE, IMPORT_MESSAGES, ADOPT_GROUP, FORGET_IMPORT ->
                 readMove(type, in);
+        };
+    }
+
+    private static Payload readRestore(CommandType type, PayloadReader in) {
+        return switch (type) {
+            case RESTORE_MESSAGES -> checkRestore(RestoreMessagesCommand.read(in));
+            case RESTORE_PRODUCER -> RestoreProducerCommand.read(in);
+            case RESTORE_COUNTERS -> RestoreCountersCommand.read(in);
+            default -> throw new IllegalArgumentException(type + " is not for a restore");
         };
     }
 

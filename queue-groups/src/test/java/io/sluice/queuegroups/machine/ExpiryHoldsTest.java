@@ -3,12 +3,18 @@ package io.sluice.queuegroups.machine;
 import static io.sluice.queuegroups.machine.Harness.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.protocol.DeclareAction;
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.ExpiryPage;
+import io.sluice.queuegroups.api.command.DeclareCommand;
+import io.sluice.queuegroups.api.command.DetachConsumerCommand;
+import io.sluice.queuegroups.api.command.ExpectLockoutCommand;
 import io.sluice.queuegroups.api.command.HoldExpiryCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.UnsubscribeCommand;
@@ -136,5 +142,28 @@ class ExpiryHoldsTest {
         publish(1, HOUR_MS, 0);
         group.apply(new HoldExpiryCommand(0, false));
         assertThat(expiredAfter(1_000)).isOne();
+    }
+
+    @Test
+    void anAutoDeleteQueueOutlastsTheLockoutOfItsConsumer() {
+        long queueId = LocalQueueIds.of(GROUP, "auto");
+        group.apply(new DeclareCommand(
+                DeclareAction.MAKE,
+                "auto",
+                0,
+                true,
+                0,
+                9,
+                new LocalQueueSpec(false, true, 0, QueueOptions.DEFAULT, "")));
+        group.publish("", List.of(new Messages.Spec(3).withKey("auto")));
+        group.shards.apply(group.home().subscribe(50, queueId, 1));
+        group.apply(new ExpectLockoutCommand(1_000));
+        group.shards.apply(RoutedGroup.command(new DetachConsumerCommand(0, 0)).withSender(50));
+        suspend(true);
+        group.pass(HOUR_MS);
+        suspend(false);
+        group.pass(60_000);
+        assertThat(group.drain(queueId, SettleCommand.Outcome.ACK)).containsExactly(3L);
+        assertThat(group.home().machine.stats(GROUP, queueId)).isNull();
     }
 }

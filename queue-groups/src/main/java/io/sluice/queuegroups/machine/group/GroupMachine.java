@@ -263,6 +263,7 @@ public final class GroupMachine {
             case RESTORE_COUNTERS -> restore().counters(command);
             case RESTORE_PRODUCER -> lastEpoch = Math.max(lastEpoch, restore().producer(command));
             case SUSPEND_GROUP -> suspend(command);
+            case EXPECT_LOCKOUT -> locals.expectLockout(command);
             case HOLD_EXPIRY -> expiry().apply(HoldExpiryCommand.read(command.payload()));
             case DELETE_GROUP -> delete(command);
             case FORWARD -> queueCommands.forward(command, area, firstOrdinal);

@@ -7,8 +7,10 @@ import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.api.command.ExpectLockoutCommand;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.entry.CommandReader;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.state.Check;
@@ -163,6 +165,11 @@ final class LocalQueues {
             long untilMs = context.idle().nowMs() + graceMs + REMOVAL_MS;
             rules.put(queueId, new Rule(queueId, rule.name, rule.spec, 0, true, rule.endMs, untilMs));
         }
+    }
+
+    void expectLockout(CommandReader command) {
+        int withinMs = Math.max(0, ExpectLockoutCommand.read(command.payload()).withinMs());
+        byName.values().forEach(queueId -> consumersLost(queueId, withinMs));
     }
 
     void ownerEnded(long ownerId) {

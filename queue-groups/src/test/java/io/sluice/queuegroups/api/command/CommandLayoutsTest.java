@@ -146,7 +146,8 @@ class CommandLayoutsTest {
                 new OutageCommand(1),
                 new SuspendGroupCommand(true, false),
                 new SuspendGroupCommand(true, true),
-                new HoldExpiryCommand(5, true));
+                new HoldExpiryCommand(5, true),
+                new ExpectLockoutCommand(5));
     }
 
     static Stream<Payload> ofConsumers() {

@@ -3,6 +3,7 @@ package io.sluice.tenantmanager.rest.tenants;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.MappedNames;
+import io.sluice.queuegroups.api.command.ExpectLockoutCommand;
 import io.sluice.queuegroups.api.command.HoldExpiryCommand;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
@@ -22,12 +23,17 @@ import io.vertx.core.json.JsonObject;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Reports, holds and releases the expiry of a tenant's messages, also as the tenant returns. */
 public final class ExpiryHandlers {
+    private static final int LOCKOUT_WITHIN_MS = 20_000;
+    private static final long ANNOUNCE_WAIT_MS = 1_000;
+
+    private final DataShards shards;
     private final ControlState state;
     private final ChangeResponder changes;
     private final ExpiryReports reports;
@@ -36,6 +42,7 @@ public final class ExpiryHandlers {
 
     public ExpiryHandlers(ControlState state, ChangeResponder changes, DataShards shards) {
         this.state = state;
+        this.shards = shards;
         this.changes = changes;
         this.reports = new ExpiryReports(shards, state);
     }
@@ -44,6 +51,19 @@ public final class ExpiryHandlers {
         handlers.put("getExpiry", this::get);
         handlers.put("holdExpiry", request -> change(request, true));
         handlers.put("releaseExpiry", request -> change(request, false));
+    }
+
+    /** Lets auto-delete queues outlast a lockout. Never fails, since no silent shard may prevent one. */
+    Future<?> beforeLockout(@Nullable TenantRecord tenant) {
+        if (tenant == null || !state.has(FormatFeature.EXPIRY_HOLDS)) {
+            return Future.succeededFuture();
+        }
+        ExpectLockoutCommand command = new ExpectLockoutCommand(LOCKOUT_WITHIN_MS);
+        return Future.join(tenant.groups().values().stream()
+                        .map(group -> shards.tell(group.shard(), command.forGroup(tenant.id(), group.id())))
+                        .toList())
+                .timeout(ANNOUNCE_WAIT_MS, TimeUnit.MILLISECONDS)
+                .otherwiseEmpty();
     }
 
     /** Runs a command that lets a tenant in again, after the hold that the request asks for. */

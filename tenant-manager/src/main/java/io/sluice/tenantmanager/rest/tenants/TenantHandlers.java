@@ -191,7 +191,9 @@ public final class TenantHandlers {
     }
 
     public void suspend(Request request) {
-        changes.run(request, new ControlCommand.SuspendTenant(request.path("tenant"), true), this::now);
+        String name = request.path("tenant");
+        expiry.beforeLockout(state.tenant(name))
+                .onSuccess(told -> changes.run(request, new ControlCommand.SuspendTenant(name, true), this::now));
     }
 
     public void resume(Request request) {
