@@ -30,9 +30,10 @@ final class NarrowFrames {
                     run.deadLetter(),
                     NarrowMessages.of(run.messages()),
                     run.firstOffset(),
-                    run.failureCount());
+                    run.failureCount(),
+                    run.partition());
         } else if (frame instanceof Received received) {
-            return new Received(received.requestId(), of(received.items()));
+            return new Received(received.requestId(), of(received.items()), received.partition());
         } else if (frame instanceof Browsed browsed) {
             return new Browsed(browsed.requestId(), browsed.next(), of(browsed.items()));
         } else if (frame instanceof Replied reply) {

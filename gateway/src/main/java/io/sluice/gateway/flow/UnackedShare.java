@@ -3,6 +3,7 @@ package io.sluice.gateway.flow;
 import io.sluice.tenantmanager.api.Admission.TenantGate;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /**
  * The tags that one consumer was sent and has not settled. They count against its tenant's quota of unacked messages.
@@ -55,12 +56,17 @@ public final class UnackedShare {
 
     /** Returns how many of these tags may be sent. A consumer that holds nothing gets one, so that none starves. */
     public int take(long firstTag, int wantedCount) {
+        return take(firstTag, wantedCount, false);
+    }
+
+    /** @param holdsOthers whether its client has messages of other partitions, so that it cannot starve */
+    public int take(long firstTag, int wantedCount, boolean holdsOthers) {
         // What exceeds the prefetch, the shard has taken back without a settlement.
         while (count > 0 && count + wantedCount > peakPrefetch) {
             long oldest = ranges.firstEntry().getValue();
             settle(oldest, oldest + count + wantedCount - peakPrefetch - 1);
         }
-        int granted = gate.takeUnacked(wantedCount, count == 0 ? 1 : 0, spareCount());
+        int granted = gate.takeUnacked(wantedCount, count == 0 && !holdsOthers ? 1 : 0, spareCount());
         if (granted > 0) {
             Long adjacent = ranges.remove(firstTag - 1);
             ranges.put(firstTag + granted - 1, adjacent == null ? firstTag : adjacent);
@@ -92,5 +98,10 @@ public final class UnackedShare {
     /** Gives all of it back. */
     public void release() {
         settle(0, Long.MAX_VALUE);
+    }
+
+    /** Visits the first and the last tag of each range, in ascending order. */
+    public void forEachRange(BiConsumer<Long, Long> visitor) {
+        ranges.forEach((last, first) -> visitor.accept(first, last));
     }
 }

@@ -113,6 +113,9 @@ final class JsonFrames {
             if (deliver.firstOffset() != 0) {
                 json.put("offset", deliver.firstOffset() + i);
             }
+            if (deliver.partition() != 0) {
+                json.put("partition", deliver.partition());
+            }
             if (deliver.deadLetter() != null) {
                 json.put("deadLetter", deadLetter(deliver.deadLetter()));
             }
@@ -132,6 +135,9 @@ final class JsonFrames {
                     .put("firstDeliveredMs", item.firstDeliveredMs());
             if (item.offset() != 0) {
                 json.put("offset", item.offset());
+            }
+            if (received.partition() != 0) {
+                json.put("partition", received.partition());
             }
             if (item.deadLetter() != null) {
                 json.put("deadLetter", deadLetter(item.deadLetter()));

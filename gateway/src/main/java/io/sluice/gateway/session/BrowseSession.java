@@ -31,6 +31,9 @@ final class BrowseSession {
     /** Of a selector on one page, which the event loop evaluates. */
     private static final int MOST_STEPS = 200_000;
 
+    /** In a queue with partitions, the higher bits of a place name the partition. */
+    private static final int PLACE_BITS = 54;
+
     private static final byte[] NO_RECEIPT = {};
 
     private final SessionScope scope;
@@ -40,7 +43,13 @@ final class BrowseSession {
         this.scope = scope;
     }
 
-    void browse(Browse request, QueueRef queue) {
+    void browse(Browse request, QueueRef named) {
+        PartitionedQueue divided = PartitionedQueue.of(scope, named);
+        List<QueueRef> parts = divided == null ? List.of(named) : divided.parts();
+        int partition = (int) Math.min(parts.size() - 1, request.after() >>> PLACE_BITS);
+        long base = (long) partition << PLACE_BITS;
+        long following = partition + 1 < parts.size() ? base + (1L << PLACE_BITS) : 0;
+        QueueRef queue = parts.get(partition);
         int id = request.requestId();
         String problem = Selector.problem(request.where());
         if (problem != null || Selector.parse(request.where()).readsBody()) {
@@ -60,22 +69,25 @@ final class BrowseSession {
                     queue.groupId(),
                     queue.queueId(),
                     Peek.Part.READY,
-                    request.after(),
+                    request.after() - base,
                     most,
                     true,
                     true);
             scope.loop
                     .router()
                     .peek(queue.shard(), peek)
-                    .onComplete(result -> scope.loop.execute(() -> answer(request, result)));
+                    .onComplete(result -> scope.loop.execute(() -> answer(request, result, base, following)));
         }
     }
 
-    private void answer(Browse request, AsyncResult<PeekedMessages> result) {
+    /** @param base the first place of the partition, and {@code following} that of the next one, or 0 */
+    private void answer(Browse request, AsyncResult<PeekedMessages> result, long base, long following) {
         busy = false;
         if (result.succeeded()) {
             charge(result.result().messages());
-            scope.link.send(select(request, result.result()));
+            Browsed page = select(request, result.result());
+            scope.link.send(
+                    new Browsed(page.requestId(), page.next() == 0 ? following : base + page.next(), page.items()));
         } else if (result.cause() instanceof ReplyException refused
                 && refused.failureCode() == ErrorCode.NOT_FOUND.wire()) {
             scope.refuse(request.requestId(), ErrorCode.NOT_FOUND, "there is no queue " + request.queue());

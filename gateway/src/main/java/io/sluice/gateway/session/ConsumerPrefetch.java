@@ -20,7 +20,7 @@ import io.sluice.tenantmanager.api.Verdict;
  * <p><em>Confined to:</em> one event loop.
  */
 final class ConsumerPrefetch {
-    private static final int FIRST_GROWING_COUNT = 100;
+    static final int FIRST_GROWING_COUNT = 100;
     private static final long NOT_APPLIED = Long.MAX_VALUE;
 
     private final SessionScope scope;
@@ -84,14 +84,7 @@ final class ConsumerPrefetch {
         halted |= (request.flags() & SetPrefetch.STOP) != 0;
         boolean growing = !halted && (request.flags() & SetPrefetch.GROW) != 0;
         int count = halted ? 0 : (growing ? bounded : bounded.within(scope.flow.gate.maxUnacked())).count();
-        if (!growing
-                && count > current.count()
-                && scope.flow.gate.checkPrefetch(count) instanceof Verdict.Refused refused) {
-            if (request.requestId() == 0) {
-                scope.link.send(new Throttled(refused.limit(), "tenant", 0, 0, 0));
-            } else {
-                scope.refuse(request.requestId(), refused.code(), refused.message());
-            }
+        if (!growing && count > current.count() && isRefused(scope, request, count)) {
             return;
         }
         grows = growing;
@@ -108,6 +101,43 @@ final class ConsumerPrefetch {
             scope.flow.operations.charge(1);
             set(wanted);
         }
+    }
+
+    /** Tells the client if the count does not fit its tenant's quota. */
+    static boolean isRefused(SessionScope scope, SetPrefetch request, int count) {
+        if (scope.flow.gate.checkPrefetch(count) instanceof Verdict.Refused refused) {
+            if (request.requestId() == 0) {
+                scope.link.send(new Throttled(refused.limit(), "tenant", 0, 0, 0));
+            } else {
+                scope.refuse(request.requestId(), refused.code(), refused.message());
+            }
+            return true;
+        }
+        return false;
+    }
+
+    /** Sets the share of one partition. It is always answered, and costs as much as a scattered ack. */
+    void assign(Prefetch part, boolean withoutLimit, boolean halt) {
+        halted |= halt;
+        grows = false;
+        ceilingCount = part.count();
+        unlimited = withoutLimit;
+        widenedBytes = 0;
+        requestId = 1;
+        number = number % Integer.MAX_VALUE + 1;
+        answerTag = NOT_APPLIED;
+        scope.flow.operations.settled(1);
+        set(new Prefetch(affordable(part.count()), part.bytes()));
+    }
+
+    /** The client's last request, with its id if that has no answer yet. */
+    SetPrefetch asked(int handle) {
+        int flags = (halted ? SetPrefetch.STOP : 0) | (grows ? SetPrefetch.GROW : 0);
+        return new SetPrefetch(handle, unlimited ? Integer.MAX_VALUE : ceilingCount, current.bytes(), requestId, flags);
+    }
+
+    int ceilingCount() {
+        return ceilingCount;
     }
 
     private int affordable(int count) {
@@ -154,7 +184,7 @@ final class ConsumerPrefetch {
         }
     }
 
-    private long bytes() {
+    long bytes() {
         return Math.max(current.bytes(), widenedBytes);
     }
 
@@ -166,11 +196,12 @@ final class ConsumerPrefetch {
     }
 
     /** Answers the open request, once the client was sent all that the shard gave out before it. */
-    void answer(int handle, long sentTag) {
+    void answer(int handle, Deliveries deliveries) {
+        long sentTag = deliveries.sentTag();
         if (requestId != 0 && sentTag >= answerTag) {
             PrefetchSet answer = new PrefetchSet(requestId, handle, sentTag);
             requestId = 0;
-            scope.link.send(answer);
+            deliveries.tell(answer);
         }
     }
 

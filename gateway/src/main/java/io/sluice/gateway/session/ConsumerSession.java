@@ -9,7 +9,6 @@ import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.shards.RetransmissionTimer;
 import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.shards.SettleBatcher;
-import io.sluice.gateway.spi.ConsumerControl;
 import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.trace.ConsumerTrace;
 import io.sluice.protocol.ErrorCode;
@@ -17,6 +16,7 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.ConsumerClosed;
+import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Ranges;
 import io.sluice.protocol.frame.ResumeConsumer;
 import io.sluice.protocol.frame.SetPrefetch;
@@ -30,6 +30,7 @@ import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.api.command.TransactionParts;
 import io.sluice.tenantmanager.spi.NodeClients;
+import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>When its session ends, a {@link ConsumerCloser} tells the shard. <em>Confined to:</em> one event loop.
  */
-final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerProbe.Target, ConsumerControl {
+final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerProbe.Target, ClientConsumer {
     /** A second. */
     private static final int OVERDUE_SWEEPS = 4;
     /** A quarter of a minute in all. */
@@ -56,7 +57,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
 
     private final SessionScope scope;
     private final HeapCharge heap;
-    private final Handles<ConsumerSession> handles;
+
     private final int requestId;
     private final QueueRef queue;
     private final long sender;
@@ -74,6 +75,11 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     private SettleBatcher settles;
     private int opens = 1;
     private boolean resumed;
+    private boolean returnedAny;
+    private boolean ordersByKey;
+    private SubscriptionSpec spec = SubscriptionSpec.NONE;
+    /** Null if it reads one partition for a {@link MergedConsumer}. */
+    private @Nullable Handles<ClientConsumer> handles;
 
     /** Set if its protocol counts each unsettled message as failed at its end. */
     private @Nullable LongSupplier lastFailingTag;
@@ -81,7 +87,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     /** Call {@link #subscribe} or {@link #takeOver} next. */
     ConsumerSession(
             SessionScope scope,
-            Handles<ConsumerSession> handles,
+            @Nullable Handles<ClientConsumer> handles,
             int requestId,
             QueueRef queue,
             Prefetch prefetch,
@@ -104,7 +110,8 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     }
 
     void subscribe(SubscriptionSpec subscription) {
-        boolean resumable = scope.link.resumable()
+        spec = subscription;
+        boolean resumable = handles != null && scope.link.resumable()
                 || !FormatFeature.UNRESUMABLE_CONSUMERS.isIn(
                         scope.loop.directory().version());
         commands.subscribe(prefetch.current(), subscription, scope.principal.keyName(), resumable);
@@ -117,18 +124,19 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         commands.attach(oldOrigin, oldSender, resume.lastTag());
     }
 
-    int prefetchBytes() {
+    @Override
+    public int prefetchBytes() {
         return prefetch.current().bytes();
     }
 
-    /** For people. */
-    NodeClients.Consumer view() {
+    @Override
+    public NodeClients.Consumer view() {
         return new NodeClients.Consumer(
                 queue.address(), prefetch.grantedCount(), deliveries.unacked().count());
     }
 
-    /** ACK or NACK of the client. */
-    void settle(Outcome outcome, long delayMs, Ranges tags) {
+    @Override
+    public void settle(Outcome outcome, long delayMs, Ranges tags) {
         if (state != State.ACTIVE) {
             return;
         } else if (tags.count() == 0) {
@@ -141,15 +149,32 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
                     + deliveries.sentTag());
             return;
         }
-        int before = settles.gatheredCount();
         for (int i = 0; i < tags.count(); i++) {
-            settles.add(outcome, delayMs, tags.first(i), tags.last(i));
-            trace.settled(outcome, tags.first(i), tags.last(i));
-            deliveries.settled(tags.first(i), tags.last(i));
+            add(outcome, delayMs, tags.first(i), tags.last(i));
         }
-        settles.frameDone();
+        endFrame();
+    }
+
+    /** Adds a settlement to the frame that {@link #endFrame} completes. */
+    void add(Outcome outcome, long delayMs, long firstTag, long lastTag) {
+        int before = settles.gatheredCount();
+        settles.add(outcome, delayMs, firstTag, lastTag);
         scope.flow.operations.settled(settles.gatheredCount() - before);
-        if (settles.gatheredCount() > 2 * deliveries.unacked().peakPrefetch() + Ranges.MAX_COUNT) {
+        committed(outcome, firstTag, lastTag);
+    }
+
+    /** Lets the current frame return all that the shard has given out and the client was not sent. */
+    void recall() {
+        long firstTag = deliveries.sentTag() + 1;
+        settles.add(Outcome.RELEASE, SettleCommand.UNSENT, firstTag, Math.max(firstTag, deliveries.receivedTag()));
+        deliveries.recalledBy(settles.frames() + 1);
+    }
+
+    void endFrame() {
+        settles.frameDone();
+
+        if (handles != null
+                && settles.gatheredCount() > 2 * deliveries.unacked().peakPrefetch() + Ranges.MAX_COUNT) {
             scope.abused("consumer " + handle + " settles the same messages over and over");
         } else if (!dirty) {
             dirty = true;
@@ -157,22 +182,57 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         }
     }
 
-    /** Whether a transaction may settle tags up to this one. */
-    boolean wasSent(long tag) {
-        return state == State.ACTIVE && tag <= deliveries.sentTag();
+    @Override
+    public List<Span> locate(long firstTag, long lastTag) {
+        return isActive() && lastTag <= deliveries.sentTag() ? List.of(new Span(this, firstTag, lastTag)) : List.of();
+    }
+
+    boolean isActive() {
+        return state == State.ACTIVE;
+    }
+
+    Deliveries deliveries() {
+        return deliveries;
+    }
+
+    SettleBatcher settles() {
+        return settles;
+    }
+
+    ConsumerPrefetch prefetch() {
+        return prefetch;
+    }
+
+    @Override
+    public void followGrowth() {
+        Handles<ClientConsumer> own = handles;
+        PartitionedQueue grown = own != null && isActive() ? PartitionedQueue.of(scope, queue) : null;
+        if (grown != null && resumed) {
+            // RESUME_CONSUMER does not name the subscription.
+            giveUp(queue.address() + " has partitions now; subscribe again");
+        } else if (grown != null && own != null) {
+            handles = null;
+            MergedConsumer merged = new MergedConsumer(scope, own, grown, spec, prefetch.current());
+            if (lastFailingTag != null) {
+                merged.failUnsettledAtEnd(lastFailingTag);
+            }
+            merged.adopt(this, handle, ordersByKey, returnedAny);
+        }
     }
 
     TransactionParts.Pushed inTransaction(SettleCommand.Settlement settlement) {
         return new TransactionParts.Pushed(queue.groupId(), sender, settles.epoch(), settlement);
     }
 
-    /** A transaction has settled these deliveries. */
-    void committed(Outcome outcome, long firstTag, long lastTag) {
+    @Override
+    public void committed(Outcome outcome, long firstTag, long lastTag) {
+        returnedAny |= outcome.returns();
         deliveries.settled(firstTag, lastTag);
         trace.settled(outcome, firstTag, lastTag);
     }
 
-    void setPrefetch(SetPrefetch request, Prefetch bounded) {
+    @Override
+    public void setPrefetch(SetPrefetch request, Prefetch bounded) {
         if (state == State.ACTIVE) {
             prefetch.change(request, bounded);
             followPrefetch();
@@ -204,7 +264,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
 
     private void followPrefetch() {
         prefetch.grow(settles.openTags());
-        prefetch.answer(handle, deliveries.sentTag());
+        prefetch.answer(handle, deliveries);
     }
 
     private void on(ShardEvent event) {
@@ -241,7 +301,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
 
     /** Ends it from this side; the client subscribes again. */
     void giveUp(String reason) {
-        scope.link.send(new ConsumerClosed(handle, ErrorCode.UNAVAILABLE, reason));
+        deliveries.tell(new ConsumerClosed(handle, ErrorCode.UNAVAILABLE, reason));
         end(0, false);
     }
 
@@ -275,9 +335,12 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         }
         state = State.ACTIVE;
         settles = new SettleBatcher(commands, subscribed.epoch());
-        handle = handles.opened(this);
-        long id = scope.consumerIds.told(scope.shards.origin().pack(), queue, sender);
-        scope.link.send(new Subscribed(
+        ordersByKey = subscribed.ordersByKey();
+        handle = handles == null ? 1 : handles.opened(this);
+        long id = handles == null
+                ? 0
+                : scope.consumerIds.told(scope.shards.origin().pack(), queue, sender);
+        deliveries.tell(new Subscribed(
                 requestId,
                 handle,
                 id,
@@ -290,6 +353,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
             prefetch.send();
         }
         prefetch.grow(0);
+        followGrowth();
     }
 
     private void settled(ShardEvent.Settled settled) {
@@ -301,8 +365,8 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         if (state == State.ACTIVE && missing.applied(settled.epoch(), settles.appliedFrames())) {
             timer.requested();
         }
-        if (handle != 0 && scope.wantsSettled()) {
-            scope.link.send(new Settled(handle, settles.appliedFrames()));
+        if (handle != 0 && (handles == null || scope.wantsSettled())) {
+            deliveries.tell(new Settled(handle, settles.appliedFrames()));
         }
         flush();
     }
@@ -312,7 +376,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         if (state == State.OPENING && unavailable && waitsForShard(failed)) {
             retry();
         } else if (state == State.OPENING) {
-            scope.refuse(requestId, failed.code(), queue.explain(failed.message()));
+            deliveries.tell(new Failure(requestId, failed.code(), queue.explain(failed.message())));
             if (unavailable) {
                 // It may have become a consumer nevertheless.
                 leave(commands::unsubscribe);
@@ -334,7 +398,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         // A shard follows a rise of the cluster's version a moment later.
         boolean needsUpgrade = RefusalCause.of(failed.message()) == RefusalCause.TOO_NEW
                 && scope.loop.directory().version() < FormatVersion.NEWEST;
-        return resumed || (!backoff.outlastedElection() && !needsUpgrade);
+        return resumed || handles == null || (!backoff.outlastedElection() && !needsUpgrade);
     }
 
     private void retry() {
@@ -376,11 +440,13 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
     public void retransmit() {
         if (state != State.OPENING) {
             resend();
-        } else if (opens++ < MOST_OPENS) {
+        } else if (handles == null || opens++ < MOST_OPENS) {
             commands.resendOpen();
         } else {
-            scope.refuse(
-                    requestId, ErrorCode.UNAVAILABLE, "the shard of queue group " + queue.group() + " does not answer");
+            deliveries.tell(new Failure(
+                    requestId,
+                    ErrorCode.UNAVAILABLE,
+                    "the shard of queue group " + queue.group() + " does not answer"));
             leave(commands::unsubscribe);
         }
     }
@@ -405,9 +471,9 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
             return;
         }
         if (state == State.OPENING) {
-            scope.refuse(requestId, code, message);
+            deliveries.tell(new Failure(requestId, code, message));
         } else if (handle != 0) {
-            scope.link.send(new ConsumerClosed(handle, code, message));
+            deliveries.tell(new ConsumerClosed(handle, code, message));
         }
         finish();
     }
@@ -422,13 +488,13 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         }
     }
 
-    /** Sends held deliveries; the link takes data again. */
-    void writable() {
+    @Override
+    public void writable() {
         deliveries.pump();
     }
 
-    /** UNSUBSCRIBE of the client. */
-    void unsubscribe(boolean delete) {
+    @Override
+    public void unsubscribe(boolean delete) {
         unsubscribe(delete, false);
     }
 
@@ -439,13 +505,8 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         }
     }
 
-    /**
-     * The session is over.
-     *
-     * @param graceMs time for which it may be resumed; 0: what it has checked out returns at once
-     * @param crashed whether the client may have died of a message that it was sent
-     */
-    void end(long graceMs, boolean crashed) {
+    @Override
+    public void end(long graceMs, boolean crashed) {
         if (state == State.CLOSED) {
             return;
         }
@@ -478,7 +539,9 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
             trace.end();
             scope.shards.consumerProbe().remove(this);
             scope.shards.senders().remove(sender);
-            handles.closed(this, handle);
+            if (handles != null) {
+                handles.closed(this, handle);
+            }
             heap.close();
         }
     }

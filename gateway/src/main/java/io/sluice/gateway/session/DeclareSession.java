@@ -1,10 +1,12 @@
 package io.sluice.gateway.session;
 
+import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.shards.ShardCall;
 import io.sluice.protocol.DeadLetterRoute;
 import io.sluice.protocol.DeclareAction;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.frame.Declare;
 import io.sluice.protocol.frame.Declared;
@@ -13,6 +15,7 @@ import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.DeclareCommand;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Permissions;
+import io.sluice.tenantmanager.api.QueueView;
 import io.sluice.tenantmanager.api.RoutingAccess;
 import io.sluice.tenantmanager.api.TenantView;
 
@@ -39,7 +42,8 @@ final class DeclareSession {
             return;
         }
         TenantView tenant = scope.loop.directory().tenant(scope.principal.tenantId());
-        GroupView group = tenant == null ? null : tenant.groups().get(queue.group());
+        GroupView group = tenant == null ? null : tenant.group(queue.group());
+        boolean whole = Partitions.numberIn(queue.group()) == Partitions.ALL;
         String problem = declare.spec().problem(queue.queue());
         problem = problem == null ? DeadLetterRoute.problem(declare.spec().options()) : problem;
         String denied = RoutingAccess.denied(
@@ -53,13 +57,17 @@ final class DeclareSession {
             scope.refuse(id, ErrorCode.FORBIDDEN, denied);
         } else if (tenant == null || group == null) {
             scope.refuse(id, ErrorCode.NOT_FOUND, "there is no queue group " + queue.group());
+        } else if (!whole && !group.queues().containsKey(queue.queue())) {
+            scope.refuse(id, ErrorCode.NOT_FOUND, "there is no partition " + queue);
+        } else if (!whole && declare.action() == DeclareAction.DELETE) {
+            scope.refuse(id, ErrorCode.FORBIDDEN, queue + " is one partition: delete the queue by its plain name");
         } else if (problem != null) {
             scope.refuse(id, ErrorCode.BAD_FRAME, problem);
         } else if (requests.open(id, sizeBytes(declare))) {
             boolean mayMake =
                     declare.action() == DeclareAction.MAKE || declare.conditions() == DeclareAction.MAKE_IF_EXPIRING;
             int room = mayMake ? room(tenant) : 0;
-            withPresence(declare, group, () -> requests.paced(() -> send(declare, group, queue.queue(), room)));
+            withPresence(declare, group, () -> requests.paced(() -> send(declare, group, queue.queue(), room, whole)));
         }
     }
 
@@ -100,7 +108,7 @@ final class DeclareSession {
         });
     }
 
-    private void send(Declare declare, GroupView group, String name, int room) {
+    private void send(Declare declare, GroupView group, String name, int room, boolean whole) {
         Permissions permissions = scope.principal.permissions();
         boolean manages = permissions.mayManage(group.name(), name)
                 || makesExclusive(declare) && permissions.mayConsume(group.name(), name);
@@ -117,21 +125,32 @@ final class DeclareSession {
             fail(declare, ErrorCode.NOT_FOUND, "queue group " + group.name() + " was deleted");
             return;
         }
-        ShardCall.start(scope.shards, route, command, ShardCall.FOR_A_WHILE, event -> {
-            if (event instanceof ShardEvent.Declared done) {
-                requests.answer(
-                        sizeBytes(declare),
-                        new Declared(
-                                declare.requestId(),
-                                done.created(),
-                                done.local(),
-                                done.messages(),
-                                done.consumers(),
-                                done.spec()));
-            } else if (event instanceof ShardEvent.Failed failed) {
-                fail(declare, failed.code(), failed.message());
-            }
-        });
+        QueueView view = group.queues().get(name);
+        PartitionedQueue divided = view == null
+                ? null
+                : PartitionedQueue.of(
+                        scope, new QueueRef(group.name(), name, group.shard(), group.groupId(), view.queueId(), whole));
+        if (divided == null) {
+            ShardCall.start(scope.shards, route, command, ShardCall.FOR_A_WHILE, event -> answer(declare, event));
+        } else {
+            new MergedDeclare(scope, event -> answer(declare, event)).send(divided, command);
+        }
+    }
+
+    private void answer(Declare declare, ShardEvent event) {
+        if (event instanceof ShardEvent.Declared done) {
+            requests.answer(
+                    sizeBytes(declare),
+                    new Declared(
+                            declare.requestId(),
+                            done.created(),
+                            done.local(),
+                            done.messages(),
+                            done.consumers(),
+                            done.spec()));
+        } else if (event instanceof ShardEvent.Failed failed) {
+            fail(declare, failed.code(), failed.message());
+        }
     }
 
     private void fail(Declare declare, ErrorCode code, String message) {

@@ -8,6 +8,7 @@ import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.trace.ConsumerTrace;
 import io.sluice.protocol.frame.Deliver;
+import io.sluice.protocol.frame.Frame;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
 import io.sluice.tenantmanager.api.Limits;
 import io.sluice.tenantmanager.api.RuleGate;
@@ -15,6 +16,7 @@ import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.api.Verdict;
 import java.util.ArrayDeque;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deliveries on their way to one consumer's client. They are held while the client does not read or its tenant is over
@@ -33,6 +35,11 @@ final class Deliveries {
     private final MemoryWaiters.Waiter awaitAcks = this::pumpAgain;
     private final ArrayDeque<Delivered> held = new ArrayDeque<>();
     private Runnable sent = () -> {};
+    private final int partition;
+    private @Nullable ConsumerOutlet outlet;
+    /** Deliveries that were given out before this frame was applied have returned. */
+    private long recallFrame;
+
     private int handle;
     private long receivedTag;
     private long sentTag;
@@ -44,6 +51,7 @@ final class Deliveries {
         this.scope = scope;
         this.trace = trace;
         this.queue = queue;
+        this.partition = queue.partition();
         this.memory = scope.peer.memory().unsent();
         this.drained = drained;
         this.unacked = new UnackedShare(scope.flow.gate);
@@ -61,7 +69,35 @@ final class Deliveries {
         handle = consumerHandle;
     }
 
-    /** Highest tag that the client was sent. */
+    void divert(ConsumerOutlet to) {
+        outlet = to;
+    }
+
+    /** Sends any frame of this consumer. */
+    void tell(Frame frame) {
+        if (outlet == null) {
+            scope.link.send(frame);
+        } else {
+            outlet.send(frame);
+        }
+    }
+
+    /** That frame returns all that is not sent yet, also what is still on its way here. */
+    void recalledBy(long frame) {
+        recallFrame = frame;
+        scope.loop.turn().atEnd(pump);
+    }
+
+    private void dropRecalled() {
+        while (recallFrame > 0 && !held.isEmpty() && held.getFirst().settledFrames() < recallFrame) {
+            Delivered run = held.removeFirst();
+            memory.give(run.messages().remaining());
+            sentTag = run.firstTag() + run.count() - 1;
+            sent.run();
+        }
+    }
+
+    /** Highest tag that the client was sent, or that was recalled. */
     long sentTag() {
         return sentTag;
     }
@@ -142,7 +178,11 @@ final class Deliveries {
 
     /** Sends what may go now. */
     void pump() {
-        while (!held.isEmpty() && scope.peer.writable()) {
+        for (dropRecalled(); !held.isEmpty() && scope.peer.writable(); dropRecalled()) {
+            int room = outlet == null ? Integer.MAX_VALUE : outlet.room(held.getFirst());
+            if (room == 0) {
+                return;
+            }
             if (scope.heap.holdsDeliveries()) {
                 scope.peer.memory().waiters().add(awaitAcks);
                 return;
@@ -155,7 +195,7 @@ final class Deliveries {
             if (scope.rules.holds(rules, pump)) {
                 return;
             }
-            overQuota = !sendNext(rules);
+            overQuota = !sendNext(rules, room);
             if (overQuota) {
                 scope.flow.unackedWaiters.add(pump);
                 scope.tellUnackedFull();
@@ -169,14 +209,14 @@ final class Deliveries {
 
     private boolean pumpAgain() {
         pump();
-        return held.isEmpty() || overQuota || !scope.peer.writable();
+        return held.isEmpty() || overQuota || outlet != null && !scope.heap.holdsDeliveries() || !scope.peer.writable();
     }
 
     /** Returns false if the quota of unacked messages allows none. */
-    private boolean sendNext(List<RuleGate> rules) {
+    private boolean sendNext(List<RuleGate> rules, int room) {
         Delivered next = held.getFirst();
-        int most = unacked.take(
-                next.firstTag(), rules.isEmpty() ? atOnce(next) : Math.min(atOnce(next), oneStep(next, rules)));
+        int step = rules.isEmpty() ? atOnce(next) : Math.min(atOnce(next), oneStep(next, rules));
+        int most = unacked.take(next.firstTag(), Math.min(room, step), outlet != null && outlet.holdsAny());
         if (most == 0) {
             return false;
         }
@@ -197,7 +237,7 @@ final class Deliveries {
         trace.delivered(next);
         // From here on the link answers for it.
         memory.give(bytes);
-        scope.link.send(new Deliver(
+        tell(new Deliver(
                 handle,
                 next.firstTag(),
                 next.count(),
@@ -207,7 +247,8 @@ final class Deliveries {
                 next.deadLetter(),
                 next.messages(),
                 next.firstOffset(),
-                next.failureCount()));
+                next.failureCount(),
+                partition));
         sent.run();
         return true;
     }

@@ -66,4 +66,9 @@ final class Handles<T> {
             open.getAndMoveToLast(open.firstIntKey());
         }
     }
+
+    /** Another one continues under that handle. */
+    void replace(int handle, T one) {
+        open.put(handle, one);
+    }
 }

@@ -12,6 +12,7 @@ import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.memory.MemoryWaiters;
 import io.sluice.gateway.shards.PullReceives;
 import io.sluice.gateway.shards.ReceiptSettles;
+import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.shards.ShardLink;
 import io.sluice.gateway.spi.Backlog;
 import io.sluice.gateway.spi.BatchSender;
@@ -31,6 +32,7 @@ import io.sluice.gateway.turn.TurnBacklog;
 import io.sluice.gateway.turn.TurnTasks;
 import io.sluice.protocol.MessageBounds;
 import io.sluice.protocol.MessageValidator;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.frame.GoAway;
 import io.sluice.queuegroups.api.HeavyTenants;
 import io.sluice.queuegroups.api.ShardRouter;
@@ -38,11 +40,15 @@ import io.sluice.tenantmanager.api.Admission;
 import io.sluice.tenantmanager.api.ClusterKeys;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.Directory;
+import io.sluice.tenantmanager.api.GroupView;
+import io.sluice.tenantmanager.api.QueueView;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.api.TenantView;
 import io.vertx.core.http.HttpServerRequest;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -57,6 +63,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class Loop implements LoopServices {
     private static final Logger LOG = LoggerFactory.getLogger(Loop.class);
+
+    final Map<PulledPartitions.Key, PulledPartitions> pulledPartitions = new HashMap<>();
 
     private final NodeServices node;
     private final Timers timers;
@@ -277,7 +285,18 @@ public final class Loop implements LoopServices {
     @Override
     public boolean isReceiptOf(long tenantId, long queueId, byte[] receipt) {
         Receipts.Place place = new Receipts(keys(), tenantId).open(receipt);
-        return place != null && place.queueId() == queueId;
+        if (place == null || place.queueId() == queueId) {
+            return place != null;
+        }
+        Route route = shards.routes().find(tenantId, place.groupId());
+        TenantView tenant = directory().tenant(tenantId);
+        if (route == null || tenant == null) {
+            return false;
+        }
+        String name = shards.routes().queueName(route, place.queueId());
+        GroupView home = tenant.groups().get(Partitions.home(route.group));
+        QueueView whole = home == null || name == null ? null : home.queues().get(name);
+        return whole != null && whole.queueId() == queueId;
     }
 
     ClusterKeys keys() {

@@ -4,7 +4,6 @@ import io.sluice.gateway.flow.SessionRules;
 import io.sluice.gateway.shards.PullReceive;
 import io.sluice.gateway.shards.PullReceives;
 import io.sluice.gateway.shards.QueueRef;
-import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
@@ -24,7 +23,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** One RECEIVE of a client, until it is answered. <em>Confined to:</em> the connection's event loop. */
-final class PendingReceive implements PullReceive.Client {
+final class PendingReceive implements PullReceive.Client, PartitionPull.Listener {
     private static final int MOST_BYTES = 1 << 20;
 
     private final SessionScope scope;
@@ -34,6 +33,10 @@ final class PendingReceive implements PullReceive.Client {
     private final Runnable answered;
     private final Runnable ask = this::ask;
     private @Nullable PullReceive asked;
+    private @Nullable MergedReceive merged;
+    private PullReceive.@Nullable Wish wish;
+    private long startedNs;
+    private int partitions;
     private boolean cancelled;
 
     /** @param answered told when the client has its answer, or wants none */
@@ -51,18 +54,31 @@ final class PendingReceive implements PullReceive.Client {
         }
         boolean paused = scope.flow.deliverPace.paused();
         if (wanted.waitMs() == 0 && (paused || scope.rules.pauseOf(rules()) != null)) {
-            answer(List.of());
+            answer(List.of(), 0);
             return;
         }
-        Route route =
-                scope.shards.routes().of(scope.principal.tenantId(), queue.group(), queue.groupId(), queue.shard());
-        PullReceive opened = scope.loop.pulls().open(route, wish(wanted, presence), this);
-        asked = opened;
-        if (opened == null) {
+        open(wish(wanted, presence));
+    }
+
+    private void open(PullReceive.Wish wished) {
+        wish = wished;
+        startedNs = scope.loop.timers().nowNs();
+        PulledPartitions source = PulledPartitions.of(scope, queue, wished.subscription());
+        partitions = source == null ? 1 : source.queue.size();
+        String problem = source == null ? null : source.queue.problem(wished.subscription());
+        if (problem != null) {
+            refused(ErrorCode.FORBIDDEN, problem);
+            return;
+        }
+        merged = source == null ? null : new MergedReceive(scope, source, wished, this);
+        asked = source == null
+                ? scope.loop.pulls().open(queue.route(scope.shards, scope.principal.tenantId()), wished, this)
+                : null;
+        if (asked == null && merged == null) {
             refused(
                     ErrorCode.THROTTLED,
                     PullReceives.MOST_OF_TENANT + " pull receives of this tenant wait here already; answer them first");
-        } else if (paused) {
+        } else if (scope.flow.deliverPace.paused()) {
             scope.flow.deliverPace.await(ask);
         } else {
             ask();
@@ -70,8 +86,31 @@ final class PendingReceive implements PullReceive.Client {
     }
 
     private void ask() {
-        if (asked != null && !scope.rules.holds(rules(), ask)) {
+        if (scope.rules.holds(rules(), ask)) {
+            return;
+        }
+        if (asked != null) {
             asked.start();
+        } else if (merged != null) {
+            merged.start();
+        }
+    }
+
+    /** If its queue has more partitions now, it spends the rest of its wait at all of them. */
+    void followGrowth() {
+        PullReceive.Wish old = wish;
+        if (old != null && !cancelled && PartitionedQueue.count(scope, queue) > partitions) {
+            withdraw();
+            int leftMs = (int) Math.max(0, old.waitMs() - (scope.loop.timers().nowNs() - startedNs) / 1_000_000);
+            open(old.at(old.queueId(), leftMs));
+        }
+    }
+
+    private void withdraw() {
+        if (asked != null) {
+            asked.cancel();
+        } else if (merged != null) {
+            merged.cancel();
         }
     }
 
@@ -99,13 +138,16 @@ final class PendingReceive implements PullReceive.Client {
         cancelled = true;
         answered.run();
         scope.rules.forget(ask);
-        if (asked != null) {
-            asked.cancel();
-        }
+        withdraw();
     }
 
     @Override
     public boolean received(List<Delivered> runs, ShardEvent.Received answer) {
+        return received(queue, runs, answer);
+    }
+
+    @Override
+    public boolean received(QueueRef from, List<Delivered> runs, ShardEvent.Received answer) {
         int count = 0;
         long bytes = 0;
         for (Delivered run : runs) {
@@ -125,8 +167,13 @@ final class PendingReceive implements PullReceive.Client {
             scope.flow.deliverPace.pause(paced);
             scope.tellDeliverThrottled();
         }
-        answer(items(runs, answer));
+        answer(items(from, runs, answer), from.partition());
         return true;
+    }
+
+    @Override
+    public void refused(QueueRef from, ErrorCode code, String message) {
+        refused(code, message);
     }
 
     @Override
@@ -135,14 +182,14 @@ final class PendingReceive implements PullReceive.Client {
         scope.refuse(requestId, code, queue.explain(message));
     }
 
-    private void answer(List<Item> items) {
+    private void answer(List<Item> items, int partition) {
         scope.rules.forget(ask);
         answered.run();
-        scope.link.send(new Received(requestId, items));
+        scope.link.send(new Received(requestId, items, partition));
     }
 
     /** @param answer has the same tags as the runs, but perhaps cut elsewhere */
-    private List<Item> items(List<Delivered> runs, ShardEvent.Received answer) {
+    private List<Item> items(QueueRef from, List<Delivered> runs, ShardEvent.Received answer) {
         List<Item> items = new ArrayList<>();
         // Older nodes refuse a receipt with a note.
         boolean takesNotes =
@@ -162,7 +209,7 @@ final class PendingReceive implements PullReceive.Client {
                 byte[] note = takesNotes ? notes.get(tag) : null;
                 items.add(new Item(
                         receipts.seal(new Receipts.Place(
-                                queue.groupId(), queue.queueId(), answer.subscriptionId(), tag, position, note)),
+                                from.groupId(), from.queueId(), answer.subscriptionId(), tag, position, note)),
                         run.deliveryCount(),
                         run.timestampMs(),
                         part.firstDeliveredMs(),

@@ -96,7 +96,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
     ProducerSession(
             SessionScope scope,
             Handles<ProducerSession> handles,
-            Handles<ConsumerSession> consumers,
+            Handles<ClientConsumer> consumers,
             OpenProducer request,
             GroupView group,
             boolean internal) {

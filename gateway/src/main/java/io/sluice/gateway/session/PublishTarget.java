@@ -210,7 +210,7 @@ final class PublishTarget {
                         + ", so it cannot ack receipt " + (1 + acks.size());
                 return Refusal.of(ErrorCode.FORBIDDEN, denied);
             }
-            if (from.shard() != route.shard()) {
+            if (TransactionTarget.areApart(from, route)) {
                 return TransactionTarget.apart(from, route);
             }
             trace.acking(publish.firstSequence(), place.note(), from.group, queue);

@@ -48,7 +48,8 @@ final class PullSession {
             scope.violated("RECEIVE: maxMessages must be at least 1, and no other request " + id + " may wait");
         } else if (problem != null) {
             scope.refuse(id, ErrorCode.FORBIDDEN, problem);
-        } else if (mayReceive(id) && scope.hasHeap(id, bytes)) {
+        } else if (mayReceive(id)
+                && scope.hasHeap(id, bytes + (PartitionedQueue.count(scope, queue) - 1L) * SessionHeap.RECEIVE_BYTES)) {
             HeapCharge heap = scope.heap.clients.part(bytes);
             PendingReceive pending = new PendingReceive(scope, receipts, queue, id, () -> {
                 waiting.remove(id);
@@ -81,6 +82,10 @@ final class PullSession {
 
     private void refuse(int requestId, Refusal refusal) {
         scope.link.send(new Failure(requestId, refusal.code(), refusal.message(), refusal.retryAfterMs()));
+    }
+
+    void followGrowth() {
+        List.copyOf(waiting.values()).forEach(PendingReceive::followGrowth);
     }
 
     void cancel(int requestId) {

@@ -59,7 +59,7 @@ final class Session {
     private final SessionScope scope;
     private final @Nullable Long earlierOrigin;
     private final Handles<ProducerSession> producers = new Handles<>(this::nextHandle);
-    private final Handles<ConsumerSession> consumers = new Handles<>(this::nextHandle);
+    private final Handles<ClientConsumer> consumers = new Handles<>(this::nextHandle);
     private final PullSession pulls;
     private final PresenceSession presences;
     private final DeclareSession declarations;
@@ -194,16 +194,24 @@ final class Session {
                         .subscription()
                         .problemInVersion(scope.loop.directory().version())
                 : problem;
+        PartitionedQueue divided = PartitionedQueue.of(scope, queue);
+        problem = problem == null && divided != null ? divided.problem(subscribe.subscription()) : problem;
         if (problem != null) {
             scope.refuse(subscribe.requestId(), ErrorCode.FORBIDDEN, problem);
             return;
         }
         Prefetch prefetch = prefetch(subscribe.prefetchCount(), subscribe.prefetchBytes());
         SubscriptionSpec spec = presences.resolve(subscribe.requestId(), queue, subscribe.subscription());
-        long bytes = scope.heap.consumerBytes(subscribe.queue(), subscribe.subscription());
-        if (spec != null
-                && scope.hasHeap(subscribe.requestId(), bytes)
-                && admitsConsumer(subscribe.requestId(), prefetch)) {
+        long bytes = scope.heap.consumerBytes(
+                subscribe.queue(), subscribe.subscription(), divided == null ? 1 : divided.size());
+        if (spec == null
+                || !scope.hasHeap(subscribe.requestId(), bytes)
+                || !admitsConsumer(subscribe.requestId(), prefetch)) {
+            return;
+        }
+        if (divided != null) {
+            new MergedConsumer(scope, consumers, divided, spec, prefetch).subscribe(subscribe.requestId());
+        } else {
             ConsumerSession consumer =
                     new ConsumerSession(scope, consumers, subscribe.requestId(), queue, prefetch, bytes);
             consumers.opening(consumer);
@@ -231,7 +239,12 @@ final class Session {
             return;
         }
         Prefetch prefetch = prefetch(resume.prefetchCount(), resume.prefetchBytes());
-        if (admitsConsumer(resume.requestId(), prefetch)) {
+        if (PartitionedQueue.count(scope, queue) > 1) {
+            scope.refuse(
+                    resume.requestId(),
+                    ErrorCode.NOT_FOUND,
+                    "a consumer of several partitions cannot be resumed; subscribe anew");
+        } else if (admitsConsumer(resume.requestId(), prefetch)) {
             long sender = scope.consumerIds.sender(earlierOrigin, queue, resume.consumerId());
             // Not refused for its heap: the client needs it to ack.
             long bytes = scope.heap.consumerBytes(resume.queue(), SubscriptionSpec.NONE);
@@ -257,18 +270,20 @@ final class Session {
             return null;
         }
         GroupView group = group(parsed.group());
+        boolean whole = Partitions.numberIn(parsed.group()) == Partitions.ALL;
         QueueView queue = group == null ? null : group.queues().get(parsed.queue());
-        if (group == null || queue == null && !LocalTargets.areKnown(scope.loop.directory())) {
+        if (group == null || queue == null && !(whole && LocalTargets.areKnown(scope.loop.directory()))) {
             scope.refuse(requestId, ErrorCode.NOT_FOUND, "there is no queue " + address);
             return null;
         }
         durabilities.tell(group);
         return new QueueRef(
-                parsed.group(),
+                group.name(),
                 parsed.queue(),
                 group.shard(),
                 group.groupId(),
-                queue == null ? LocalQueueIds.of(group.groupId(), parsed.queue()) : queue.queueId());
+                queue == null ? LocalQueueIds.of(group.groupId(), parsed.queue()) : queue.queueId(),
+                whole);
     }
 
     private boolean admitsConsumer(int requestId, Prefetch prefetch) {
@@ -287,7 +302,7 @@ final class Session {
     }
 
     private void setPrefetch(SetPrefetch wanted) {
-        ConsumerSession consumer = find(consumers::get, wanted.handle(), "SET_PREFETCH");
+        ClientConsumer consumer = find(consumers::get, wanted.handle(), "SET_PREFETCH");
         if (consumer == null || !scope.supports(wanted.requestId(), wanted)) {
             return;
         }
@@ -298,30 +313,30 @@ final class Session {
     }
 
     @Nullable
-    ConsumerSession consumer(int handle) {
+    ClientConsumer consumer(int handle) {
         return consumers.get(handle);
     }
 
     private long prefetchBytes() {
         long bytes = 0;
-        for (ConsumerSession consumer : consumers.open()) {
+        for (ClientConsumer consumer : consumers.open()) {
             bytes += consumer.prefetchBytes();
         }
-        for (ConsumerSession consumer : consumers.opening()) {
+        for (ClientConsumer consumer : consumers.opening()) {
             bytes += consumer.prefetchBytes();
         }
         return bytes;
     }
 
     private void settle(int handle, Outcome outcome, Ack ack) {
-        ConsumerSession consumer = find(consumers::get, handle, "ACK");
+        ClientConsumer consumer = find(consumers::get, handle, "ACK");
         if (consumer != null) {
             consumer.settle(outcome, 0, ack.tags());
         }
     }
 
     private void nack(Nack nack) {
-        ConsumerSession consumer = find(consumers::get, nack.handle(), "NACK");
+        ClientConsumer consumer = find(consumers::get, nack.handle(), "NACK");
         if (consumer != null) {
             switch (nack.outcome()) {
                 case REQUEUE -> consumer.settle(Outcome.REQUEUE, nack.delayMs(), nack.tags());
@@ -332,7 +347,7 @@ final class Session {
     }
 
     private void unsubscribe(Unsubscribe unsubscribe) {
-        ConsumerSession consumer = find(consumers::get, unsubscribe.handle(), "UNSUBSCRIBE");
+        ClientConsumer consumer = find(consumers::get, unsubscribe.handle(), "UNSUBSCRIBE");
         if (consumer != null && scope.supports(0, unsubscribe)) {
             consumer.unsubscribe(unsubscribe.delete());
         }
@@ -388,9 +403,9 @@ final class Session {
                 producer.close(ErrorCode.UNAVAILABLE, reason);
             }
         }
-        for (ConsumerSession consumer : consumers.open()) {
-            if (consumer.route().shard() == memoryShard) {
-                consumer.giveUp(reason);
+        for (ClientConsumer consumer : consumers.open()) {
+            if (consumer instanceof ConsumerSession single && single.route().shard() == memoryShard) {
+                single.giveUp(reason);
             }
         }
     }
@@ -398,6 +413,8 @@ final class Session {
     void tenantChanged() {
         durabilities.tenantChanged();
         partitions.tenantChanged();
+        consumers.open().forEach(ClientConsumer::followGrowth);
+        pulls.followGrowth();
         producers.open().forEach(producer -> producer.closeIfReplaced(group(producer.route().group)));
     }
 
@@ -416,7 +433,7 @@ final class Session {
                 consumers.size(),
                 consumers.open().stream()
                         .limit(MOST_SHOWN)
-                        .map(ConsumerSession::view)
+                        .map(ClientConsumer::view)
                         .toList(),
                 heldBy());
     }
@@ -429,7 +446,7 @@ final class Session {
         if (!scope.peer.isRead()) {
             reasons.add(NodeClients.MEMORY);
         }
-        if (consumers.open().stream().map(ConsumerSession::view).anyMatch(NodeClients.Consumer::isFull)) {
+        if (consumers.open().stream().map(ClientConsumer::view).anyMatch(NodeClients.Consumer::isFull)) {
             reasons.add(NodeClients.ACKS);
         }
         heldBy(scope.flow.publishPace, producers.size() > 0, reasons);
@@ -449,7 +466,7 @@ final class Session {
     void writable() {
         // Another one goes first each time, or the first would take all the room.
         consumers.rotate();
-        consumers.open().forEach(ConsumerSession::writable);
+        consumers.open().forEach(ClientConsumer::writable);
         producers.open().forEach(ProducerSession::raiseCredit);
     }
 

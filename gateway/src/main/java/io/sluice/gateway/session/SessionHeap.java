@@ -21,7 +21,8 @@ final class SessionHeap {
 
     private static final int SESSION_BYTES = 4_500;
     private static final int CONSUMER_BYTES = 1_550;
-    private static final int RECEIVE_BYTES = 680;
+    private static final int PARTITION_BYTES = 1_750;
+    static final int RECEIVE_BYTES = 680;
     /** About 200 deliveries, which a connection may have on a full node too. */
     private static final int LEAST_UNACKED_BYTES = 16 * 1024;
 
@@ -44,6 +45,11 @@ final class SessionHeap {
 
     long consumerBytes(String queue, SubscriptionSpec spec) {
         return textBytes(queue, spec) + CONSUMER_BYTES + protocol.consumerBytes();
+    }
+
+    long consumerBytes(String queue, SubscriptionSpec spec, int partitions) {
+        return consumerBytes(queue, spec)
+                + (partitions == 1 ? 0 : partitions * (PARTITION_BYTES + textBytes("", spec)));
     }
 
     long receiveBytes(String queue, SubscriptionSpec spec) {

@@ -33,7 +33,7 @@ final class SubscriptionSearch {
     Future<Optional<SubscriptionPlace>> start(String likelyQueue) {
         TenantView tenant = scope.loop.directory().tenant(scope.principal.tenantId());
         if (tenant != null) {
-            tenant.groups().values().forEach(group -> addTopics(group, likelyQueue));
+            tenant.homeGroups().forEach(group -> addTopics(group, likelyQueue));
         }
         askNext();
         return found.future();
@@ -59,12 +59,7 @@ final class SubscriptionSearch {
         } else if (!scope.flow.operations.holds(askNext)) {
             QueueRef topic = topics.remove();
             scope.flow.operations.charge(1);
-            // The list begins after a name. No valid name lies between this text and the wanted one.
-            int last = name.length() - 1;
-            String before = name.substring(0, last) + (char) (name.charAt(last) - 1) + '~';
-            scope.loop
-                    .router()
-                    .subscriptions(topic.shard(), topic.groupId(), topic.queueId(), before, 1)
+            ask(scope.loop, topic, topic.shard(), name)
                     .onComplete(answer -> scope.loop.execute(() -> answered(topic, answer)));
         }
     }
@@ -83,5 +78,13 @@ final class SubscriptionSearch {
             }
         }
         askNext();
+    }
+
+    /** The answer has the subscription of that name, or else the next one. It may come on any thread. */
+    static Future<SubscriptionList> ask(Loop loop, QueueRef topic, int shard, String name) {
+        // The list begins after a name. No valid name lies between this text and the wanted one.
+        int last = name.length() - 1;
+        String before = name.substring(0, last) + (char) (name.charAt(last) - 1) + '~';
+        return loop.router().subscriptions(shard, topic.groupId(), topic.queueId(), before, 1);
     }
 }

@@ -5,6 +5,7 @@ import io.sluice.gateway.flow.Refusal;
 import io.sluice.gateway.shards.Route;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.frame.Nack;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.TagSettlement;
@@ -28,13 +29,13 @@ final class TransactionTarget {
 
     private final SessionScope scope;
     private final Route route;
-    private final Handles<ConsumerSession> consumers;
+    private final Handles<ClientConsumer> consumers;
 
     /** Settlements without an outcome, by sequence. */
     private final TreeMap<Long, List<TagSettlement>> pending = new TreeMap<>();
 
     /** @param route to the producer's group @param consumers of the producer's connection */
-    TransactionTarget(SessionScope scope, Route route, Handles<ConsumerSession> consumers) {
+    TransactionTarget(SessionScope scope, Route route, Handles<ClientConsumer> consumers) {
         this.scope = scope;
         this.route = route;
         this.consumers = consumers;
@@ -62,15 +63,19 @@ final class TransactionTarget {
             if (each.handle() == TagSettlement.PRESENCE) {
                 continue;
             }
-            ConsumerSession consumer = consumers.get(each.handle());
-            if (consumer == null || !consumer.wasSent(each.lastTag())) {
+            ClientConsumer consumer = consumers.get(each.handle());
+            List<ClientConsumer.Span> spans =
+                    consumer == null ? List.of() : consumer.locate(each.firstTag(), each.lastTag());
+            if (spans.isEmpty()) {
                 return Refusal.of(
                         ErrorCode.CONFLICT,
                         "nothing was stored: this connection has no consumer " + each.handle() + " with tag "
                                 + each.lastTag() + "; drop the results");
             }
-            if (consumer.route().shard() != route.shard()) {
-                return apart(consumer.route(), route);
+            for (ClientConsumer.Span span : spans) {
+                if (areApart(span.session().route(), route)) {
+                    return apart(span.session().route(), route);
+                }
             }
             tagCount += Math.min(Integer.MAX_VALUE, each.lastTag() - each.firstTag() + 1);
         }
@@ -82,7 +87,23 @@ final class TransactionTarget {
                                 + ": split it");
     }
 
+    /** Partitions count as apart also in one shard, or a move would break programs. */
+    static boolean areApart(Route acked, Route producer) {
+        return acked.shard() != producer.shard() || acked.groupId != producer.groupId && anyIsSibling(acked, producer);
+    }
+
+    private static boolean anyIsSibling(Route one, Route other) {
+        return Partitions.isSibling(one.group) || Partitions.isSibling(other.group);
+    }
+
     static Refusal apart(Route acked, Route producer) {
+        if (anyIsSibling(acked, producer)) {
+            return Refusal.of(
+                    ErrorCode.FORBIDDEN,
+                    "a transaction in " + producer.group + " cannot ack a message of " + acked.group
+                            + ", which is another partition: ack one partition in each transaction and commit it in that"
+                            + " partition's group, or use a queue without partitions");
+        }
         if (ShardNumbers.isMemoryShard(acked.shard()) != ShardNumbers.isMemoryShard(producer.shard())) {
             return Refusal.of(
                     ErrorCode.FORBIDDEN,
@@ -100,17 +121,20 @@ final class TransactionTarget {
     TransactionParts parts(Publish publish, List<Long> groupIds) {
         List<TransactionParts.Pushed> pushed = new ArrayList<>();
         for (TagSettlement each : publish.settlements()) {
-            Settlement settlement =
-                    new Settlement(outcome(each.outcome()), each.delayMs(), each.firstTag(), each.lastTag());
-            pushed.add(
-                    each.handle() == TagSettlement.PRESENCE
-                            ? new TransactionParts.Pushed(
-                                    route.groupId,
-                                    scope.presences.senderIn(route.group),
-                                    TransactionParts.Pushed.MARK,
-                                    new Settlement(Outcome.ACK, 0, each.firstTag(), each.firstTag()))
-                            : Objects.requireNonNull(consumers.get(each.handle()))
-                                    .inTransaction(settlement));
+            if (each.handle() == TagSettlement.PRESENCE) {
+                pushed.add(new TransactionParts.Pushed(
+                        route.groupId,
+                        scope.presences.senderIn(route.group),
+                        TransactionParts.Pushed.MARK,
+                        new Settlement(Outcome.ACK, 0, each.firstTag(), each.firstTag())));
+                continue;
+            }
+            ClientConsumer consumer = Objects.requireNonNull(consumers.get(each.handle()));
+            for (ClientConsumer.Span span : consumer.locate(each.firstTag(), each.lastTag())) {
+                pushed.add(span.session()
+                        .inTransaction(new Settlement(
+                                outcome(each.outcome()), each.delayMs(), span.firstTag(), span.lastTag())));
+            }
         }
         pending.put(publish.firstSequence(), publish.settlements());
         return new TransactionParts(groupIds, pushed);
@@ -137,7 +161,7 @@ final class TransactionTarget {
     }
 
     private void count(TagSettlement settled) {
-        ConsumerSession consumer = consumers.get(settled.handle());
+        ClientConsumer consumer = consumers.get(settled.handle());
         if (consumer != null) {
             consumer.committed(outcome(settled.outcome()), settled.firstTag(), settled.lastTag());
         }

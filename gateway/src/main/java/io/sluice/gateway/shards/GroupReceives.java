@@ -76,7 +76,7 @@ final class GroupReceives {
                 return queue.isEmpty() ? null : queue;
             });
             backoff.succeeded();
-            all.finished(this);
+            all.finished(this, request.isCounted());
             if (isIdle()) {
                 shards.senders().remove(sender);
             }

@@ -25,6 +25,9 @@ public final class PullReceive implements RetransmissionTimer.Requester {
     private final GroupReceives group;
     private final Wish wish;
     private final long order;
+    /** Told of the end, unless the request is counted. */
+    private final @Nullable Client uncounted;
+
     private final long untilNs;
     private final RetransmissionTimer timer;
     private final TreeMap<Long, Delivered> messages = new TreeMap<>();
@@ -48,7 +51,12 @@ public final class PullReceive implements RetransmissionTimer.Requester {
             int maxBytes,
             int waitMs,
             int leaseMs,
-            boolean visibility) {}
+            boolean visibility) {
+        /** The same in another partition, or with another wait. */
+        public Wish at(long otherQueueId, int otherWaitMs) {
+            return new Wish(otherQueueId, subscription, maxMessages, maxBytes, otherWaitMs, leaseMs, visibility);
+        }
+    }
 
     /** Who waits for the answer. */
     public interface Client {
@@ -60,6 +68,14 @@ public final class PullReceive implements RetransmissionTimer.Requester {
         boolean received(List<Delivered> messages, Received answer);
 
         void refused(ErrorCode code, String message);
+
+        /** The shard is done with a request that is not counted, also after a cancel. */
+        default void ended() {}
+
+        /** Whether it counts in {@link PullReceives#MOST_OF_TENANT}. If not, the heap's account must bound it. */
+        default boolean isCounted() {
+            return true;
+        }
     }
 
     /** @param order ascends among the requests of the group */
@@ -68,6 +84,7 @@ public final class PullReceive implements RetransmissionTimer.Requester {
         this.group = group;
         this.wish = wish;
         this.client = client;
+        this.uncounted = client.isCounted() ? null : client;
         this.untilNs = group.shards().timers().nowNs() + wish.waitMs() * 1_000_000L;
         this.timer = new RetransmissionTimer(group.shards().retransmissions(), this, sweepsUntilOverdue());
         timer.requested();
@@ -229,7 +246,15 @@ public final class PullReceive implements RetransmissionTimer.Requester {
 
     private void finish() {
         group.shards().senders().remove(number);
+        boolean wasOpen = group.isOpen(this);
         group.finished(this, answer != null);
+        if (wasOpen && uncounted != null) {
+            uncounted.ended();
+        }
+    }
+
+    boolean isCounted() {
+        return uncounted == null;
     }
 
     @Override

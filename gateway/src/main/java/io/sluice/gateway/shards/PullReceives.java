@@ -22,16 +22,18 @@ public final class PullReceives {
 
     /** A request that is not sent yet. @return null if the tenant has its most here */
     public @Nullable PullReceive open(Route route, PullReceive.Wish wish, PullReceive.Client client) {
-        if (counts.get(route.tenantId) >= MOST_OF_TENANT) {
-            return null;
+        if (client.isCounted()) {
+            if (counts.get(route.tenantId) >= MOST_OF_TENANT) {
+                return null;
+            }
+            counts.addTo(route.tenantId, 1);
         }
-        counts.addTo(route.tenantId, 1);
         return groups.computeIfAbsent(route.groupId, id -> new GroupReceives(this, route))
                 .open(wish, client);
     }
 
-    void finished(GroupReceives group) {
-        if (counts.addTo(group.route().tenantId, -1) == 1) {
+    void finished(GroupReceives group, boolean counted) {
+        if (counted && counts.addTo(group.route().tenantId, -1) == 1) {
             counts.remove(group.route().tenantId);
         }
         if (group.isIdle()) {

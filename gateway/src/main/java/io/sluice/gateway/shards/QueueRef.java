@@ -1,9 +1,21 @@
 package io.sluice.gateway.shards;
 
+import io.sluice.protocol.Partitions;
 import io.sluice.queuegroups.api.RefusalCause;
 
-/** A queue by its names and its ids. */
-public record QueueRef(String group, String queue, int shard, long groupId, long queueId) {
+/**
+ * A queue, or one partition of it, by its stored names and its ids.
+ *
+ * @param whole whether the client used the plain name, so that this stands for all partitions
+ */
+public record QueueRef(String group, String queue, int shard, long groupId, long queueId, boolean whole) {
+    public QueueRef(String group, String queue, int shard, long groupId, long queueId) {
+        this(group, queue, shard, groupId, queueId, false);
+    }
+
+    public int partition() {
+        return Math.max(0, Partitions.numberIn(group));
+    }
 
     /** A shard's refusal, with the name that the shard could not know. */
     public String explain(String refusal) {
@@ -12,5 +24,9 @@ public record QueueRef(String group, String queue, int shard, long groupId, long
 
     public String address() {
         return group + "/" + queue;
+    }
+
+    public Route route(ShardLink shards, long tenantId) {
+        return shards.routes().of(tenantId, group, groupId, shard);
     }
 }

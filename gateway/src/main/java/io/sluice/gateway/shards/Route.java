@@ -12,6 +12,7 @@ public final class Route {
     public final long tenantId;
     public final String group;
     public final long groupId;
+    public final ShardSilence silence = new ShardSilence();
     private final Long2ObjectOpenHashMap<String> queueNames = new Long2ObjectOpenHashMap<>(0);
     private @Nullable GroupView indexed;
     private int shard;

@@ -71,6 +71,11 @@ public final class SettleBatcher {
         return gatheredCount;
     }
 
+    /** Number of the last frame that is complete. */
+    public long frames() {
+        return frames;
+    }
+
     /** Number of the last frame of the client that is applied. */
     public long appliedFrames() {
         return appliedFrames;

@@ -30,8 +30,10 @@ import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -60,6 +62,7 @@ public final class FakeShards implements ShardRouter {
     private int asks;
     private final Map<CommandType, Integer> seen = new EnumMap<>(CommandType.class);
     private final Contention contention = new Contention(System::nanoTime);
+    private final Set<Long> awayGroups = new HashSet<>();
     private boolean holding;
 
     /** @param contexts answers the executor of the loop that calls */
@@ -139,6 +142,16 @@ public final class FakeShards implements ShardRouter {
         return left > 0;
     }
 
+    /** While a group is away, its commands are lost without an error. */
+    public synchronized void away(long groupId, boolean away) {
+        if (away) {
+            awayGroups.add(groupId);
+        } else {
+            awayGroups.remove(groupId);
+            announce(new ShardEvent.LeaderChanged(0));
+        }
+    }
+
     /** Holds back every answer until {@link #release}. */
     public synchronized void hold() {
         holding = true;
@@ -202,7 +215,7 @@ public final class FakeShards implements ShardRouter {
 
     private synchronized void submit(ShardCommand command) {
         seen.merge(command.type(), 1, Integer::sum);
-        if (takes(toDrop, command.type())) {
+        if (awayGroups.contains(command.groupId()) || takes(toDrop, command.type())) {
             return;
         }
         int losses = toLose.getOrDefault(command.type(), 0);
@@ -264,7 +277,10 @@ public final class FakeShards implements ShardRouter {
 
     @Override
     public Future<SubscriptionList> subscriptions(int shard, long groupId, long queueId, String after, int most) {
-        return Future.succeededFuture(new SubscriptionList(List.of()));
+        return awayGroups.contains(groupId)
+                ? Future.failedFuture("no leader")
+                : Future.succeededFuture(new SubscriptionList(
+                        real == null ? List.of() : real.subscriptions(groupId, queueId, after, most)));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.machine.context.MachineLimits;
@@ -42,6 +43,10 @@ final class InlineMachine {
 
     void answer(long asker, ConsumerAsk ask, BiConsumer<Long, ShardEvent> emit) {
         machine.answer(asker, ask, (group, origin, effect) -> tell(origin, effect, emit));
+    }
+
+    List<SubscriptionStats> subscriptions(long groupId, long queueId, String after, int most) {
+        return machine.subscriptions(groupId, queueId, after, most);
     }
 
     QueueStats stats(long groupId, long queueId) {

@@ -22,6 +22,6 @@ public record Browsed(int requestId, long next, List<Received.Item> items) imple
     @Override
     public void writeBody(ByteBuf out) {
         out.writeInt(requestId).writeLong(next);
-        Received.writeItems(items, out);
+        Received.writeItems(items, false, out);
     }
 }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param deadLetter where they come from, in a dead-letter queue; else null
  * @param firstOffset of the first in its stream; 0 in other forms. On the wire it follows the messages, unless it is 0
  * @param failureCount earlier deliveries that failed. Unless it is 0, it follows the offset, which is then always sent
+ * @param partition of the queue. Unless it is 0, it follows the failure count, which is then always sent
  */
 public record Deliver(
         int handle,
@@ -27,8 +28,35 @@ public record Deliver(
         @Nullable DeadLetter deadLetter,
         ByteBuffer messages,
         long firstOffset,
-        int failureCount)
+        int failureCount,
+        int partition)
         implements Carrier {
+    /** Of a queue without partitions. */
+    public Deliver(
+            int handle,
+            long firstTag,
+            int count,
+            int deliveryCount,
+            long timestampMs,
+            long settledFrames,
+            @Nullable DeadLetter deadLetter,
+            ByteBuffer messages,
+            long firstOffset,
+            int failureCount) {
+        this(
+                handle,
+                firstTag,
+                count,
+                deliveryCount,
+                timestampMs,
+                settledFrames,
+                deadLetter,
+                messages,
+                firstOffset,
+                failureCount,
+                0);
+    }
+
     /** Of messages that never failed. */
     public Deliver(
             int handle,
@@ -91,7 +119,8 @@ public record Deliver(
                 deadLetter,
                 messages,
                 firstOffset,
-                in.optional32("failureCount"));
+                in.optional32("failureCount"),
+                in.optional32("partition"));
     }
 
     @Override

@@ -16,10 +16,14 @@ public final class FrameEncoder {
         if (frame instanceof Carrier carrier) {
             out.writeBytes(carrier.messages().duplicate());
         }
-        if (frame instanceof Deliver deliver && (deliver.firstOffset() != 0 || deliver.failureCount() != 0)) {
+        if (frame instanceof Deliver deliver
+                && (deliver.firstOffset() != 0 || deliver.failureCount() != 0 || deliver.partition() != 0)) {
             out.writeLong(deliver.firstOffset());
-            if (deliver.failureCount() != 0) {
+            if (deliver.failureCount() != 0 || deliver.partition() != 0) {
                 out.writeInt(deliver.failureCount());
+            }
+            if (deliver.partition() != 0) {
+                out.writeInt(deliver.partition());
             }
             out.setInt(start, out.writerIndex() - start - 4);
         }
@@ -28,7 +32,7 @@ public final class FrameEncoder {
     /**
      * Appends the frame without its messages, though the length counts them: the caller sends
      * {@link Carrier#messages()} right after, without a copy. The same as {@link #encode} for a frame that carries
-     * none. Offset and failure count of a {@link Deliver} are left out.
+     * none. Offset, failure count and partition of a {@link Deliver} are left out.
      */
     public static void encodeHead(Frame frame, ByteBuf out) {
         int start = out.writerIndex();

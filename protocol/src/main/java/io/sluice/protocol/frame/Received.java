@@ -8,10 +8,19 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Server: the answer to a {@link Receive}. Without items, nothing came in time. */
-public record Received(int requestId, List<Item> items) implements Frame {
+/**
+ * Server: the answer to a {@link Receive}. Without items, nothing came in time.
+ *
+ * @param partition of all items. Unless it is 0, it follows their offsets and failure counts, which are then sent
+ */
+public record Received(int requestId, List<Item> items, int partition) implements Frame {
     /** Of the fields beside receipt and message. */
     private static final int MIN_ITEM_BYTES = 2 + 4 + 8 + 8 + 1 + MessageFormat.FIXED_BYTES;
+
+    /** Of a queue without partitions. */
+    public Received(int requestId, List<Item> items) {
+        this(requestId, items, 0);
+    }
 
     /**
      * A message that is leased to the client.
@@ -64,7 +73,7 @@ public record Received(int requestId, List<Item> items) implements Frame {
     }
 
     static Frame read(BodyReader in) {
-        return new Received(in.u32("requestId"), readItems(in));
+        return new Received(in.u32("requestId"), readItems(in), in.optional32("partition"));
     }
 
     static List<Item> readItems(BodyReader in) {
@@ -91,10 +100,13 @@ public record Received(int requestId, List<Item> items) implements Frame {
 
     @Override
     public void writeBody(ByteBuf out) {
-        writeItems(items, out.writeInt(requestId));
+        writeItems(items, partition != 0, out.writeInt(requestId));
+        if (partition != 0) {
+            out.writeInt(partition);
+        }
     }
 
-    static void writeItems(List<Item> items, ByteBuf out) {
+    static void writeItems(List<Item> items, boolean allFields, ByteBuf out) {
         out.writeShort(items.size());
         for (Item item : items) {
             BodyWriter.bytes(out, item.receipt());
@@ -102,11 +114,11 @@ public record Received(int requestId, List<Item> items) implements Frame {
             DeadLetterField.write(item.deadLetter(), out);
             out.writeBytes(item.message().duplicate());
         }
-        boolean failed = items.stream().anyMatch(item -> item.failureCount() != 0);
-        if (failed || items.stream().anyMatch(item -> item.offset() != 0)) {
+        boolean counts = allFields || items.stream().anyMatch(item -> item.failureCount() != 0);
+        if (counts || items.stream().anyMatch(item -> item.offset() != 0)) {
             items.forEach(item -> out.writeLong(item.offset()));
         }
-        if (failed) {
+        if (counts) {
             items.forEach(item -> out.writeInt(item.failureCount()));
         }
     }

@@ -65,7 +65,8 @@ public final class DeliveryBuffer<T> {
                 run.deadLetter(),
                 ByteBuffer.allocate(bytes).put(0, run.messages(), last.at, bytes),
                 run.firstOffset(),
-                run.failureCount());
+                run.failureCount(),
+                run.partition());
         runs.add(new Delivery<>(last.to, copy, 0, last.tag));
         copiedCount++;
         peer.holdUnsent(RUN_BYTES + bytes);

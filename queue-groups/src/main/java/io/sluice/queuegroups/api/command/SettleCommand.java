@@ -15,6 +15,12 @@ import java.util.List;
  * @param frames at least 1
  */
 public record SettleCommand(int epoch, long lastFrame, int frames, List<Settlement> settlements) implements Payload {
+    /**
+     * In place of the delay of a {@code RELEASE}, with the feature {@code PARTITIONS}: no client has seen the first tag
+     * or any later one. All of them return, and their delivery does not count.
+     */
+    public static final long UNSENT = -3;
+
     private static final int HEAD_BYTES = 20;
     private static final int SETTLEMENT_BYTES = 25;
 

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.group;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.Selector;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.RefusalCause;
@@ -171,7 +172,11 @@ final class SubscriberCommands {
         Subscription subscription = consumers.subscription(subscriber);
         long acked = 0;
         for (Settlement s : settlements) {
-            long settled = subscription.settle(subscriber, s.outcome(), s.delayMs(), s.firstTag(), s.lastTag());
+            long lastTag =
+                    s.delayMs() == SettleCommand.UNSENT && context.shard().has(FormatFeature.PARTITIONS)
+                            ? subscriber.state().lastTag()
+                            : s.lastTag();
+            long settled = subscription.settle(subscriber, s.outcome(), s.delayMs(), s.firstTag(), lastTag);
             acked += s.outcome() == Outcome.ACK ? settled : 0;
         }
         consumers.touch(subscriber);

@@ -22,6 +22,7 @@ import io.sluice.queuegroups.machine.store.DeadLetterOrigin;
  * @param visibility whether they were last given out under a visibility timeout, as Amazon SQS has it: such a lease
  *     does not end with an earlier one of its key, has no back-off, and after its last failure the message stays until
  *     it would be given out again. Format version 1 never sets it.
+ * @param prepaid whether the usage has counted a delivery that no client saw, so that the next one is free
  */
 public record Attempts(
         int deliveries,
@@ -31,7 +32,8 @@ public record Attempts(
         boolean dead,
         boolean discarded,
         long pulledMs,
-        boolean visibility) {
+        boolean visibility,
+        boolean prepaid) {
     public static final Attempts NONE = new Attempts(0, 0, false, false, false, false, 0, false);
     private static final Attempts FIRST = new Attempts(1, 0, false, false, false, false, 0, false);
 
@@ -42,6 +44,34 @@ public record Attempts(
     private static final int PULLED = 16;
     private static final int DISCARDED = 32;
     private static final int VISIBILITY = 64;
+    private static final int PREPAID = 128;
+
+    public Attempts(
+            int deliveries,
+            int failures,
+            boolean alone,
+            boolean exhausted,
+            boolean dead,
+            boolean discarded,
+            long pulledMs,
+            boolean visibility) {
+        this(deliveries, failures, alone, exhausted, dead, discarded, pulledMs, visibility, false);
+    }
+
+    /** Their last delivery has reached no client. */
+    Attempts unsent() {
+        boolean seen = deliveries > 1;
+        return new Attempts(
+                deliveries - 1,
+                failures,
+                alone,
+                exhausted,
+                dead,
+                discarded,
+                seen ? pulledMs : 0,
+                seen && visibility,
+                true);
+    }
 
     /** The count stops at the largest number: a client can release a message for weeks. */
     public Attempts delivered() {
@@ -93,7 +123,7 @@ public record Attempts(
 
     /** No consumer could be had for them alone. */
     Attempts together() {
-        return new Attempts(deliveries, failures, false, exhausted, dead, discarded, pulledMs, visibility);
+        return new Attempts(deliveries, failures, false, exhausted, dead, discarded, pulledMs, visibility, prepaid);
     }
 
     /** A consumer gave them up. */
@@ -131,6 +161,7 @@ public record Attempts(
         int flags = (alone ? ALONE : 0)
                 | (exhausted ? EXHAUSTED : 0)
                 | (dead ? DEAD : 0)
+                | (prepaid ? PREPAID : 0)
                 | (failures > 0 ? FAILED : 0)
                 | (discarded ? DISCARDED : 0)
                 | (visibility ? VISIBILITY : 0)
@@ -161,6 +192,7 @@ public record Attempts(
                 (flags & DEAD) != 0,
                 (flags & DISCARDED) != 0,
                 pulledMs,
-                (flags & VISIBILITY) != 0);
+                (flags & VISIBILITY) != 0,
+                (flags & PREPAID) != 0);
     }
 }

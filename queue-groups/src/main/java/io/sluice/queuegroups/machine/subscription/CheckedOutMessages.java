@@ -59,7 +59,9 @@ final class CheckedOutMessages {
                 : subscriber.checkOut(run, before.pulled(context.nowMs(), pull.visibility()), pull.endMs());
         count(subscriber, lease);
         redeliveries.kept().given(run.key(), subscriber, context);
-        context.shard().usage().delivered(context, totals.definition(), run);
+        if (!before.prepaid()) {
+            context.shard().usage().delivered(context, totals.definition(), run);
+        }
         announce(subscriber, lease, lease.firstTag() - 1, context::emit);
         updateTimers(subscriber);
     }

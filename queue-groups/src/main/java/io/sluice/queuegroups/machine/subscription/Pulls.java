@@ -134,7 +134,7 @@ public final class Pulls {
         Answer answer = answers.find(client);
         if (answer != null) {
             answers.forget(answer.firstTag());
-            subscription.settle(holder, Outcome.RELEASE, 0, answer.firstTag(), answer.lastTag());
+            subscription.settle(holder, Outcome.RELEASE, returned.delayOfCancel(), answer.firstTag(), answer.lastTag());
         }
         tellNothing(client);
     }

@@ -3,6 +3,7 @@ package io.sluice.queuegroups.machine.subscription;
 import io.sluice.protocol.DeadLetterReason;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.DropReason;
+import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueTotals;
@@ -53,8 +54,20 @@ final class ReturnedMessages {
             // The dead-letter queue was set while a consumer had it.
             exhaust(run, lease.attempts(), 0);
         } else {
-            redeliveries.add(new Waiting(totals.definition().ordering(run, context.shard()), lease.attempts(), 0));
+            Attempts attempts = isUnsent(outcome, delayMs) ? lease.attempts().unsent() : lease.attempts();
+            redeliveries.add(new Waiting(totals.definition().ordering(run, context.shard()), attempts, 0));
         }
+    }
+
+    private boolean isUnsent(Outcome outcome, long delayMs) {
+        return delayMs == SettleCommand.UNSENT
+                && outcome == Outcome.RELEASE
+                && context.shard().has(FormatFeature.PARTITIONS);
+    }
+
+    /** A receive asks several partitions and cancels all answers but one, so those must not count as deliveries. */
+    long delayOfCancel() {
+        return totals.definition().partitions() > 1 ? SettleCommand.UNSENT : 0;
     }
 
     /**

@@ -1,0 +1,15 @@
+package io.sluice.gateway.session;
+
+import io.sluice.protocol.frame.Frame;
+import io.sluice.queuegroups.api.ShardEvent.Delivered;
+
+/** Takes the frames of a {@link ConsumerSession} in place of its client. <em>Confined to:</em> one event loop. */
+interface ConsumerOutlet {
+    void send(Frame frame);
+
+    /** How many messages of the run may be sent now. After 0, the outlet calls {@link ConsumerSession#writable}. */
+    int room(Delivered run);
+
+    /** Whether the client has unsettled messages of any partition. */
+    boolean holdsAny();
+}

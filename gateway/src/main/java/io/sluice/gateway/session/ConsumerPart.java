@@ -1,0 +1,58 @@
+package io.sluice.gateway.session;
+
+import java.util.ArrayDeque;
+import java.util.function.LongConsumer;
+
+/** One partition of a {@link MergedConsumer}. <em>Confined to:</em> one event loop. */
+final class ConsumerPart {
+    final ConsumerSession session;
+    /** What the client holds of it. */
+    int outCount;
+
+    long outBytes;
+    /** Its prefetch, in fair shares of the client's. */
+    int shares = 1;
+    /** Since when it waits for room in the client's prefetch. */
+    long dueSinceNs;
+    /** Since when a change of its prefetch has no answer. */
+    long askedNs;
+    /** The client's last frame that returned messages with their followers. */
+    long returnFrame;
+
+    private final ArrayDeque<Unapplied> unapplied = new ArrayDeque<>(1);
+
+    private record Unapplied(long ownFrame, long clientFrame) {}
+
+    ConsumerPart(ConsumerSession session) {
+        this.session = session;
+    }
+
+    /** Completes its share of a frame of the client. */
+    void endFrame(long clientFrame) {
+        session.endFrame();
+        unapplied.add(new Unapplied(session.settles().frames(), clientFrame));
+    }
+
+    /** @param done told of each frame of the client whose share is applied now */
+    void applied(long ownFrames, LongConsumer done) {
+        while (!unapplied.isEmpty() && unapplied.getFirst().ownFrame <= ownFrames) {
+            done.accept(unapplied.remove().clientFrame);
+        }
+    }
+
+    boolean hasUnapplied() {
+        return !unapplied.isEmpty();
+    }
+
+    boolean holdsBack() {
+        return session.deliveries().heldCount() > 0;
+    }
+
+    /** Returns what waits here to its queue. */
+    void recallHeld() {
+        if (holdsBack()) {
+            session.recall();
+            session.endFrame();
+        }
+    }
+}

@@ -1,0 +1,475 @@
+package io.sluice.gateway.session;
+
+import io.sluice.gateway.flow.Prefetch;
+import io.sluice.gateway.shards.ShardSilence;
+import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.QueueBounds;
+import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.frame.ConsumerClosed;
+import io.sluice.protocol.frame.Deliver;
+import io.sluice.protocol.frame.Failure;
+import io.sluice.protocol.frame.Frame;
+import io.sluice.protocol.frame.PrefetchSet;
+import io.sluice.protocol.frame.Ranges;
+import io.sluice.protocol.frame.SetPrefetch;
+import io.sluice.protocol.frame.Settled;
+import io.sluice.protocol.frame.Subscribed;
+import io.sluice.queuegroups.api.ShardEvent.Delivered;
+import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
+import io.sluice.tenantmanager.spi.NodeClients;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads all partitions of a queue for one client, with a {@link ConsumerSession} in each. It cannot be resumed, since
+ * only this gateway knows its tags.
+ *
+ * <p><em>Confined to:</em> one event loop.
+ */
+final class MergedConsumer implements ClientConsumer {
+    private static final int OPEN_TIMEOUT_MS = 10_000;
+    /** Longer than an election. */
+    private static final int BARRIER_TIMEOUT_MS = 5_000;
+    /** A search for followers costs one scattered ack for so many open stretches. */
+    private static final int STRETCHES_PER_ACK = 16;
+
+    private enum State {
+        OPENING,
+        ACTIVE,
+        LEAVING,
+        CLOSED
+    }
+
+    private final SessionScope scope;
+    private final Handles<ClientConsumer> handles;
+    private final SubscriptionSpec spec;
+    private final HeapCharge heap;
+    private final MergedTags tags;
+    private final MergedPrefetch prefetch;
+    private final MergedFrames frames = new MergedFrames();
+    private final Set<ConsumerPart> parts = new LinkedHashSet<>();
+    /** Those whose deliveries wait until their {@link ConsumerPart#returnFrame} is applied. */
+    private final Set<ConsumerPart> barred = new LinkedHashSet<>();
+
+    private final List<PartitionStarts> starts = new ArrayList<>(1);
+    private final OwnTimers timers;
+    private PartitionedQueue queue;
+    private State state = State.OPENING;
+    private int requestId;
+    private int handle;
+    private int openCount;
+    private long toldFrames;
+    private boolean overdue;
+    private boolean watchesBarrier;
+    private boolean ordersByKey;
+    private QueueBounds bounds = QueueBounds.NONE;
+    private ConsumerClosed leaveAnswer = new ConsumerClosed(0, ErrorCode.NOT_FOUND, "unsubscribed");
+    private @Nullable LongSupplier lastFailingTag;
+    private @Nullable ConsumerSession adopted;
+
+    /** Call {@link #subscribe} or {@link #adopt} next. */
+    MergedConsumer(
+            SessionScope scope,
+            Handles<ClientConsumer> handles,
+            PartitionedQueue queue,
+            SubscriptionSpec spec,
+            Prefetch wanted) {
+        this.scope = scope;
+        this.handles = handles;
+        this.queue = queue;
+        this.spec = spec;
+        this.heap = scope.heap.clients.part(0);
+        this.timers = new OwnTimers(scope.loop.timers());
+        this.tags = new MergedTags(scope.heap.unacked.part(0));
+        this.prefetch = new MergedPrefetch(scope, tags, wanted, queue.size());
+    }
+
+    void subscribe(int id) {
+        requestId = id;
+        handles.opening(this);
+        enterFrom(0);
+        timers.after(ShardSilence.PATIENCE_MS, () -> {
+            overdue = true;
+            openIfReady();
+        });
+        timers.after(OPEN_TIMEOUT_MS, () -> {
+            if (state == State.OPENING) {
+                fail(
+                        ErrorCode.UNAVAILABLE,
+                        "only " + openCount + " of the " + queue.size() + " partitions of "
+                                + queue.home().address()
+                                + " are ready, so this subscription could miss messages; try again");
+            }
+        });
+    }
+
+    /** Takes the place of a consumer whose queue has got partitions. The client notices nothing. */
+    void adopt(ConsumerSession first, int firstHandle, boolean byKey, boolean returnedAny) {
+        state = State.ACTIVE;
+        handle = firstHandle;
+        ordersByKey = byKey;
+        adopted = first;
+        openCount = 1;
+        handles.replace(handle, this);
+        ConsumerPrefetch before = first.prefetch();
+        prefetch.change(before.asked(handle), new Prefetch(before.ceilingCount(), first.prefetchBytes()));
+        prefetch.widen(before.bytes());
+        ConsumerPart part = attach(first);
+        tags.inherit(part, byKey, byKey && returnedAny);
+        frames.inherit(part);
+        prefetch.add(part);
+        prefetch.open(handle);
+        enterFrom(1);
+    }
+
+    @Override
+    public void followGrowth() {
+        int before = queue.size();
+        PartitionedQueue grown = state == State.ACTIVE && PartitionedQueue.count(scope, queue.home()) > before
+                ? PartitionedQueue.of(scope, queue.home())
+                : null;
+        if (grown != null) {
+            queue = grown;
+            prefetch.divideBy(grown.size());
+            enterFrom(before);
+        }
+    }
+
+    private void enterFrom(int first) {
+        long bytes = scope.heap.consumerBytes(queue.home().address(), spec, queue.size());
+        if (first > 0 && (spec.presence() != 0 || !heap.hasRoomFor(bytes - heap.bytes()))) {
+            // The answer to its next SUBSCRIBE has the reason.
+            fail(ErrorCode.UNAVAILABLE, queue.home().address() + " has more partitions now; subscribe again");
+            return;
+        }
+        heap.set(bytes);
+        PartitionStarts next = new PartitionStarts(scope.loop, scope.principal.tenantId(), queue, spec);
+        starts.add(next);
+        next.start(first, (with, partition) -> {
+            ConsumerSession session =
+                    new ConsumerSession(scope, null, 0, queue.parts().get(partition), prefetch.of(1), 0);
+            scope.flow.operations.settled(Session.OPERATIONS_EACH);
+            attach(session);
+            session.subscribe(with);
+        });
+    }
+
+    private ConsumerPart attach(ConsumerSession session) {
+        ConsumerPart part = new ConsumerPart(session);
+        parts.add(part);
+        session.deliveries().divert(new Outlet(part));
+        return part;
+    }
+
+    private void opened(ConsumerPart part, Subscribed granted) {
+        openCount++;
+        prefetch.add(part);
+        starts.get(0).entered();
+        if (state == State.OPENING) {
+            ordersByKey = granted.ordersByKey();
+            bounds = granted.bounds();
+            openIfReady();
+        }
+    }
+
+    private void openIfReady() {
+        if (state == State.OPENING
+                && (openCount == queue.size()
+                        || overdue && openCount > 0 && starts.get(0).toleratesDelay())) {
+            state = State.ACTIVE;
+            handle = handles.opened(this);
+            prefetch.open(handle);
+            Prefetch granted = prefetch.granted();
+            scope.link.send(new Subscribed(
+                    requestId,
+                    handle,
+                    scope.loop.tokens().randomNumber(),
+                    granted.count(),
+                    granted.bytes(),
+                    ordersByKey,
+                    bounds));
+            followGrowth();
+        }
+    }
+
+    private void deliver(ConsumerPart part, Deliver run) {
+        long firstTag = tags.add(part, run, ordersByKey);
+        prefetch.sent(part);
+        scope.link.send(new Deliver(
+                handle,
+                firstTag,
+                run.count(),
+                run.deliveryCount(),
+                run.timestampMs(),
+                frames.appliedCount(),
+                run.deadLetter(),
+                run.messages(),
+                run.firstOffset(),
+                run.failureCount(),
+                run.partition()));
+    }
+
+    /**
+     * Our clients drop a delivery of a returned key unless it says that their NACK is applied. An earlier ack in a shard
+     * that is away can delay that. A new consumer owes that shard nothing, so the client is told to subscribe again.
+     */
+    private boolean isBarred(ConsumerPart part) {
+        long frame = part.returnFrame;
+        if (!scope.link.resumable() || frames.appliedCount() >= frame) {
+            return false;
+        }
+        if (barred.add(part) && !watchesBarrier && (spec.durable() || queue.declares(spec))) {
+            watchesBarrier = true;
+            timers.after(BARRIER_TIMEOUT_MS, () -> {
+                watchesBarrier = false;
+                if (state == State.ACTIVE && frames.appliedCount() < frame) {
+                    fail(ErrorCode.UNAVAILABLE, "a shard does not apply this consumer's acks; subscribe again");
+                } else {
+                    retryBarred();
+                }
+            });
+        }
+        return true;
+    }
+
+    private void retryBarred() {
+        List<ConsumerPart> waiting = List.copyOf(barred);
+        barred.clear();
+        waiting.forEach(part -> part.session.writable());
+    }
+
+    @Override
+    public void settle(Outcome outcome, long delayMs, Ranges ranges) {
+        if (state != State.ACTIVE) {
+            return;
+        }
+        if (ranges.count() > 0 && (ranges.first(0) < 1 || ranges.last(ranges.count() - 1) > tags.lastTag())) {
+            scope.violated("ACK or NACK of tags " + ranges + ", but consumer " + handle + " was sent tags 1.."
+                    + tags.lastTag());
+            return;
+        }
+        List<MergedTags.Stretch> named = new ArrayList<>();
+        for (int i = 0; i < ranges.count(); i++) {
+            tags.take(ranges.first(i), ranges.last(i), named);
+        }
+        frames.send(outcome, delayMs, named, followers(outcome, named));
+        if (named.isEmpty()) {
+            scope.loop.turn().atEnd(this::tellApplied);
+        }
+        prefetch.plan();
+    }
+
+    private List<MergedTags.Stretch> followers(Outcome outcome, List<MergedTags.Stretch> named) {
+        if (!outcome.returns() || !ordersByKey) {
+            return List.of();
+        }
+        scope.flow.operations.settled(tags.stretchCount() / STRETCHES_PER_ACK);
+        return tags.takeFollowers(named);
+    }
+
+    private void tellApplied() {
+        if (frames.appliedCount() > toldFrames && state != State.CLOSED) {
+            toldFrames = frames.appliedCount();
+            if (scope.wantsSettled()) {
+                scope.link.send(new Settled(handle, toldFrames));
+            }
+            retryBarred();
+        }
+    }
+
+    @Override
+    public List<Span> locate(long firstTag, long lastTag) {
+        return state == State.ACTIVE ? tags.locate(firstTag, lastTag) : List.of();
+    }
+
+    @Override
+    public void committed(Outcome outcome, long firstTag, long lastTag) {
+        List<MergedTags.Stretch> named = new ArrayList<>();
+        tags.take(firstTag, lastTag, named);
+        named.forEach(each ->
+                each.part().session.committed(outcome, each.first() + each.shift(), each.last() + each.shift()));
+        prefetch.plan();
+    }
+
+    @Override
+    public int prefetchBytes() {
+        return prefetch.granted().bytes();
+    }
+
+    @Override
+    public NodeClients.Consumer view() {
+        return new NodeClients.Consumer(
+                queue.home().address(), prefetch.granted().count(), tags.count());
+    }
+
+    @Override
+    public void setPrefetch(SetPrefetch request, Prefetch bounded) {
+        if (state == State.ACTIVE) {
+            prefetch.change(request, bounded);
+        }
+    }
+
+    @Override
+    public void widenPrefetch(long bytes) {
+        prefetch.widen(bytes);
+    }
+
+    /** No shard sees all partitions, so the protocol must hold back what exceeds the count. */
+    @Override
+    public long sharePrefetch(long id, int count) {
+        return adopted == null ? id : adopted.sharePrefetch(id, count);
+    }
+
+    @Override
+    public void failUnsettledAtEnd(LongSupplier lastTag) {
+        lastFailingTag = lastTag;
+    }
+
+    @Override
+    public void writable() {
+        List<ConsumerPart> all = List.copyOf(parts);
+        if (!all.isEmpty() && parts.remove(all.get(0))) {
+            // Another one goes first each time, or the first would take all the room of the socket.
+            parts.add(all.get(0));
+        }
+        all.forEach(part -> part.session.writable());
+    }
+
+    @Override
+    public void unsubscribe(boolean delete) {
+        if (state != State.ACTIVE) {
+            return;
+        }
+        boolean deletes = delete && openCount == queue.size();
+        if (delete && !deletes) {
+            leaveAnswer = new ConsumerClosed(
+                    0, ErrorCode.UNAVAILABLE, "unsubscribed, but a partition is away: delete the subscription later");
+        }
+        stop();
+        state = State.LEAVING;
+        for (ConsumerPart part : List.copyOf(parts)) {
+            if (part.session.isActive()) {
+                part.session.unsubscribe(deletes);
+            } else {
+                abandon(part);
+            }
+        }
+        if (!deletes) {
+            timers.after(
+                    ShardSilence.PATIENCE_MS,
+                    () -> List.copyOf(parts).stream()
+                            .filter(part -> !part.hasUnapplied())
+                            .forEach(this::abandon));
+        }
+    }
+
+    /** The partition learns of the end when its shard is back. */
+    private void abandon(ConsumerPart part) {
+        part.session.end(0, false);
+        left(part);
+    }
+
+    private void left(ConsumerPart part) {
+        if (parts.remove(part) && parts.isEmpty()) {
+            fail(leaveAnswer.code(), leaveAnswer.message());
+        }
+    }
+
+    private void stop() {
+        starts.forEach(PartitionStarts::stop);
+        prefetch.close();
+        if (lastFailingTag != null) {
+            Map<ConsumerPart, Long> failing = tags.lastTagsUpTo(lastFailingTag.getAsLong());
+            parts.stream()
+                    .filter(part -> part.session.isActive())
+                    .forEach(part -> part.session.failUnsettledAtEnd(() -> failing.getOrDefault(part, 0L)));
+        }
+    }
+
+    private void closed(ConsumerPart part, ConsumerClosed end) {
+        if (state == State.LEAVING) {
+            leaveAnswer = end.code() == ErrorCode.NOT_FOUND ? leaveAnswer : end;
+            left(part);
+        } else {
+            failFor(part, end.code(), end.message());
+        }
+    }
+
+    /** That partition ends by itself. */
+    private void failFor(ConsumerPart part, ErrorCode code, String message) {
+        parts.remove(part);
+        prefetch.remove(part);
+        fail(code, message);
+    }
+
+    private void fail(ErrorCode code, String message) {
+        if (state != State.CLOSED) {
+            Frame answer = state == State.OPENING
+                    ? new Failure(requestId, code, message)
+                    : new ConsumerClosed(handle, code, message);
+            lastFailingTag = lastFailingTag == null ? null : () -> 0;
+            end(0, false);
+            scope.link.send(answer);
+        }
+    }
+
+    @Override
+    public void end(long graceMs, boolean crashed) {
+        if (state == State.CLOSED) {
+            return;
+        }
+        stop();
+        state = State.CLOSED;
+        // As without partitions, a crash is blamed on the oldest message.
+        ConsumerPart oldest = tags.oldest();
+        parts.forEach(part -> part.session.end(0, crashed && (lastFailingTag != null || part.equals(oldest))));
+        parts.clear();
+        timers.cancel();
+        handles.closed(this, handle);
+        tags.close();
+        heap.close();
+    }
+
+    /** Takes the frames of one partition. */
+    private final class Outlet implements ConsumerOutlet {
+        private final ConsumerPart part;
+
+        Outlet(ConsumerPart part) {
+            this.part = part;
+        }
+
+        @Override
+        public void send(Frame frame) {
+            if (frame instanceof Deliver run) {
+                deliver(part, run);
+            } else if (frame instanceof Settled settled) {
+                frames.applied(part, settled.frames());
+                tellApplied();
+            } else if (frame instanceof PrefetchSet) {
+                prefetch.answered(part);
+            } else if (frame instanceof Subscribed granted) {
+                opened(part, granted);
+            } else if (frame instanceof ConsumerClosed end) {
+                closed(part, end);
+            } else if (frame instanceof Failure refusal) {
+                failFor(part, state == State.OPENING ? refusal.code() : ErrorCode.UNAVAILABLE, refusal.message());
+            }
+        }
+
+        @Override
+        public int room(Delivered run) {
+            return isBarred(part) ? 0 : prefetch.room(part, run);
+        }
+
+        @Override
+        public boolean holdsAny() {
+            return tags.count() > 0;
+        }
+    }
+}

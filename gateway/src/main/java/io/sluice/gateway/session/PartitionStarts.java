@@ -1,0 +1,146 @@
+package io.sluice.gateway.session;
+
+import io.sluice.gateway.shards.QueueRef;
+import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.StartPosition;
+import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.queuegroups.api.SubscriptionList;
+import io.sluice.queuegroups.api.SubscriptionStats;
+import java.util.BitSet;
+import java.util.function.ObjIntConsumer;
+
+/**
+ * Decides when, and from where, each partition is entered for one subscription.
+ *
+ * <p>A named subscription is made in partition 0 last. So if partition 0 has it and another one does not, that one was
+ * added later, and the subscription must read all of it. <em>Confined to:</em> one event loop.
+ */
+final class PartitionStarts {
+    private static final int RETRY_MS = 1_000;
+
+    private final Loop loop;
+    private final long tenantId;
+    private final PartitionedQueue queue;
+    private final SubscriptionSpec spec;
+    private final BitSet waiting = new BitSet();
+    private final BitSet asked = new BitSet();
+    private ObjIntConsumer<SubscriptionSpec> enter = (with, partition) -> {};
+    private boolean grown;
+    private boolean making;
+    private boolean lossless;
+    private int enteredCount;
+
+    PartitionStarts(Loop loop, long tenantId, PartitionedQueue queue, SubscriptionSpec spec) {
+        this.loop = loop;
+        this.tenantId = tenantId;
+        this.queue = queue;
+        this.spec = spec;
+    }
+
+    /**
+     * @param first above 0 if the queue grew from so many partitions while it was read
+     * @param opener told once of each partition from there on
+     */
+    void start(int first, ObjIntConsumer<SubscriptionSpec> opener) {
+        enter = opener;
+        grown = first > 0;
+        waiting.set(first, queue.size());
+        StartPosition.Kind start = spec.start().kind();
+        if (queue.declares(spec)) {
+            lossless = true;
+            enterFrom(first, grown ? spec.withSeek(false) : spec);
+        } else if (spec.name().isEmpty()) {
+            lossless = start == StartPosition.Kind.EARLIEST
+                    || start == StartPosition.Kind.TIME
+                    || start == StartPosition.Kind.DEFAULT && queue.form() == GroupForm.STATE;
+            enterFrom(first, grown ? fromEarliest(spec) : spec);
+        } else {
+            ask(0);
+            loop.timers().after(RETRY_MS, this::askAll);
+        }
+    }
+
+    /** Whether a partition that is entered late loses no message by that. */
+    boolean toleratesDelay() {
+        return lossless && !spec.seek();
+    }
+
+    /** One more partition has the subscription. */
+    void entered() {
+        if (++enteredCount == queue.size() - 1 && making) {
+            enterFrom(0, spec);
+        }
+    }
+
+    void stop() {
+        waiting.clear();
+        enter = (with, partition) -> {};
+    }
+
+    /** Partition 0 is away, or the subscription is paused. Partitions that have it need not wait. */
+    private void askAll() {
+        if (!waiting.isEmpty() && !making) {
+            ask(0);
+            waiting.stream().forEach(this::ask);
+            loop.timers().after(RETRY_MS, this::askAll);
+        }
+    }
+
+    private void ask(int partition) {
+        if (asked.get(partition)) {
+            return;
+        }
+        asked.set(partition);
+        QueueRef part = queue.parts().get(partition);
+        SubscriptionSearch.ask(loop, part, part.route(loop.shards(), tenantId).shard(), spec.name())
+                .onComplete(answer -> loop.execute(() -> {
+                    // Only partition 0 is asked again after an answer.
+                    asked.set(partition, partition > 0 && answer.succeeded());
+                    if (answer.succeeded() && !making) {
+                        answered(partition, answer.result());
+                    }
+                }));
+    }
+
+    private void answered(int partition, SubscriptionList list) {
+        SubscriptionStats found = list.subscriptions().stream()
+                .filter(each -> each.name().equals(spec.name()))
+                .findAny()
+                .orElse(null);
+        lossless |= found != null && found.durable();
+        if (found == null) {
+            if (partition == 0) {
+                making = true;
+                enterFrom(enteredCount == queue.size() - 1 ? 0 : 1, grown ? fromEarliest(spec) : spec);
+            }
+        } else if (partition > 0 || found.paused() && !spec.seek() && found.durable()) {
+            enterOne(partition, grown ? fromEarliest(spec) : spec);
+        } else {
+            enterFrom(0, queue.form() == GroupForm.STREAM && (grown || found.durable()) ? like(found) : spec);
+        }
+    }
+
+    private SubscriptionSpec like(SubscriptionStats found) {
+        SubscriptionSpec same = spec.withDurable(spec.durable() || found.durable())
+                .withFilter(spec.filter().isEmpty() ? found.filter() : spec.filter())
+                .withWhere(spec.where().isEmpty() ? found.where() : spec.where());
+        return spec.seek() && !grown ? same : fromEarliest(same);
+    }
+
+    private static SubscriptionSpec fromEarliest(SubscriptionSpec spec) {
+        return spec.withSeek(false).withStart(StartPosition.EARLIEST);
+    }
+
+    private void enterFrom(int first, SubscriptionSpec with) {
+        for (int i = first; i < queue.size(); i++) {
+            enterOne(i, with);
+        }
+    }
+
+    private void enterOne(int partition, SubscriptionSpec with) {
+        if (waiting.get(partition)) {
+            waiting.clear(partition);
+            enter.accept(with, partition);
+        }
+    }
+}
