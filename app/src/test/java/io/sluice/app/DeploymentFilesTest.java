@@ -17,8 +17,14 @@ class DeploymentFilesTest {
     @Test
     void alarmsFireAsTheirCasesSay() throws Exception {
         Programs.require("promtool", "--version");
-        assertThat(Programs.output("promtool", "test", "rules", "src/test/resources/alarm-cases.yml"))
-                .contains("SUCCESS");
+        assertThat(Programs.output(
+                        "promtool",
+                        "test",
+                        "rules",
+                        "src/test/resources/alarm-cases.yml",
+                        "src/test/resources/connector-alarm-cases.yml"))
+                .contains("SUCCESS")
+                .doesNotContain("FAILED");
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.sluice.connect.settings.ConnectorProblem;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sluice connect}. Exit codes: 0 done, 1 a mistake in the file or a failed check, 2 usage. */
+/** {@code sluice connect}. Exit codes: 0 done, 1 a mistake in the file, a failed check or a difference, 2 usage. */
 @Command(
         name = "sluice connect",
         mixinStandardHelpOptions = true,
@@ -24,7 +25,7 @@ import picocli.CommandLine.Parameters;
 public final class Main implements Callable<Integer> {
     private static final long REPORT_MS = 2_000;
 
-    @Parameters(paramLabel = "FILE", description = "the connectors, in YAML")
+    @Parameters(index = "0", paramLabel = "FILE", description = "the connectors, in YAML")
     private Path file;
 
     @Option(names = "--check", description = "try the settings, change nothing, and end")
@@ -32,6 +33,18 @@ public final class Main implements Callable<Integer> {
 
     @Option(names = "--http", paramLabel = "[HOST:]PORT", description = "serve /health and /metrics there")
     private @Nullable String http;
+
+    @Option(
+            names = "--compare",
+            description = "list the rows in which each sink's tables differ from their source, and end")
+    private boolean compare;
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "OTHER",
+            description = "for --compare: the file of the other side")
+    private @Nullable Path other;
 
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec;
@@ -55,8 +68,18 @@ public final class Main implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws InterruptedException {
-        ConnectorSet connectors = read();
+    public Integer call() throws InterruptedException, IOException {
+        if (compare ? check || http != null : other != null) {
+            throw new CommandLine.ParameterException(
+                    spec.commandLine(), "only --compare takes a second file, and it takes no other option");
+        }
+        ConnectorSet connectors = read(file);
+        if (compare) {
+            List<ConnectorSet> files = other == null ? List.of(connectors) : List.of(connectors, read(other));
+            return Comparisons.of(files, spec.commandLine().getOut()::println).allAreEqual()
+                    ? CommandLine.ExitCode.OK
+                    : CommandLine.ExitCode.SOFTWARE;
+        }
         if (check) {
             return check(connectors);
         }
@@ -72,7 +95,7 @@ public final class Main implements Callable<Integer> {
         }
     }
 
-    private ConnectorSet read() {
+    private static ConnectorSet read(Path file) {
         try {
             return ConnectorSet.parse(TextFiles.read(file), System.getenv());
         } catch (NoSuchFileException e) {

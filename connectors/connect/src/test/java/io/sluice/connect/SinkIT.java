@@ -341,6 +341,40 @@ final class SinkIT {
         assertThat(rig.reasons()).singleElement().asString().contains("collation");
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
+    void aComparisonListsTheRowsThatDiffer(SqlDialect dialect) throws Exception {
+        sql(
+                jdbc,
+                "CREATE TYPE mood AS ENUM ('glad')",
+                """
+                CREATE TABLE t AS SELECT id, 'a' AS v, 1.50 AS n, true AS b, 0.1::real AS r, now() AS z,
+                    localtimestamp AS s, current_date AS d, '10:00'::time AS c, '10:00+02'::timetz AS o,
+                    '1 day'::interval AS i, 'ab'::bytea AS y, '{"b": 1}'::jsonb AS j, 'x'::char(3) AS p, 5::money AS m,
+                    B'101' AS f, 'glad'::mood AS e, '{glad}'::mood[] AS es, ARRAY[now(), NULL] AS zs,
+                    '{{t},{f}}'::bool[] AS bs, '{ab}'::bytea[] AS ys, '[0:0]={1}'::int[] AS ns
+                  FROM generate_series(1, 120) id""",
+                "ALTER TABLE t ADD PRIMARY KEY (id), REPLICA IDENTITY FULL");
+        String capture = connector("to-" + dialect.ordinal(), "cdc", jdbc, "queue: g/rows, tables: t");
+        use(dialect);
+        try (ConnectorSet both = rig.start(capture + sink(CREATING + ", schema: shop"))) {
+            awaitRows(both, "(SELECT COUNT(*) FROM shop.t) c", "120");
+            List<String> lines = new ArrayList<>();
+            Comparisons comparisons = Comparisons.of(List.of(both), lines::add);
+            assertThat(comparisons.allAreEqual()).as("%s", lines).isTrue();
+            sql(jdbc, "UPDATE shop.t SET v = 'A', n = NULL WHERE id = 7", "UPDATE shop.t SET id = 200 WHERE id = 9");
+            assertThat(comparisons.allAreEqual()).isFalse();
+            assertThat(lines)
+                    .map(line -> line.replaceAll("copy: public.t: |\"", ""))
+                    .containsExactlyInAnyOrder(
+                            "120 rows, 22 columns, equal",
+                            "{id:7} differs in v, n",
+                            "{id:200} is only in the copy",
+                            "{id:9} is missing in the copy",
+                            "120 rows, 22 columns, differences: 3");
+        }
+    }
+
     @Test
     void aCheckNamesEachMissingRightAndAHiddenRowStopsTheSink() throws Exception {
         sql(

@@ -45,6 +45,9 @@ final class SchemaReplay implements StreamWatch.Policy {
         if (!incomplete.isEmpty() && lastSeq > 0) {
             lastSeq = 0;
             missing("the sink has skipped changes of " + String.join(", ", incomplete) + ", which it now lists");
+        } else if (tenure.checkpoint().value().isEmpty() && lastSeq > 0) {
+            lastSeq = 0;
+            missing(spec.positions() + " has lost the list of the tables that the sink has copied");
         }
         SinkFeed<SchemaChange> feed = new SinkFeed<>(tenure, spec, "stream", this, writer::read);
         while (tenure.lasts()) {
