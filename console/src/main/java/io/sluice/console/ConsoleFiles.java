@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ public final class ConsoleFiles {
     private static final String WEBJARS = "/META-INF/resources/webjars/";
     private static final String RULES = "option-rules.js";
     private static final int ETAG_BYTES = 12;
+    private static final Pattern COMMENT = Pattern.compile("(?m)^ *//.*|/\\*\\*\\s(?s:.*?)\\*/");
 
     private static final List<String> OWN = List.of(
             "index.html",
@@ -46,9 +48,12 @@ public final class ConsoleFiles {
             "pages/connections.js",
             "pages/dead-letters.js",
             "pages/definition.js",
+            "pages/deleted-queues.js",
             "pages/deleted.js",
             "pages/document.js",
             "pages/encryption.js",
+            "pages/expiry.js",
+            "pages/fields.js",
             "pages/heap.js",
             "pages/events.js",
             "pages/exchanges.js",
@@ -59,14 +64,18 @@ public final class ConsoleFiles {
             "pages/limits.js",
             "pages/logins.js",
             "pages/messages.js",
+            "pages/names.js",
             "pages/now.js",
             "pages/onboarding.js",
             "pages/placement.js",
             "pages/plans.js",
+            "pages/policies.js",
             "pages/queue.js",
             "pages/queue-settings.js",
             "pages/queues.js",
             "pages/redeploy.js",
+            "pages/route.js",
+            "pages/search.js",
             "pages/secret.js",
             "pages/sessions.js",
             "pages/sign-on.js",
@@ -96,7 +105,7 @@ public final class ConsoleFiles {
     private ConsoleFiles(@Nullable Path folder, String refusedOptions) {
         this.folder = folder;
         files.put(RULES, file(RULES, ("export const REFUSED = " + refusedOptions + ";").getBytes(UTF_8)));
-        OWN.forEach(name -> files.put(name, file(name, read(name))));
+        OWN.forEach(name -> files.put(name, file(name, withoutComments(name, read(name)))));
         LIBRARIES.forEach((name, path) -> files.put(name, file(name, read(WEBJARS + path))));
     }
 
@@ -119,6 +128,15 @@ public final class ConsoleFiles {
     /** Names of all files. */
     public List<String> names() {
         return List.copyOf(files.keySet());
+    }
+
+    /** Browsers need no comments or types. Lines keep their numbers, for the messages of errors. */
+    private static byte[] withoutComments(String name, byte[] body) {
+        return name.endsWith(".js")
+                ? COMMENT.matcher(new String(body, UTF_8))
+                        .replaceAll(found -> found.group().replaceAll("[^\n]+", ""))
+                        .getBytes(UTF_8)
+                : body;
     }
 
     private static ConsoleFile file(String name, byte[] body) {

@@ -20,7 +20,10 @@ export const hasCredential = () => sessionStorage.getItem(KEY) !== null;
 
 export const isOperator = () => me?.role === "operator";
 
-const changesAll = () => isOperator() && !["viewer", "metrics"].includes(me.operatorRole);
+export const isAdmin = () => isOperator() && me.operatorRole === "admin";
+
+/** Whether an operator is signed in whose role may change things. */
+export const changesAll = () => isOperator() && !["viewer", "metrics"].includes(me.operatorRole);
 
 /** Whether the signed-in key has a permission such as `manage:keys`, by its own name. The server decides in the end. */
 export const may = (permission) => changesAll() || me.permissions.includes(permission);
@@ -145,13 +148,17 @@ export async function file(path) {
   return response.blob();
 }
 
-/** All pages of a list. */
-export async function all(path, field) {
+/** Adds parameters to a path, which may have some. */
+export const withQuery = (path, more) => `${path}${path.includes("?") ? "&" : "?"}${new URLSearchParams(more)}`;
+
+/** All pages of a list. @param seen is given each page */
+export async function all(path, field, seen = (page) => page) {
   const items = [];
   let after = null;
   do {
-    const page = await get(`${path}?limit=1000${after === null ? "" : `&after=${encodeURIComponent(after)}`}`);
+    const page = await get(withQuery(path, after === null ? { limit: 1000 } : { limit: 1000, after }));
     items.push(...page[field]);
+    seen(page);
     after = page.next;
   } while (after !== null);
   return items;

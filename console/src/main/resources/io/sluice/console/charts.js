@@ -49,7 +49,7 @@ export function chart(element, names, data, marks = [], height = 220, shown = PL
         width: element.clientWidth || 600,
         height,
         ...(shown.zone ? { tzDate: (at) => uPlot.tzDate(new Date(at * 1000), shown.zone) } : {}),
-        padding: [12, 12, 0, 0],
+        padding: [12, 24, 0, 0],
         scales: { y: { range: (u, low, high) => [0, Math.max(high * 1.1, 1)] } },
         axes: [
           { ...axis, values: (u, ticks) => ticks.map((tick) => shown.moment(tick * 1000)), space: 90, size: 28 },

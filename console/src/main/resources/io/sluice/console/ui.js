@@ -121,7 +121,7 @@ export function dialog() {
   return html`<dialog aria-labelledby="question" @cancel=${(event) => (event.preventDefault(), answer(false))}>
     <form @submit=${(event) => (event.preventDefault(), answer(true))}>
       <h2 id="question">${title}</h2>
-      <div>${text}</div>
+      <div>${typeof text === "function" ? text() : text}</div>
       ${typed
         ? html`<label>Type <b>${typed}</b> to go on
             <input name="typed" autocomplete="off" autofocus @input=${enter}></label>`

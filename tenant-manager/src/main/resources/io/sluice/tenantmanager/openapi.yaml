@@ -545,6 +545,12 @@ paths:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Limit"
         - $ref: "#/components/parameters/After"
+        - name: prefix
+          in: query
+          description: Only keys whose names begin so.
+          schema:
+            type: string
+            maxLength: 64
       responses:
         "200":
           description: One page.

@@ -6,15 +6,17 @@ import * as api from "../api.js";
 import { bytes, several } from "../format.js";
 import { reload } from "../store.js";
 import * as ui from "../ui.js";
+import { expiryChoice } from "./expiry.js";
 
-/** @typedef {{tenant: string, queues: number, messages: number, bytes: number, notes: string[]}} Summary */
+/**
+ * @typedef {{tenant: string, queues: number, messages: number, bytes: number, notes: string[],
+ *   expiry?: {overdue: number, expiring: number}}} Summary
+ */
 
 const KEEP_DOWNLOAD_MS = 60_000;
 const SHOW_EVERY_BYTES = 1 << 20;
 
 let receivedBytes = 0;
-
-const isAdmin = () => api.isOperator() && Object(api.me).operatorRole === "admin";
 
 /** @param {Summary} summary */
 const content = ({ queues, messages }) => `${several(queues, "queue")} and ${several(messages, "message")}`;
@@ -43,7 +45,7 @@ async function download(tenant) {
 
 /** @param {string} tenant */
 export function exportButton(tenant) {
-  if (!isAdmin()) return nothing;
+  if (!api.isAdmin()) return nothing;
   return html`<p class="buttons">
       <button ?disabled=${ui.busy("export")} @click=${ui.act("export", () => download(tenant))}>
         Export with messages</button>
@@ -57,16 +59,17 @@ async function upload({ archive, as }) {
   const name = as ? `&as=${encodeURIComponent(as)}` : "";
   /** @type {Summary} */
   const summary = await (await api.transfer(`imports?dryRun=true${name}`, archive)).json();
+  const { view, query } = expiryChoice(summary.expiry);
   const text = html`<p>The archive is whole. It has ${content(summary)}.</p>
-    ${summary.notes.map((note) => html`<p>Note: ${note}.</p>`)}`;
+    ${summary.notes.map((note) => html`<p>Note: ${note}.</p>`)} ${view}`;
   if (!(await ui.confirm({ title: `Import ${summary.tenant}?`, text, action: "Import", typed: "" }))) return;
-  await api.transfer(`imports?dryRun=false${name}`, archive);
+  await api.transfer(api.withQuery(`imports?dryRun=false${name}`, query), archive);
   await reload("tenants");
   location.hash = `tenant/${summary.tenant}`;
 }
 
 export function importForm() {
-  if (!isAdmin()) return nothing;
+  if (!api.isAdmin()) return nothing;
   return html`<h2>Import a tenant</h2>
     <form class="row" @submit=${ui.act("import", upload)}>
       <label>Archive <input type="file" name="archive" required></label>

@@ -1,7 +1,7 @@
 // Nodes and shards: who leads, who is behind, what can be done about it.
 
 import { html, nothing } from "../lit-html.js";
-import { call } from "../api.js";
+import { call, isAdmin } from "../api.js";
 import { bytes, count, duration, percent } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
@@ -35,7 +35,9 @@ function nodes({ nodes: all, leaving }) {
     ["Append p99", (node) => duration(node.appendP99Ms), "number wide"],
     ["Clients (TCP)", (node) => node.tcp || "takes none", "wide"],
     ["HTTP", (node) => node.http, "wide"],
-    ["", ({ id }) => (all.length > 3 ? html`<button class="quiet" @click=${remove(id)}>Remove…</button>` : nothing)],
+    ["", ({ id }) => (all.length > 3 && isAdmin()
+      ? html`<button class="quiet" @click=${remove(id)}>Remove…</button>`
+      : nothing)],
   ];
   return html`${ui.trouble("nodes")} ${ui.table(columns, all)}`;
 }
@@ -76,6 +78,7 @@ function shards({ nodes: all, shards: logs }) {
 function shardRole({ name, role: now, tenant }) {
   if (!now) return nothing;
   if (tenant) return html`dedicated to <a href="#tenant/${tenant}/shards">${tenant}</a>`;
+  if (!isAdmin()) return now;
   const change = (role) => ui.act("role", () => redeploy(
     { title: `Give ${name} the role ${role}?`, action: "Change" },
     "POST", "cluster/roles", { shard: Number(name.match(/\d+$/)), role }));

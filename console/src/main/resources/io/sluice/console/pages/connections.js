@@ -6,6 +6,7 @@ import { count, time } from "../format.js";
 import { live } from "../live.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
+import { givenNames } from "./names.js";
 
 const PROTOCOLS = { tcp: "binary", ws: "binary over WebSocket", "ws-json": "JSON over WebSocket" };
 
@@ -61,11 +62,12 @@ function client({ client: name, address, protocol, node }) {
     <span class="faint">${address}<span class="wide">, ${PROTOCOLS[protocol] ?? protocol}, at ${node}</span></span>`;
 }
 
-function consumed({ consumers, consumerCount, producerCount }) {
+function consumed({ tenant, consumers, consumerCount, producerCount }) {
   const more = consumerCount - consumers.length;
   return html`<ul class="plain">
     ${consumers.map(({ queue, unacked, prefetch }) => html`
-      <li>${queue} <span class="faint">${count(unacked)} of ${count(prefetch)} unacked</span></li>`)}
+      <li>${givenNames(tenant, queue)}
+        <span class="faint">${count(unacked)} of ${count(prefetch)} unacked</span></li>`)}
     ${more > 0 ? html`<li class="faint">and ${count(more)} more</li>` : nothing}
     ${consumerCount > 0
       ? nothing

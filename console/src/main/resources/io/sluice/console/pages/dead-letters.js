@@ -5,6 +5,7 @@ import { call, get, mayWith, Problem } from "../api.js";
 import { count, several } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
+import { givenNames } from "./names.js";
 
 const REASONS = { failed: "failed", discarded: "discarded by a consumer", overflow: "the queue was full" };
 const STAYS = "The message did not go back: its queue is full or deleted, or it no longer waits here.";
@@ -20,21 +21,24 @@ export function deadLetters({ tenant, groups }, group, queue) {
   }
   const path = `tenants/${tenant}/groups/${group}/queues/${queue}`;
   const mayAct = mayWith("manage", `${group}/${queue}`);
+  // A message may go back to any queue of the group.
+  const maySend = groups.find(({ name }) => name === group).queues
+    .every(({ name }) => mayWith("manage", `${group}/${name}`));
   const { redrive } = use(path, 1_000).data ?? {};
   return {
     // Changes while messages go back, so that their list is loaded again.
     progress: redrive && `${redrive.moved} ${redrive.running}`,
-    sendBack: () => (mayAct ? sendAllBack(path) : html`<p class="faint">
+    sendBack: () => (maySend ? sendAllBack(path) : html`<p class="faint">
       To send them back, ask the operator, or sign in with a key that has <code>manage:${group}/*</code>.</p>`),
     columns: (state) => [
-      ["Came from", ({ deadLetter }) => (deadLetter ? cameFrom(deadLetter) : "")],
-      ...(mayAct && state === "ready" ? [["", (message) => actions(path, message)]] : []),
+      ["Came from", ({ deadLetter }) => (deadLetter ? cameFrom(tenant, deadLetter) : "")],
+      ...(mayAct && state === "ready" ? [["", (message) => actions(path, message, maySend)]] : []),
     ],
   };
 }
 
-function cameFrom({ queue, subscription, reason, time }) {
-  const source = (queue || "a deleted queue") + (subscription ? `/${subscription}` : "");
+function cameFrom(tenant, { queue, subscription, reason, time }) {
+  const source = givenNames(tenant, queue || "a deleted queue") + (subscription ? `/${subscription}` : "");
   return html`<time datetime=${time} title=${time}>${source}: ${REASONS[reason]}</time>`;
 }
 
@@ -79,15 +83,19 @@ function others({ moved, messages, running, stopped }) {
   return "The others do not match, have no queue to go back to, are with consumers, or have left.";
 }
 
-function actions(path, { position }) {
+function actions(path, message, maySend) {
+  // A message that a search has found stays in its list, and may have no position.
+  const { position, gone } = message;
+  if (gone || position === undefined) return gone;
   const sendBack = ui.act("dead letters", async () => {
     const { messages } = await call("POST", `${path}/redrive`, { positions: [position] });
     await reload(path);
     if (messages === 0) throw new Problem(409, { detail: STAYS });
+    message.gone = "sent back";
     ui.tell("The message goes back to the queue that it came from.");
   });
   const discard = after(path, { title: "Discard this message?", action: "Discard", text: "It can't be undone." },
-    () => call("POST", `${path}/discard`, { positions: [position] }));
-  return html`<button class="quiet" @click=${sendBack}>Send back</button>
+    () => call("POST", `${path}/discard`, { positions: [position] }).then(() => (message.gone = "gone")));
+  return html`${maySend ? html`<button class="quiet" @click=${sendBack}>Send back</button>` : nothing}
     <button class="quiet" @click=${discard}>Discard…</button>`;
 }

@@ -2,10 +2,11 @@
 
 // @ts-expect-error The node serves this module from a library.
 import { html, nothing } from "../lit-html.js";
-import { all, call, mayManageAny } from "../api.js";
-import { bytes, count, time } from "../format.js";
+import { all, call, mayManageAny, withQuery } from "../api.js";
+import { bytes, count, several, time } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
+import { expiryChoice } from "./expiry.js";
 
 /**
  * @typedef {{tenant: string, account: string, deleted: string, deletedBy: string, keptUntil: string, purged: string,
@@ -47,12 +48,15 @@ export function deletedTenants(wanted) {
 /** @param {Former} row */
 function buttons({ tenant, account }) {
   const undelete = ui.act("deleted", async () => {
+    const { view, query } = expiryChoice();
     let name = tenant;
     const enter = (/** @type {{target: HTMLInputElement}} */ event) => (name = event.target.value);
     const text = html`<p>Its keys work again, and its messages return. If its name is taken, choose another.</p>
-      <label>Name <input required .value=${tenant} @input=${enter}></label>`;
+      <label>Name <input required .value=${tenant} @input=${enter}></label> ${view}`;
     if (!(await ui.confirm({ title: `Undelete ${tenant}?`, action: "Undelete", text, typed: "" }))) return;
-    await call("POST", `deleted-tenants/${tenant}/undelete?account=${account}&as=${encodeURIComponent(name)}`);
+    const path = withQuery(`deleted-tenants/${tenant}/undelete`, { account, as: name, ...query });
+    const { expiry } = await call("POST", path);
+    if (expiry?.expiring) ui.tell(`${several(expiry.expiring, "message")} expired.`, undefined);
     location.hash = `tenant/${name}`;
   });
   const purge = ui.act("deleted", async () => {

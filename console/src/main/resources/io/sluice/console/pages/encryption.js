@@ -6,6 +6,7 @@ import { call, me } from "../api.js";
 import { count } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
+import { warn } from "./document.js";
 
 /** @typedef {{ id: string, tenants: number }} ClusterKey */
 
@@ -13,8 +14,8 @@ export function encryption() {
   return html`<h2>Encryption at rest</h2> ${ui.loaded(use("encryption", 2_000), view)}`;
 }
 
-/** @param {{ enabled: boolean, clusterKeys: ClusterKey[] }} status */
-function view({ enabled, clusterKeys }) {
+/** @param {{ enabled: boolean, clusterKeys: ClusterKey[], warnings?: string[] }} status */
+function view({ enabled, clusterKeys, warnings }) {
   /** @type {[string, (key: ClusterKey) => unknown, string?][]} */
   const columns = [
     ["Key of the cluster", (key) => html`<code>${key.id}</code>`],
@@ -25,7 +26,7 @@ function view({ enabled, clusterKeys }) {
         ? html`<button ?disabled=${ui.busy("encryption")} @click=${change(!enabled)}>
             Switch ${enabled ? "off" : "on"}…</button>`
         : nothing}</p>
-    ${ui.trouble("encryption")}
+    ${warn(warnings)} ${ui.trouble("encryption")}
     ${clusterKeys.some((key) => key.tenants > 0) ? ui.table(columns, clusterKeys) : nothing}`;
 }
 

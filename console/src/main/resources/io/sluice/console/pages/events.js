@@ -4,6 +4,7 @@ import { html, nothing } from "../lit-html.js";
 import { count, duration, several, time } from "../format.js";
 import { use } from "../store.js";
 import { loaded, table } from "../ui.js";
+import { givenNames } from "./names.js";
 
 const EVERY_MS = 5_000;
 /** What is seen more often than that is still going on. */
@@ -39,7 +40,8 @@ export function when({ time: began, until = began }) {
   return html`<time datetime=${began} title=${began}>${time(began)}</time> ${lasts ? "until now" : end}`;
 }
 
-export function what({ kind, text, count: number }) {
+export function what({ tenant, kind, text, count: number }) {
   const amount = AMOUNTS[kind]?.(number) ?? (number > 1 ? `${count(number)} times` : "");
-  return html`<span class=${BAD.includes(kind) ? "bad" : ""}>${text}</span> <span class="faint">${amount}</span>`;
+  return html`<span class=${BAD.includes(kind) ? "bad" : ""}>${givenNames(tenant, text)}</span>
+    <span class="faint">${amount}</span>`;
 }

@@ -5,48 +5,105 @@ import { html, nothing } from "../lit-html.js";
 import { call, mayWith } from "../api.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
+import { byGroup, choiceField, pairsField, readPairs, showPairs, textField } from "./fields.js";
+import { askFirst } from "./redeploy.js";
+import { route } from "./route.js";
 
-/** @typedef {{name: string, type: string, autoDelete: boolean, internal: boolean, alternate: string}} Exchange */
+/**
+ * @typedef {{name: string, type: string, autoDelete: boolean, internal: boolean, alternate: string,
+ *   arguments?: Record<string, string>}} Exchange
+ */
 /**
  * @typedef {{source: string, destination: string, toExchange: boolean, key: string,
  *   arguments: Record<string, string>}} Binding
  */
 
-/** @type {[string, (row: Exchange) => unknown][]} */
+/** @type {[string, (row: Exchange) => unknown, string?][]} */
 const EXCHANGES = [
-  ["Exchange", (row) => row.name],
+  ["Exchange", (row) => row.name, "text"],
   ["Type", (row) => [row.type, row.internal && "internal", row.autoDelete && "auto-delete"].filter(Boolean).join(", ")],
-  ["Alternate", (row) => row.alternate],
+  ["Alternate", (row) => row.alternate, "wide"],
+  ["Arguments", (row) => showPairs(row.arguments), "wide"],
 ];
 
-/** @type {[string, (row: Binding) => unknown][]} */
+/** @type {[string, (row: Binding) => unknown, string?][]} */
 const BINDINGS = [
-  ["From", (row) => row.source],
+  ["From", (row) => row.source, "text"],
   ["To", (row) => `${row.toExchange ? "exchange" : "queue"} ${row.destination}`],
-  ["Key, arguments", (row) => [row.key, ...Object.entries(row.arguments).map((pair) => pair.join("="))]
-    .filter(Boolean).map((text) => text.replace("=\0", "")).join(", ")],
+  ["Key, arguments", (row) => [row.key, showPairs(row.arguments)].filter(Boolean).join(", ")],
 ];
+
+const TYPES = ["direct", "topic", "fanout", "headers", "x-consistent-hash", "x-delayed-message"];
+const BUILT_IN = ["amq.direct", "amq.topic", "amq.fanout", "amq.headers", "amq.match"];
 
 /**
- * @param {{tenant: string, groups: {name: string}[]}} tenant
+ * @param {import("./queues.js").Tenant} data
  * @param {URLSearchParams} query
  */
-export function exchanges({ tenant, groups }, query) {
-  const names = groups.map(({ name }) => name);
-  const group = [query.get("group"), "amqp", names[0]].find((name) => name && names.includes(name));
-  if (!group) return html`<p class="empty">Exchanges belong to a queue group, and this tenant has none.</p>`;
-  return html`<nav class="tabs" aria-label="Queue group">
-      ${names.map((name) => html`
-        <a href="#tenant/${tenant}/exchanges?group=${name}"
-          aria-current=${name === group ? "true" : nothing}>${name}</a>`)}
-    </nav>
-    ${ui.trouble("routing")}
-    <h2>Exchanges of ${group}</h2>
-    <p class="faint">The default exchange and five named amq.* always exist.</p>
-    ${list(tenant, group, "exchanges", query)}
-    <h2>Bindings</h2>
-    ${list(tenant, group, "bindings", query)}`;
+export function exchanges(data, query) {
+  return byGroup(data, "exchanges", query, ({ name: group, queues }) => {
+    const path = `tenants/${data.tenant}/groups/${group}`;
+    const first = use(`${path}/exchanges?after=0`, 5_000);
+    const names = [...(first.data?.exchanges ?? []).map((/** @type {Exchange} */ { name }) => name), ...BUILT_IN];
+    const mayChange = mayWith("manage", `${group}/*`);
+    return html`${ui.trouble("routing")}
+      ${suggestions("exchanges", names)} ${suggestions("queues", queues.map(({ name, alias }) => alias || name))}
+      <h2>Exchanges of ${group}</h2>
+      <p class="faint">The default exchange and five named amq.* always exist.</p>
+      ${list(data.tenant, group, "exchanges", query)} ${mayChange ? newExchange(path) : nothing}
+      <h2>Bindings</h2>
+      ${list(data.tenant, group, "bindings", query)}
+      ${mayChange && names.some((name) => mayBind(group, name)) ? newBinding(path) : nothing}
+      ${route(path, first)}`;
+  });
 }
+
+/** Permissions use the derived name, which ends in a hash. @param {string} group @param {string} name */
+function mayBind(group, name) {
+  const cleaned = name.replace(/^\.|[^\w.-]/gu, "_");
+  return mayWith("consume", `${group}/${cleaned === name ? name : `${cleaned}.`}`);
+}
+
+/** @param {string} id @param {string[]} names */
+const suggestions = (id, names) => html`
+  <datalist id=${id}>${names.map((name) => html`<option value=${name}></option>`)}</datalist>`;
+
+/**
+ * @param {string} kind
+ * @param {string} path of the group
+ * @param {(values: Record<string, string>) => object} body
+ * @param {unknown} fields
+ */
+function creation(kind, path, body, fields) {
+  /** @param {Record<string, string>} values @param {HTMLFormElement} form */
+  const create = async (values, form) => {
+    await call("POST", `${path}/${kind}s`, body(values));
+    form.reset();
+    await reload(path);
+  };
+  return html`<details class="aside"><summary>New ${kind}…</summary>
+    <form class="row" @submit=${ui.act(kind, create)}>
+      ${fields} <button class="primary" ?disabled=${ui.busy(kind)}>Create ${kind}</button>
+    </form>${ui.trouble(kind)}
+  </details>`;
+}
+
+/** @param {string} path */
+const newExchange = (path) => creation("exchange", path, ({ internal, autoDelete, options, ...others }) => (
+  { ...others, internal: Boolean(internal), autoDelete: Boolean(autoDelete), arguments: readPairs(options) }
+), html`${textField("Name", "name", { required: true })} ${choiceField("Type", "type", TYPES)}
+  ${textField("Alternate exchange", "alternate", { hint: "none", list: "exchanges" })}
+  ${pairsField("Arguments of the x- types", "options", "x-delayed-type=topic")}
+  <label class="choice"><input type="checkbox" name="internal"> internal</label>
+  <label class="choice"><input type="checkbox" name="autoDelete"> ends with its last binding</label>`);
+
+/** @param {string} path */
+const newBinding = (path) => creation("binding", path, ({ to, match, ...others }) => (
+  { ...others, toExchange: to === "exchange", arguments: readPairs(match) }
+), html`${textField("From exchange", "source", { required: true, list: "exchanges" })}
+  ${choiceField("To", "to", ["queue", "exchange"])}
+  ${textField("Named", "destination", { required: true, list: "queues" })}
+  ${textField("Key, pattern or weight", "key", { hint: "order.*" })} ${pairsField("Headers", "match", "x-match=any")}`);
 
 /**
  * @param {string} tenant
@@ -57,14 +114,15 @@ export function exchanges({ tenant, groups }, query) {
 function list(tenant, group, kind, query) {
   const path = `tenants/${tenant}/groups/${group}`;
   const after = query.get("kind") === kind ? Number(query.get("before")) || 0 : 0;
-  const button = (/** @type {Exchange | Binding} */ row) => html`
-    <button class="quiet" @click=${remove(path, row)}>${"source" in row ? "Unbind…" : "Delete…"}</button>`;
+  const button = (/** @type {Exchange | Binding} */ row) => ("source" in row && !mayBind(group, row.source)
+    ? nothing
+    : html`<button class="quiet" @click=${remove(path, row)}>${"source" in row ? "Unbind…" : "Delete…"}</button>`);
   const columns = [
     ...(kind === "exchanges" ? EXCHANGES : BINDINGS),
     ...(mayWith("manage", `${group}/*`) ? [["", button]] : []),
   ];
   return ui.loaded(use(`${path}/${kind}?after=${after}`, 5_000), (/** @type {Record<string, unknown>} */ page) => html`
-    ${ui.table(columns, page[kind], `No ${kind} were declared. Clients of AMQP 0-9-1 make them.`)}
+    ${ui.table(columns, page[kind], `No ${kind} were declared.`)}
     ${ui.pages(`tenant/${tenant}/exchanges`, { group, kind }, after, page.next)}`);
 }
 
@@ -74,13 +132,16 @@ function list(tenant, group, kind, query) {
  */
 function remove(path, row) {
   return ui.act("routing", async () => {
-    const question = "source" in row
-      ? { title: `Unbind ${row.destination}?`, action: "Unbind", text: `It gets no more messages by this binding.` }
-      : { title: `Delete ${row.name}?`, action: "Delete", text: "Its bindings go too. Messages in queues stay." };
-    if (!(await ui.confirm({ ...question, typed: undefined }))) return;
-    await ("source" in row
-      ? call("POST", `${path}/bindings/delete`, row)
-      : call("POST", `${path}/exchanges/delete`, { name: row.name }));
+    if ("source" in row) {
+      const text = "It gets no more messages by this binding.";
+      if (!(await ui.confirm({ title: `Unbind ${row.destination}?`, action: "Unbind", text, typed: "" }))) return;
+      await call("POST", `${path}/bindings/delete`, row);
+    } else {
+      const { name } = row;
+      const text = "Its bindings go too. Messages in queues stay.";
+      await askFirst({ title: `Delete ${name}?`, action: "Delete", text, name }, "POST", `${path}/exchanges/delete`,
+        { name });
+    }
     await reload(path);
   });
 }

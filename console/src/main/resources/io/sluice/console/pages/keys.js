@@ -1,10 +1,10 @@
 // The keys of a tenant: made, rotated and revoked. A secret is shown once.
 
 import { html, nothing } from "../lit-html.js";
-import { call, may, me } from "../api.js";
+import { call, may, mayWith, me, withQuery } from "../api.js";
 import { count, time } from "../format.js";
 import { tenantNow } from "../live.js";
-import { reload } from "../store.js";
+import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
 import { logins } from "./logins.js";
 import { secret } from "./secret.js";
@@ -12,7 +12,7 @@ import { secret } from "./secret.js";
 /** The newest secret. Only the sign-in that made it is shown it. */
 let made;
 
-export function keys(data) {
+export function keys(data, query) {
   const { tenant: name } = data;
   const columns = [
     ["Key", ({ name: key, signing, expires, reason }) => html`${key}
@@ -21,13 +21,32 @@ export function keys(data) {
     ["May", (key) => key.permissions.map((one) => html`<code>${one}</code> `)],
     ["Made", (key) => time(key.created), "wide"],
     ["Secret", ({ oldSecretEnds: end }) => (end ? `the old one is valid until ${time(end)}` : nothing), "wide"],
-    ["", (key) => (may("manage:keys") ? actions(name, key) : nothing)],
+    ["", (key) => (may("manage:keys") && key.permissions.every(isCovered) ? actions(name, key) : nothing)],
   ];
   return html`${made?.tenant === name && made.by === me ? secret(data, made) : nothing}
     ${ui.trouble("keys")}
     ${ui.table(columns, data.keys, "It has no key, so no client can connect.")}
     ${may("manage:keys") ? create(data) : nothing}
+    ${devices(name, columns, query)}
     ${logins(name)}`;
+}
+
+/** A fleet has thousands, so they come a page at a time, from the name that was typed. */
+function devices(tenant, columns, query) {
+  const page = `tenant/${tenant}/keys`;
+  const find = (query.get("find") ?? "").toLowerCase();
+  const before = query.get("before");
+  const wanted = { limit: 50, ...(find ? { prefix: find } : {}), ...(before ? { after: before } : {}) };
+  const empty = find ? "No name begins so." : html`None. <code>./sluice key create-devices</code> makes them.`;
+  return html`<h2>Device keys</h2> ${ui.filter(page, query, "Find by the beginning of the name")}
+    ${ui.loaded(use(withQuery(`tenants/${tenant}/device-keys`, wanted), 10_000), (found) => html`
+      ${ui.table(columns, found.keys, empty)} ${ui.pages(page, { find }, before, found.next)}`)}`;
+}
+
+/** A key changes no key that may do more than itself. */
+function isCovered(permission) {
+  const [verb, address] = permission.split(":");
+  return mayWith(verb, address);
 }
 
 function actions(tenant, key) {
@@ -65,6 +84,8 @@ function rotate(tenant, { name }) {
     });
     if (!sure) return;
     const answer = await call("POST", `tenants/${tenant}/keys/${name}/rotate`);
+    // The secret appears above the lists.
+    scrollTo(0, 0);
     made = { by: me, tenant, name, key: answer.key, signing: answer.signing };
     await reload(`tenants/${tenant}`);
   });

@@ -6,6 +6,7 @@ import { call, isOperator, may, mayWith } from "../api.js";
 import { limit as shown } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
+import { givenNames } from "./names.js";
 
 /**
  * @typedef {{scope: string, limit: string, value: unknown, observe?: boolean, until?: string, byTenant?: boolean,
@@ -32,7 +33,7 @@ export const overrides = (tenant, limit) =>
 export function limitRules(tenant, limits) {
   /** @type {[string, (rule: Rule) => unknown][]} */
   const columns = [
-    ["Rule", (rule) => html`<strong>${rule.scope.replace(":", " ")}</strong>
+    ["Rule", (rule) => html`<strong>${givenNames(tenant.tenant, rule.scope).replace(":", " ")}</strong>
       <div>${rule.limit}: ${shown(rule.limit, rule.value)}${rule.observe ? ", observed" : ""}</div>
       ${rule.until ? html`<div class="faint">until ${time(rule.until)}</div>` : nothing}
       ${rule.dormant ? html`<div class="faint">dormant until that name is used again</div>` : nothing}
@@ -102,7 +103,8 @@ function form({ tenant, groups, keys }, limits) {
     return send(tenant, { scope, limit, value, observe: mode === "observe", until: end });
   });
   return html`<h2>Set a rule</h2><form class="row" @submit=${submit}>
-    <label>Scope <select name="scope">${scopes.map((scope) => html`<option>${scope}</option>`)}</select></label>
+    <label>Scope <select name="scope">${scopes.map((scope) => html`
+      <option value=${scope}>${givenNames(tenant, scope)}</option>`)}</select></label>
     <label>Limit <select name="limit">${offered.map((limit) => html`<option>${limit}</option>`)}</select></label>
     <label>Amount <input name="amount" size="12" required pattern="[0-9]{1,16}(:[0-9]{1,16})?|unlimited"
       placeholder="100 or 100:500" title="a number, RATE:BURST, or unlimited"></label>

@@ -1,7 +1,7 @@
 // The limits of a tenant, changed while one watches what that does.
 
 import { html, nothing } from "../lit-html.js";
-import { call, isOperator } from "../api.js";
+import { call, changesAll } from "../api.js";
 import { bar } from "../charts.js";
 import { limit as shown, percent } from "../format.js";
 import { tenantNow } from "../live.js";
@@ -29,11 +29,11 @@ export function limits(tenant) {
     ["Value", ([limit]) => shown(limit, effective[limit])],
     ["From", ([limit]) => (overrides(tenant, limit) ? "a temporary rule" : lasting(limit)), "wide"],
     ["In use", ([limit, figures]) => inUse(limit, figures, effective[limit], now)],
-    ...(isOperator() ? [["Change", ([limit]) => edit(name, limit, own, effective)]] : []),
+    ...(changesAll() ? [["Change", ([limit]) => edit(name, limit, own, effective)]] : []),
   ];
   return html`${activity(name, marks.get(name))}
     <div class="limits">${ui.loaded(usage, (data) => ui.table(columns, Object.entries(data.usage)))}</div>
-    ${isOperator()
+    ${changesAll()
       ? html`<p class="faint">A number, or <code>unlimited</code>. Leave it empty for the value of the plan. Changes
           are in force at once, for connected clients too.</p>${planAndWeight(name, plan, weight)}`
       : nothing}

@@ -1,62 +1,59 @@
 // Messages of one queue, to look at: nothing is given out, counted or changed.
 
 import { html, nothing } from "../lit-html.js";
-import { call, get, isOperator, openAs } from "../api.js";
+import { call, changesAll, get, isOperator, openAs, withQuery } from "../api.js";
 import { bytes, count, time } from "../format.js";
 import { use } from "../store.js";
 import * as ui from "../ui.js";
 import { deadLetters } from "./dead-letters.js";
+import { search } from "./search.js";
 
 const STATES = [["ready", "Waiting"], ["delayed", "Delayed"], ["unacked", "With consumers"]];
 const PAGE = 25;
 const LOOK_MS = 3_600_000;
 
 /** @param data the tenant, with the definitions of its queues */
-export function messages(data, group, queue, query) {
+export function messages(data, group, queue, query, figures) {
   const tenant = data.tenant;
   const state = query.get("state") ?? "ready";
   const after = query.get("after") ?? "0";
-  const path = `tenants/${tenant}/groups/${group}/queues/${queue}/messages?state=${state}&limit=${PAGE}&after=${after}`;
+  const base = `tenants/${tenant}/groups/${group}/queues/${queue}/messages`;
+  const path = withQuery(base, { state, limit: PAGE, after });
   const here = `#tenant/${tenant}/queues/${group}/${queue}`;
-  const first = `${here}?${new URLSearchParams({ state, find: query.get("find") ?? "" })}`;
+  const first = `${here}?${new URLSearchParams({ state })}`;
   const definition = data.groups.find(({ name }) => name === group)?.queues.find(({ name }) => name === queue);
   const states = definition?.keySyntax === "mqtt" ? [...STATES, ["retained", "Retained"]] : STATES;
   const dead = deadLetters(data, group, queue);
-  return html`
+  const entry = use(`${path} ${dead.progress}`, 0, () => get(path));
+  const fileName = `${group}-${queue}.json`;
+  const list = () => html`
     <nav class="tabs" aria-label="Messages">
       ${states.map(([key, text]) => html`
         <a href="${here}?state=${key}" aria-current=${key === state ? "page" : nothing}>${text}</a>`)}
     </nav>
     ${state === "ready" ? dead.sendBack() : nothing}
-    ${isOperator() ? lookInside(tenant, `${group}/${queue}`) : nothing}
-    ${ui.loaded(use(`${path} ${dead.progress}`, 0, () => get(path)), (page) => html`
-      ${isOperator() || page.messages.length === 0
-        ? ui.table(columns(dead.columns(state)), page.messages, "There is no message here.")
-        : filtered(page.messages, columns(dead.columns(state)), here, query, `${group}-${queue}.json`)}
+    ${changesAll() ? lookInside(tenant, `${group}/${queue}`) : nothing}
+    ${ui.loaded(entry, (page) => html`
+      ${ui.table(columns(dead.columns(state)), page.messages, "There is no message here.")}
       <p class="buttons">
+        ${download(fileName, page.messages)}
         ${after === "0" ? nothing : html`<a class="button" href=${first}>From the beginning</a>`}
         ${page.next === null
           ? nothing
           : html`<a class="button" href="${first}&after=${page.next}">Next</a>`}
       </p>`)}`;
-}
-
-/** The loaded messages whose key, headers or body contain what was typed. */
-function filtered(loaded, shownColumns, here, query, fileName) {
-  const find = (query.get("find") ?? "").toLowerCase();
-  const shown = loaded.filter(({ key = "", body = "", headers = {} }) =>
-    [key, body, ...Object.entries(headers).flat()].join("\n").toLowerCase().includes(find));
-  return html`<p class="buttons">
-      ${ui.filter(here.slice(1), query, "Filter by key, header or body")}
-      <button ?disabled=${shown.length === 0} @click=${() => download(fileName, shown)}>Download</button>
-      <span class="faint">${shown.length} of ${loaded.length} on this page. Other pages are not searched.
-        ${shown.some(({ cut }) => cut) ? "Long bodies are cut, also in the download." : nothing}</span>
-    </p>
-    ${ui.table(shownColumns, shown, "No message on this page matches.")}`;
+  const where = ["State", (message) => states.find(([key]) => key === message.state)?.[1], "wide"];
+  const matches = (found) => html`${ui.table(columns([where, ...dead.columns("ready")]), found, "No match.")}
+    <p class="buttons">${download(fileName, found)}</p>`;
+  return html`<h2>Messages</h2>
+    ${isOperator() || entry.problem?.status === 403 ? list() : search(base, figures, matches, list)}`;
 }
 
 function download(name, shown) {
-  ui.save(name, new Blob([JSON.stringify(shown, null, 2)], { type: "application/json" }));
+  if (isOperator() || shown.length === 0) return nothing;
+  const save = () => ui.save(name, new Blob([JSON.stringify(shown, null, 2)], { type: "application/json" }));
+  return html`<button @click=${save}>Download</button>
+    ${shown.some(({ cut }) => cut) ? html`<span class="faint">Long bodies are cut, also there.</span>` : nothing}`;
 }
 
 function lookInside(tenant, address) {

@@ -7,6 +7,7 @@ import { LISTED, live } from "../live.js";
 import { table } from "../ui.js";
 import { latest, tenantOf } from "./events.js";
 import { finding } from "./finding.js";
+import { changesAll } from "../api.js";
 
 /** A row stays where it is for this long, so that it does not move away under the pointer. */
 const ORDER_MS = 5_000;
@@ -47,7 +48,8 @@ function activity(sample) {
     ["Log share", (row) => bar(row.logShare, percent(row.logShare), false), "wide"],
   ];
   const empty = sample.tenantCount === 0
-    ? html`There is no tenant yet. <a class="button" href="#new">Make the first one…</a>`
+    ? html`There is no tenant yet.
+      ${changesAll() ? html`<a class="button" href="#new">Make the first one…</a>` : nothing}`
     : "No tenant is active.";
   return html`${table(columns, steady(sample.tenants), empty)}
     ${quiet > 0 && sample.tenants.length > 0

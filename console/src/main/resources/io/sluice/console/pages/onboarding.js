@@ -1,7 +1,7 @@
 // A new tenant in one form. What would be made is shown while one types.
 
 import { html, nothing } from "../lit-html.js";
-import { call, me, Problem } from "../api.js";
+import { call, changesAll, me, Problem } from "../api.js";
 import { use } from "../store.js";
 import * as ui from "../ui.js";
 import { secret } from "./secret.js";
@@ -18,6 +18,7 @@ let made;
 let timer;
 
 export function onboarding() {
+  if (!changesAll()) return html`<p class="empty">Making a tenant needs the role operator.</p>`;
   if (made?.by === me) return created(made);
   const plans = use("plans?limit=1000");
   const submit = ui.act("new tenant", async () => {

@@ -4,6 +4,7 @@ import { html, nothing } from "../lit-html.js";
 import { use } from "../store.js";
 import * as ui from "../ui.js";
 import { redeploy } from "./redeploy.js";
+import { changesAll } from "../api.js";
 
 const SHARED = ["general", "keep"];
 
@@ -35,16 +36,17 @@ function dedication({ tenant, role, shard, nodes: holders, stalled }) {
   const share = ui.act("move", () => put(`Move ${tenant} to shared shards?`, { role: "general" }));
   return html`<p>Placement:
       <strong>${role === "dedicated" ? `dedicated shard ${shard} on ${holders.join(", ")}` : "general"}</strong></p>
-    <form class="row" @submit=${dedicate}>
+    ${changesAll() ? html`<form class="row" @submit=${dedicate}>
       <label>Nodes, the leader first <input name="nodes" placeholder="any" autocomplete="off"></label>
       <button ?disabled=${ui.busy("move")}>Dedicate a shard…</button>
       ${role === "dedicated" || stalled
         ? html`<button type="button" @click=${share}>Back to general…</button>`
         : nothing}
-    </form>`;
+    </form>` : nothing}`;
 }
 
 function storage(tenant, { name, storage: now }) {
+  if (!changesAll()) return now;
   const other = now === "memory" ? "disk" : "memory";
   const change = ui.act("move", () => redeploy(
     { title: `Change the storage of ${tenant}/${name} to ${other}?`, action: "Change" },
@@ -53,7 +55,7 @@ function storage(tenant, { name, storage: now }) {
 }
 
 function move(tenant, { name }, targets) {
-  if (targets.length === 0) return nothing;
+  if (targets.length === 0 || !changesAll()) return nothing;
   const submit = ui.act("move", async ({ shard }) => {
     const moved = await redeploy(
       { title: `Move ${tenant}/${name} to shard ${shard}?`, action: "Move" },

@@ -1,7 +1,7 @@
 // Plans side by side, and who is affected by a change.
 
-import { html } from "../lit-html.js";
-import { all, call } from "../api.js";
+import { html, nothing } from "../lit-html.js";
+import { all, call, changesAll } from "../api.js";
 import { count, several, limit as shown } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
@@ -29,7 +29,7 @@ function compare(all, tenants) {
       "number",
     ]),
   ];
-  return html`${ui.table(columns, LIMITS)} ${change(all, on)}`;
+  return html`${ui.table(columns, LIMITS)} ${changesAll() ? change(all, on) : nothing}`;
 }
 
 function change(all, on) {

@@ -7,6 +7,7 @@ import { REFUSED } from "../option-rules.js";
 import { mayWith } from "../api.js";
 import * as ui from "../ui.js";
 import { redeploy } from "./redeploy.js";
+import { givenAddress } from "./names.js";
 
 /** @type {[string, string, number | boolean | string | string[], string?][]} name, meaning, blank or choices, and
  * the option without which a form has no use for it */
@@ -61,7 +62,8 @@ export function settings(address, path, queue) {
   const submit = ui.act(form, (/** @type {Record<string, string>} */ fields) => {
     const edited = options.filter(({ name, value, applies }) => applies && fields[name] !== String(value));
     const body = Object.fromEntries(edited.map(({ name, value }) => [name, typed(fields[name], value)]));
-    return redeploy({ title: `Change the settings of ${address}?`, action: "Save" }, "PATCH", path, body);
+    const name = givenAddress({ queue: address, alias: queue.alias });
+    return redeploy({ title: `Change the settings of ${name}?`, action: "Save", name }, "PATCH", path, body);
   });
   const mayEdit = mayWith("manage", address);
   return html`<details class="aside settings"><summary>Settings</summary>

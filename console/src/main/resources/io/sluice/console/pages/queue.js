@@ -2,21 +2,24 @@
 
 // @ts-expect-error The node serves this module from a library.
 import { html, nothing } from "../lit-html.js";
-import { call, get, isOperator, mayWith } from "../api.js";
+import { all, call, get, isOperator, mayWith } from "../api.js";
 import { chart } from "../charts.js";
-import { bytes, count, duration, several } from "../format.js";
+import { bytes, count, duration } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
 import { messages } from "./messages.js";
 import { settings } from "./queue-settings.js";
 import { retains } from "./queues.js";
-import { queueForm } from "./redeploy.js";
+import { askFirst, queueForm } from "./redeploy.js";
 import { subscriptions } from "./subscriptions.js";
 import { trace } from "./trace.js";
+import { givenAddress } from "./names.js";
+import { showPairs } from "./fields.js";
 
 /** @typedef {import("./queues.js").Row & {name: string, form: string}} Queue */
 
 const EVERY_MS = 1_000;
+const LOCAL_EVERY_MS = 3_000;
 const MOST_POINTS = 600;
 const CHART_PX = 130;
 
@@ -48,51 +51,91 @@ export function queuePage(data, group, name, query) {
   const { tenant } = data;
   const address = `${group}/${name}`;
   const path = `tenants/${tenant}/groups/${group}/queues/${name}`;
+  if (!data.groups.find((one) => one.name === group)?.queues.some((one) => one.name === name)) {
+    const search = `tenants/${tenant}/queues?find=${address}`;
+    const found = use(search, LOCAL_EVERY_MS, () => all(search, "queues"));
+    const row = found.data?.find((/** @type {Queue} */ one) => one.queue === address);
+    if (!row) return ui.loaded(found, () => html`<p class="empty">There is no queue ${address}.</p>`);
+    if (row.local) return localPage(data, row, query, trace(path, found));
+  }
   const entry = watch(path);
   return ui.loaded(entry, (/** @type {Queue} */ queue) => html`
     <div class="title">
-      <h2><a href="#tenant/${tenant}/queues">Queues</a> › ${address}</h2>
+      <h2><a href="#tenant/${tenant}/queues">Queues</a> › ${group}/${queue.alias || name}</h2>
       ${queue.paused ? html`<strong class="warn">paused</strong>` : nothing}
-      ${mayWith("manage", address) ? actions(tenant, address, path, queue) : nothing}
+      ${mayWith("manage", address) ? actions(tenant, `${group}/${queue.alias || name}`, path, queue) : nothing}
     </div>
-    ${ui.trouble(path)}
+    ${derivedName(address, queue)} ${ui.trouble(path)}
     ${entry.problem ? html`<p class="problem" role="alert">${entry.problem.message}</p>` : nothing}
     ${queue.growing
       ? html`<section class="finding warning"><strong>The backlog grows.</strong> ${queue.growing}</section>`
       : nothing}
     ${figures(queue)} ${charts(queue.past)}
-    ${queueForm(tenant, group, queue)} ${settings(address, path, queue)}
+    ${queueForm(tenant, group, queue)} ${settings(address, path, queue)} ${policy(tenant, group, queue)}
     ${queue.consumers > 0 ? consumers(tenant, address) : nothing}
     ${subscriptions(tenant, group, queue)}
-    <h2>Messages</h2>
-    ${messages(data, group, name, query)}
-    ${isOperator() || mayWith("consume", address) ? trace(path, entry) : nothing}`);
+    ${mayLook(address) ? html`${messages(data, group, name, query, queue)} ${trace(path, entry)}` : nothing}`);
 }
 
+/** @param {string} address */
+const mayLook = (address) => isOperator() || mayWith("consume", address);
+
+/** @param {string} address @param {Queue} queue */
+const derivedName = (address, { alias }) =>
+  (alias ? html`<p class="faint">In permissions and other protocols: <code>${address}</code></p>` : nothing);
+
+/** @param {string} tenant @param {string} group @param {Queue} queue */
+const policy = (tenant, group, { policy: name, policyOptions }) => (name
+  ? html`<p>Policy <a href="#tenant/${tenant}/policies?group=${group}">${name}</a> ${showPairs(policyOptions)}</p>`
+  : nothing);
+
+/**
+ * @param {import("./queues.js").Tenant} data
+ * @param {Queue} row
+ * @param {URLSearchParams} query
+ * @param {unknown} traced the form that follows a message
+ */
+function localPage(data, row, query, traced) {
+  const { tenant } = data;
+  const [group, name] = row.queue.split("/");
+  const path = `tenants/${tenant}/groups/${group}/local-queues/${name}`;
+  return html`<div class="title">
+      <h2><a href="#tenant/${tenant}/queues">Queues</a> › ${givenAddress(row)}</h2>
+      ${mayWith("manage", row.queue)
+        ? html`<button class="end" @click=${remove(tenant, givenAddress(row), path)}>Delete queue…</button>`
+        : nothing}
+    </div>
+    ${derivedName(row.queue, row)} ${ui.trouble(path)}
+    <p class="faint">A client made this local queue, and chose its options.
+      <a href="#tenant/${tenant}/sessions?group=${group}">Sessions</a> shows when it ends.</p>
+    ${figures(row)} ${row.consumers > 0 ? consumers(tenant, row.queue) : nothing}
+    ${mayLook(row.queue) ? html`${messages(data, group, name, query, row)} ${traced}` : nothing}`;
+}
+
+/** @param {string} tenant @param {string} name @param {string} path */
+const remove = (tenant, name, path) => ui.act(path, async () => {
+  const question = { title: `Delete ${name}?`, action: "Delete", name, text: "This closes its consumers." };
+  if (!(await askFirst({ ...question, ask: "name" }, "DELETE", path))) return;
+  location.hash = `tenant/${tenant}/queues`;
+  ui.tell(`${name} is deleted.`, undefined);
+});
+
 /** @param {string} tenant @param {string} address @param {string} path @param {Queue} queue */
-function actions(tenant, address, path, { paused, depth, unacked }) {
+function actions(tenant, address, path, { paused }) {
   const pause = ui.act(path, async () => {
     await call("PATCH", path, { paused: !paused });
     await reload(path);
   });
   const purge = ui.act(path, async () => {
-    const text = `This deletes ${several(depth, "message")}. Those that consumers have stay.`;
-    if (!(await ui.confirm({ title: `Purge ${address}?`, action: "Purge", typed: address, text }))) return;
-    await call("POST", `${path}/purge`, undefined);
+    const question = { title: `Purge ${address}?`, action: "Purge", text: "Messages that consumers have stay." };
+    if (!(await askFirst({ ...question, name: address, ask: "name" }, "POST", `${path}/purge`))) return;
     await reload(path);
     ui.tell(`${address} is purged.`, undefined);
-  });
-  const remove = ui.act(path, async () => {
-    const text = `This closes its consumers, and deletes ${several(depth, "message")} and ${count(unacked)} unacked.`;
-    if (!(await ui.confirm({ title: `Delete ${address}?`, action: "Delete", typed: address, text }))) return;
-    await call("DELETE", path, undefined);
-    location.hash = `tenant/${tenant}/queues`;
-    ui.tell(`${address} is deleted.`, undefined);
   });
   return html`<span class="buttons end">
     <button ?disabled=${ui.busy(path)} @click=${pause}>${paused ? "Resume" : "Pause"} queue</button>
     <button ?disabled=${ui.busy(path)} @click=${purge}>Purge queue…</button>
-    <button ?disabled=${ui.busy(path)} @click=${remove}>Delete queue…</button>
+    <button ?disabled=${ui.busy(path)} @click=${remove(tenant, address, path)}>Delete queue…</button>
   </span>`;
 }
 

@@ -2,12 +2,15 @@
 
 // @ts-expect-error The node serves this module from a library.
 import { html, nothing } from "../lit-html.js";
-import { all, call, mayManageAny, Problem } from "../api.js";
+import { all, call, mayManageAny, mayWith, Problem } from "../api.js";
 import { bytes, count, duration } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
 import { trial } from "./trial.js";
 import { workbench } from "./workbench.js";
+import { givenAddress } from "./names.js";
+import { askFirst } from "./redeploy.js";
+import { deletedQueues } from "./deleted-queues.js";
 
 /** @typedef {Record<string, any>} Row a queue with its figures */
 /** @typedef {{tenant: string, groups: {name: string, storage: string, queues: Row[]}[]}} Tenant */
@@ -59,7 +62,8 @@ export function allQueues({ query }) {
   return html`<div class="title"><h1>Queues</h1></div>
     ${ui.filter("queues", query, "Find a tenant, group or queue")}
     ${ui.loaded(list, (/** @type {{queues: Row[], count: number, complete: boolean}} */ found) => html`
-      ${found.complete ? nothing : html`<p class="warn">Only the first 10,000 are compared. Filter to see others.</p>`}
+      ${found.complete ? nothing : html`<p class="warn">Not all queues were compared: they are too many, or a shard
+        did not answer. Filter, or open a tenant.</p>`}
       ${sortable("queues", query, found.queues, found.count)}`)}`;
 }
 
@@ -69,16 +73,24 @@ export function queues(data, query) {
   const { find, sort } = wish(query);
   const page = `tenant/${tenant}/queues`;
   const storage = new Map(groups.map((group) => [group.name, group.storage]));
-  const list = use(`tenants/${tenant}/queues`, 3_000, () => all(`tenants/${tenant}/queues`, "queues"));
+  const list = use(`tenants/${tenant}/queues`, 3_000, async () => {
+    let complete = true;
+    const rows = await all(`tenants/${tenant}/queues?local=true`, "queues", (one) => (complete &&= one.complete));
+    return { rows, complete };
+  });
   return html`${mayManageAny() ? create(data) : nothing}
     ${ui.filter(page, query, "Find a queue")}
-    ${ui.loaded(list, (/** @type {Row[]} */ rows) => {
-      const found = rows.filter(({ queue }) => queue.toLowerCase().includes(find.toLowerCase()))
+    ${ui.loaded(list, (/** @type {{rows: Row[], complete: boolean}} */ { rows, complete }) => {
+      const found = rows
+        .filter((row) => `${row.queue}\n${givenAddress(row)}`.toLowerCase().includes(find.toLowerCase()))
         .sort((a, b) => (sort === "queue" ? 0 : (b[sort] ?? 0) - (a[sort] ?? 0)))
         .map((row) => ({ ...row, tenant, storage: storage.get(row.queue.split("/")[0]) }));
       const names = rows.map(({ queue }) => queue);
+      const targets = names.filter((one) => mayWith("publish", one));
       return html`${sortable(page, query, found.slice(0, SHOWN), found.length)}
-        ${names.length === 0 ? nothing : html`${trial(names, { tenant })} ${workbench(names, tenant)}`}`;
+        ${complete ? nothing : html`<p class="warn">Local queues may be missing: not all groups answered.</p>`}
+        ${deletedQueues(tenant, find)}
+        ${targets.length === 0 ? nothing : trial(targets, { tenant })} ${workbench(names, tenant)}`;
     })}`;
 }
 
@@ -89,8 +101,10 @@ function sortable(page, query, rows, total) {
     <a href="#${page}?${new URLSearchParams({ find, sort: by })}" title="Sort by this"
       aria-current=${by === sort ? "true" : nothing}>${text}</a>`;
   const columns = [
-    [heading("queue", "Queue"), (/** @type {Row} */ { tenant, queue }) => html`
-      <a class="name" href="#tenant/${tenant}/queues/${queue}">${page === "queues" ? `${tenant}/` : ""}${queue}</a>`],
+    [heading("queue", "Queue"), (/** @type {Row} */ { tenant, queue, alias, local }) => html`
+      <a class="name" href="#tenant/${tenant}/queues/${queue}">
+        ${page === "queues" ? `${tenant}/` : ""}${givenAddress({ queue, alias })}</a>
+      ${local ? html`<span class="faint">local</span>` : nothing}`],
     ["Form", (/** @type {Row} */ row) => row.form + (row.storage === "memory" ? ", in memory" : ""), "wide"],
     ...FIGURES.map(([figure, text, cell, kind]) => [heading(figure, text), cell, "number", kind]),
   ];
@@ -113,8 +127,9 @@ function create({ tenant, groups }) {
       throw new Problem(409, { detail: `Group ${group} is on disk. Name a new group for a queue in memory.` });
     }
     const path = `tenants/${tenant}/groups/${group}`;
-    if (known) await call("PUT", `${path}/queues/${name}`, { form });
-    else await call("PUT", path, { storage, queues: [{ name, form }] });
+    const question = { title: `Replace the local queue ${group}/${name}?`, action: "Replace", name };
+    if (known && !(await askFirst({ ...question, ask: "if-drops" }, "PUT", `${path}/queues/${name}`, { form }))) return;
+    if (!known) await call("PUT", path, { storage, queues: [{ name, form }] });
     await reload(`tenants/${tenant}`);
     location.hash = `tenant/${tenant}/queues/${group}/${name}`;
   });

@@ -1,43 +1,73 @@
-// Changes of form, storage and placement. Each shows its dry run first.
+// Changes that show their dry run first: of form, storage and placement, and all that can drop messages.
 
 // @ts-expect-error The node serves this module from a library.
 import { html, nothing } from "../lit-html.js";
-import { call, mayWith } from "../api.js";
+import { call, mayWith, withQuery } from "../api.js";
 import { reload } from "../store.js";
 import * as ui from "../ui.js";
+import { givenNames } from "./names.js";
+import { warn } from "./document.js";
 
 const FORMS = ["work", "topic", "stream", "state"];
 
 /**
  * @typedef {object} Preview
- * @property {{op: string, what: string, from?: string, to?: string}[]} changes
- * @property {{what: string, drops: boolean}[]} consequences
- * @property {boolean} needsForce
+ * @property {{op: string, what: string, from?: string, to?: string}[]} [changes]
+ * @property {{what: string, drops: boolean, wayBack?: string}[]} [consequences]
+ * @property {string[]} [warnings]
+ * @property {boolean} [needsForce]
+ */
+
+/**
+ * @typedef {object} Question
+ * @property {string} title
+ * @property {string} action
+ * @property {string} [text] in place of the list of changes
+ * @property {string} [name] of what may lose messages; it must be typed if it does
+ * @property {"name" | "if-drops"} [ask] always for the name, or only if messages are dropped
  */
 
 /**
  * Shows what a request would do, and sends it if the user agrees.
  *
- * @param {{title: string, action: string, name?: string}} question the name is typed if messages would be dropped
+ * @param {Question} question
  * @param {string} method
  * @param {string} path
- * @param {object} body
+ * @param {object} [body]
  * @returns {Promise<object | undefined>} the answer, if it was sent
  */
-export async function redeploy({ title, action, name }, method, path, body) {
-  const withQuery = path + (path.includes("?") ? "&" : "?");
+export async function askFirst({ title, action, text, name, ask }, method, path, body) {
   /** @type {Preview} */
-  const { changes, consequences, needsForce } = await call(method, `${withQuery}dryRun=true`, body);
-  const text = html`<ul>
-    ${consequences.map(({ what, drops }) => html`
-      <li>${drops ? html`<strong class="bad">${what}</strong>` : what}</li>`)}
-    ${changes.map(({ op, what, from, to }) => html`
-      <li class="faint">${op === "update" ? `${what}: ${from} → ${to}` : `${op} ${what}`}</li>`)}
-    ${changes.length === 0 ? html`<li>Nothing changes.</li>` : nothing}
-  </ul>`;
-  if (!(await ui.confirm({ title, action, text, typed: needsForce ? name : undefined }))) return undefined;
-  const answer = await call(method, needsForce ? `${withQuery}force=true` : path, body);
-  await reload();
+  const { changes = [], consequences = [], warnings, needsForce } =
+    await call(method, withQuery(path, { dryRun: true }), body);
+  const loses = consequences.some(({ drops }) => drops);
+  const tenant = path.startsWith("tenants/") ? path.split(/[/?]/)[1] : "";
+  const preview = () => html`${text} <ul>
+    ${consequences.map(({ what, drops, wayBack }) => html`
+      <li>${drops ? html`<strong class="bad">${givenNames(tenant, what)}</strong>` : givenNames(tenant, what)}
+        ${wayBack ? html`<div>For a while, <i>Undelete</i> below the list of queues brings it back.</div>` : nothing}
+        ${drops && !wayBack ? html`<div>This cannot be undone.</div>` : nothing}</li>`)}
+    ${text ? nothing : changes.map(({ op, what, from, to }) => html`
+      <li class="faint">${givenNames(tenant, op === "update" ? `${what}: ${from} → ${to}` : `${op} ${what}`)}</li>`)}
+    ${!text && changes.length === 0 ? html`<li>Nothing changes.</li>` : nothing}
+  </ul> ${warn(warnings)}`;
+  const typed = loses || needsForce || ask === "name" ? typeable(name) : undefined;
+  if ((loses || ask !== "if-drops") && !(await ui.confirm({ title, action, text: preview, typed }))) return undefined;
+  if (needsForce) return call(method, withQuery(path, { force: true }), body);
+  // Messages may have come while the question was open. The user has not agreed to drop them.
+  return call(method, name && !loses ? withQuery(path, { keepMessages: true }) : path, body).catch((problem) => {
+    if (problem.field !== "keepMessages" || problem.status !== 409) throw problem;
+    return askFirst({ title, action, text, name, ask: "name" }, method, path, body);
+  });
+}
+
+/** A client may have chosen a name that no keyboard can enter. @param {string | undefined} name */
+const typeable = (name) => (name === undefined || /^[!-~]+$/.test(name) ? name : "yes");
+
+/** The same, and the page then shows the change. @type {typeof askFirst} */
+export async function redeploy(question, method, path, body) {
+  const answer = await askFirst(question, method, path, body);
+  if (answer) await reload();
   return answer;
 }
 
@@ -46,12 +76,12 @@ export async function redeploy({ title, action, name }, method, path, body) {
  *
  * @param {string} tenant
  * @param {string} group
- * @param {{name: string, form: string, defaultSubscription?: string} | undefined} queue
+ * @param {{name: string, alias?: string, form: string, defaultSubscription?: string} | undefined} queue
  */
 export function queueForm(tenant, group, queue) {
   if (!queue) return nothing;
-  const name = `${group}/${queue.name}`;
-  if (!mayWith("manage", name)) return html`<p class="faint">Form: ${queue.form}</p>`;
+  const name = `${group}/${queue.alias || queue.name}`;
+  if (!mayWith("manage", `${group}/${queue.name}`)) return html`<p class="faint">Form: ${queue.form}</p>`;
   const submit = ui.act("form", (/** @type {{form: string}} */ options) => redeploy(
     { title: `Change ${name} to form ${options.form}?`, action: "Change", name },
     "PATCH", `tenants/${tenant}/groups/${group}/queues/${queue.name}`, options));

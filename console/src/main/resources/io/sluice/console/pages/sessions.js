@@ -2,10 +2,11 @@
 
 // @ts-expect-error The node serves this module from a library.
 import { html, nothing } from "../lit-html.js";
-import { call, mayWith } from "../api.js";
-import { count, duration, several, time } from "../format.js";
-import { reload, use } from "../store.js";
+import { mayWith } from "../api.js";
+import { count, duration, time } from "../format.js";
+import { use } from "../store.js";
 import * as ui from "../ui.js";
+import { redeploy } from "./redeploy.js";
 
 /**
  * @typedef {{id: number, clientId: string, key: string, connected: boolean, since: string, expires?: string,
@@ -64,14 +65,15 @@ function presences(place) {
 function localQueues(place) {
   /** @type {[string, (row: LocalQueue) => unknown, string?][]} */
   const columns = [
-    ["Queue", (row) => html`<span title=${row.name}>${row.alias || row.name}</span>`],
+    ["Queue", (row) => html`<a class="name" title=${row.name}
+      href="${place.page.replace(/sessions$/, "queues")}/${place.group}/${row.name}">${row.alias || row.name}</a>`],
     ["Form", (row) => row.form, "wide"],
     ["Ends", ends, "wide"],
     ["Waiting", (row) => count(row.depth), "number"],
     ["Unacked", (row) => count(row.unacked), "number wide"],
     ["Consumers", (row) => count(row.consumers), "number"],
     ["", (row) => remove(place, row.name, `local-queues/${row.name}`, row.alias || row.name,
-      `This closes its consumers, and drops ${several(row.depth + row.unacked, "message")}.`)],
+      "This closes its consumers.")],
   ];
   return list(place, "local-queues", "queues", columns, {});
 }
@@ -111,11 +113,8 @@ function list({ page, path, group, query }, route, field, columns, filters) {
  * @param {string} text
  */
 function remove({ path, group }, queue, route, name, text) {
-  const ask = ui.act("sessions", async () => {
-    if (!(await ui.confirm({ title: `Delete ${name}?`, action: "Delete", text, typed: undefined }))) return;
-    await call("DELETE", `${path}/${route}`);
-    await reload(path);
-  });
+  const ask = ui.act("sessions", () =>
+    redeploy({ title: `Delete ${name}?`, action: "Delete", text, name }, "DELETE", `${path}/${route}`));
   const button =
     html`<button class="quiet" @click=${ask}>${queue === "*" ? "Delete session…" : "Delete queue…"}</button>`;
   return mayWith("manage", `${group}/${queue}`) ? button : nothing;

@@ -82,7 +82,7 @@ async function undeclare(queue, name) {
   }
 }
 
-function actions(queue, { name, lag, paused }) {
+function actions(queue, { name, lag, unacked, paused }) {
   const pause = ui.act("subscription", async () => {
     await call("PATCH", `${queue}/subscriptions/${name}`, { paused: !paused });
     await reload(queue);
@@ -94,7 +94,8 @@ function actions(queue, { name, lag, paused }) {
     await reload(queue);
   });
   const purge = drop("POST", "/purge", "Purge", `${count(lag)} messages are lost to it. Others keep them.`);
-  const remove = drop("DELETE", "", "Delete", `Its consumers are closed, and ${count(lag)} messages are lost to it.`);
+  const remove = drop("DELETE", "", "Delete",
+    `Its consumers are closed, and ${count(lag + unacked)} messages are lost to it.`);
   const busy = ui.busy("subscription");
   return html`<button class="quiet" ?disabled=${busy} @click=${pause}>${paused ? "Resume" : "Pause"} it</button>
     <button class="quiet" ?disabled=${busy} @click=${purge}>Purge…</button>

@@ -1,7 +1,7 @@
 // One tenant: what it does, its queues, limits, keys, and what was changed.
 
 import { html, nothing } from "../lit-html.js";
-import { call, isOperator } from "../api.js";
+import { call, changesAll, isOperator, withQuery } from "../api.js";
 import { bytes, count, duration, percent, several } from "../format.js";
 import { tenantNow } from "../live.js";
 import { reload, use } from "../store.js";
@@ -21,9 +21,12 @@ import { definition } from "./definition.js";
 import { queuePage } from "./queue.js";
 import { isUnattended, queues } from "./queues.js";
 import { ownUsage } from "./usage.js";
+import { givenNames } from "./names.js";
+import { policies } from "./policies.js";
+import { expiryChoice } from "./expiry.js";
 
 const TABS = [
-  ["", "Overview"], ["queues", "Queues"], ["exchanges", "Exchanges"],
+  ["", "Overview"], ["queues", "Queues"], ["exchanges", "Exchanges"], ["policies", "Policies"],
   ["connections", "Connections"], ["sessions", "Sessions"],
   ["limits", "Limits"], ["usage", "Usage"], ["keys", "Keys"],
   ["shards", "Shards"], ["definition", "Definition"], ["history", "History"],
@@ -38,7 +41,7 @@ export function tenant({ path: [name, tab = "", group, queue], query }) {
       <h1>${isOperator() ? html`<a href="#tenants">Tenants</a> › ` : nothing}${name}</h1>
       ${data.suspended ? html`<strong class="bad">suspended</strong>` : nothing}
       <span class="faint">plan ${data.plan}</span>
-      ${isOperator() ? actions(data) : nothing}
+      ${changesAll() ? actions(data) : nothing}
     </div>
     ${ui.trouble("tenant")}
     <nav class="tabs" aria-label="About ${name}">
@@ -77,11 +80,21 @@ function actions({ tenant: name, suspended, protected: locked }) {
   });
   return html`<span class="buttons end">
     ${suspended
-      ? html`<button @click=${ui.act("tenant", () => change(name, "resume"))}>Resume</button>`
+      ? html`<button @click=${ui.act("tenant", () => resume(name))}>Resume…</button>`
       : html`<button @click=${suspend}>Suspend…</button>`}
     <button @click=${protect}>${locked ? "Allow deletion" : "Protect"}</button>
     <button ?disabled=${locked} @click=${remove}>Delete tenant…</button>
   </span>`;
+}
+
+async function resume(name) {
+  // Older formats have no report, and no hold.
+  const report = await call("GET", `tenants/${name}/expiry`).catch((problem) => {
+    if (problem.status !== 409) throw problem;
+  });
+  const { view: text, query } = expiryChoice(report?.complete ? report : undefined);
+  if (report && !(await ui.confirm({ title: `Resume ${name}?`, action: "Resume", text }))) return;
+  await change(name, withQuery("resume", query));
 }
 
 async function change(name, action) {
@@ -93,6 +106,7 @@ const PAGES = {
   usage: ownUsage,
   definition,
   exchanges,
+  policies,
   "": overview, queues, connections: ownConnections, sessions, limits, keys, shards: placement, history: ownHistory,
 };
 
@@ -125,7 +139,7 @@ function unattended(name, groups) {
     .sort((a, b) => dead.has(b.queue) - dead.has(a.queue) || b.depth - a.depth);
   if (queues.length === 0) return nothing;
   return html`<section class="finding warning">${queues.slice(0, MOST_UNATTENDED).map(({ queue, depth }) => html`
-    <div><a href="#tenant/${name}/queues/${queue}">${queue}</a> has
+    <div><a href="#tenant/${name}/queues/${queue}">${givenNames(name, queue)}</a> has
       ${dead.has(queue) ? several(depth, "failed message") : `${several(depth, "message")} and no consumer`}.</div>`)}
   </section>`;
 }

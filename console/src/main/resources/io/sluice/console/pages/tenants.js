@@ -1,7 +1,7 @@
 // All tenants, quiet ones too.
 
 import { html, nothing } from "../lit-html.js";
-import { all } from "../api.js";
+import { all, changesAll } from "../api.js";
 import { count, time } from "../format.js";
 import { use } from "../store.js";
 import { filter, loaded, table } from "../ui.js";
@@ -14,7 +14,8 @@ const MOST_ACTIVE = 1_000;
 export function tenants({ query }) {
   const wanted = query.get("find") ?? "";
   const list = use("tenants", 10_000, () => all("tenants", "tenants"));
-  return html`<div class="title"><h1>Tenants</h1><a class="button primary" href="#new">New tenant…</a></div>
+  return html`<div class="title"><h1>Tenants</h1>
+      ${changesAll() ? html`<a class="button primary" href="#new">New tenant…</a>` : nothing}</div>
     ${filter("tenants", query, "Filter by name")}
     ${loaded(list, (rows) => view(rows.filter((row) => isCalled(row, wanted.toLowerCase())), wanted))}
     ${importForm()}

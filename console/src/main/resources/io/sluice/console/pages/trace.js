@@ -5,6 +5,7 @@ import { html, nothing } from "../lit-html.js";
 import { get } from "../api.js";
 import { duration, time } from "../format.js";
 import * as ui from "../ui.js";
+import { givenNames } from "./names.js";
 
 /** @typedef {Record<string, any>} Step */
 /** @typedef {{events: Step[], complete: boolean, silent: string[]}} Trace */
@@ -26,11 +27,11 @@ export function trace(path, page) {
       <label class="grow">Id or key <input name="wanted" required maxlength="1024" autocomplete="off"></label>
       <button ?disabled=${ui.busy(name)}>Trace</button>
     </form>
-    ${ui.trouble(name)} ${answer ? steps(answer) : nothing}`;
+    ${ui.trouble(name)} ${answer ? steps(path.split("/")[1], answer) : nothing}`;
 }
 
-/** @param {Trace} answer */
-function steps({ events, complete, silent }) {
+/** @param {string} tenant @param {Trace} answer */
+function steps(tenant, { events, complete, silent }) {
   /** @param {Step} step */
   const when = (step) => {
     const first = events.find(({ message }) => message === step.message) ?? step;
@@ -41,7 +42,7 @@ function steps({ events, complete, silent }) {
     ["No.", (step) => step.message, ""],
     ["Time", (step) => html`<time datetime=${step.time} title=${step.time}>${when(step)}</time>`, ""],
     ["Event", (step) => html`${step.event} <span class="faint">${step.detail}</span>`, ""],
-    ["Queue", (step) => step.queue, "wide"],
+    ["Queue", (step) => givenNames(tenant, step.queue), "wide"],
     ["Delivery", (step) => step.delivery, "wide"],
     ["Client", (step) => html`${step.by} <span class="faint">${step.protocol}</span>`, "wide"],
     ["Node", (step) => step.node, "wide"],

@@ -3,6 +3,7 @@
 import { html, nothing } from "../lit-html.js";
 import { callAsClient, hasKey, Problem } from "../api.js";
 import * as ui from "../ui.js";
+import { givenNames } from "./names.js";
 
 const WAIT_MS = 20_000;
 
@@ -17,14 +18,15 @@ export function trial(queues, login) {
     const message = { queue, key, headers: parseHeaders(headers), body, timeoutMs: WAIT_MS };
     const { replies } = await callAsClient({ key: secret?.trim(), ...login }, op, message);
     const after = `after ${Math.round(performance.now() - began)} ms`;
-    if (!replies) return ui.tell(`Confirmed in ${queue} ${after}.`);
+    if (!replies) return ui.tell(`Confirmed in ${givenNames(login.tenant, queue)} ${after}.`);
     if (replies.length === 0) throw new Problem(0, { detail: `No reply came ${after}.` });
     const text = html`<pre tabindex="0">${replies[0].body ?? `In Base64: ${replies[0].bodyBase64}`}</pre>`;
     return ui.confirm({ title: `Reply ${after}`, text });
   });
   return html`<h2>Send a test message</h2>
     <form class="row" @submit=${send}>
-      <label>Queue <select name="queue">${queues.map((queue) => html`<option>${queue}</option>`)}</select></label>
+      <label>Queue <select name="queue">${queues.map((queue) => html`
+        <option value=${queue}>${givenNames(login.tenant, queue)}</option>`)}</select></label>
       ${keyField(login)}
       <label>Message key <input name="key" placeholder="none"></label>
       <label>Headers <input name="headers" placeholder="region=eu, total=120"></label>

@@ -5,6 +5,7 @@ import { html, nothing } from "../lit-html.js";
 import * as api from "../api.js";
 import * as ui from "../ui.js";
 import { keyField } from "./trial.js";
+import { givenNames } from "./names.js";
 
 const LEASE_MS = 300_000;
 
@@ -19,12 +20,14 @@ const LEASE_MS = 300_000;
 /** @type {Taken | undefined} */
 let taken;
 
-/** @param {string} name @param {string[]} queues */
-const choice = (name, queues) => html`
-  <select name=${name}>${queues.map((one) => html`<option>${one}</option>`)}</select>`;
+/** @param {string} tenant @param {string} name @param {string[]} queues */
+const choice = (tenant, name, queues) => html`<select name=${name}>
+  ${queues.map((one) => html`<option value=${one}>${givenNames(tenant, one)}</option>`)}</select>`;
 
 /** @param {string[]} queues their addresses @param {string} tenant */
 export function workbench(queues, tenant) {
+  const sources = queues.filter((one) => api.mayWith("consume", one));
+  if (sources.length === 0) return nothing;
   const take = ui.act("workbench", async (/** @type {Record<string, string>} */ fields) => {
     const { from: queue, subscription, where, secret } = fields;
     const login = { tenant, key: secret?.trim() };
@@ -34,8 +37,8 @@ export function workbench(queues, tenant) {
   });
   const own = taken && taken.by === api.me && taken.login.tenant === tenant ? taken : undefined;
   return html`<h2>Take a message</h2>
-    ${own ? decide(own, queues) : html`<form class="row" @submit=${take}>
-      <label>Queue ${choice("from", queues)}</label> ${keyField({ tenant })}
+    ${own ? decide(own, queues.filter((one) => api.mayWith("publish", one))) : html`<form class="row" @submit=${take}>
+      <label>Queue ${choice(tenant, "from", sources)}</label> ${keyField({ tenant })}
       <label>Subscription <input name="subscription" placeholder="none in a work queue"></label>
       <label class="grow">Selector <input name="where" placeholder="total > 100"></label>
       <button ?disabled=${ui.busy("workbench")}>Take</button>
@@ -57,17 +60,18 @@ function decide({ login, queue, message }, queues) {
     taken = undefined;
     ui.tell(`Acked in ${queue} and published to ${to}.`, undefined);
   });
-  return html`<p class="faint">From ${queue}. It returns there as failed after 5 minutes.</p>
+  return html`<p class="faint">From ${givenNames(login.tenant, queue)}.
+      It returns there as failed after 5 minutes.</p>
     ${message.headers
       ? html`<dl class="pairs">${Object.entries(message.headers).map(([name, value]) => html`
           <dt>${name}</dt><dd>${value}</dd>`)}</dl>`
       : nothing}
     <pre tabindex="0">${message.body ?? `In Base64: ${message.bodyBase64}`}</pre>
     <form class="row" @submit=${commit}>
-      <label>Result for ${choice("to", queues)}</label>
-      <label>Message key <input name="resultKey" placeholder="none"></label>
-      <label class="grow">Body <input name="result" required></label>
-      <button ?disabled=${ui.busy("workbench")}>Ack and publish</button>
+      ${queues.length === 0 ? nothing : html`<label>Result for ${choice(login.tenant, "to", queues)}</label>
+        <label>Message key <input name="resultKey" placeholder="none"></label>
+        <label class="grow">Body <input name="result" required></label>
+        <button ?disabled=${ui.busy("workbench")}>Ack and publish</button>`}
       <button type="button" @click=${settle("ack")}>Ack only</button>
       <button type="button" @click=${settle("release")}>Give back</button>
     </form>`;

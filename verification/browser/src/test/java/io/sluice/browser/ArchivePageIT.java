@@ -36,6 +36,7 @@ class ArchivePageIT {
         browser.type("as", "copy-of-shop");
         browser.click("Check and import…");
         browser.sees("It has 1 queue and 1 message");
+        browser.fitsAPhone("import");
         browser.agree();
 
         browser.sees("1 message and no consumer");

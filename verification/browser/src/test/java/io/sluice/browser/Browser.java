@@ -22,6 +22,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.OutputType;
 import org.openqa.selenium.WebDriverException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.WindowType;
@@ -228,6 +229,29 @@ final class Browser implements BeforeEachCallback {
                   (failure) => done([String(failure)]));
                 """);
         return ((List<?>) found).stream().map(String::valueOf).toList();
+    }
+
+    /** The texts of the buttons below the header, also of those in closed forms. */
+    List<String> buttons() {
+        return ((List<?>) driver.executeScript("return [...document.querySelectorAll('main button, main .button')]"
+                        + ".map(one => one.textContent.trim())"))
+                .stream().map(String::valueOf).toList();
+    }
+
+    /** Fails if the page is wider than a phone. {@code -Dsluice.test.screenshots=DIR} saves it in two widths. */
+    void fitsAPhone(String name) throws IOException {
+        String folder = System.getProperty("sluice.test.screenshots");
+        for (int width : folder == null ? List.of(390) : List.of(1_100, 390)) {
+            driver.executeCdpCommand(
+                    "Emulation.setDeviceMetricsOverride",
+                    Map.of("width", width, "height", 2_200, "deviceScaleFactor", 1, "mobile", false));
+            waiting(name + " fits into " + width + " px")
+                    .until(any -> driver.executeScript("return document.documentElement.scrollWidth <= innerWidth"));
+            if (folder != null) {
+                Files.write(Path.of(folder, name + "-" + width + ".png"), driver.getScreenshotAs(OutputType.BYTES));
+            }
+        }
+        driver.executeCdpCommand("Emulation.clearDeviceMetricsOverride", Map.of());
     }
 
     /** Presses keys, wherever the focus is. */

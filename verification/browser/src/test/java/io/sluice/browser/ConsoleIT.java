@@ -144,8 +144,9 @@ class ConsoleIT {
         browser.enter();
         browser.otherTab();
         browser.sees("order 4711");
-        browser.type("find", "ada");
-        browser.sees("1 of 2 on this page");
+        browser.type("text", "ada");
+        browser.enter();
+        browser.sees("Found 1 in all 2 messages");
         assertThat(browser.text()).contains("order 12").doesNotContain("order 4711");
         assertThat(browser.download("Download", folder.resolve("orders-created.json")))
                 .contains("order 12")
@@ -332,6 +333,12 @@ class ConsoleIT {
             browser.sees("<b>till 7");
             browser.sees("replies");
             assertThat(browser.barriers()).isEmpty();
+            browser.fitsAPhone("sessions");
+            browser.click("replies");
+            browser.sees("A client made this local queue");
+            browser.sees("There is no message here");
+            browser.fitsAPhone("local-queue");
+            browser.click("Sessions");
             browser.click("Delete session…");
             browser.agree();
             browser.sees("0 in this group");

@@ -9,6 +9,8 @@ import io.sluice.testkit.SluiceExtension;
 import io.sluice.testkit.Tenant;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
+import java.time.YearMonth;
+import java.time.ZoneOffset;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -149,8 +151,12 @@ class DailyWorkIT {
         browser.sees("By the day");
         browser.sees("orders/done");
         browser.sees("bytes out");
-        assertThat(browser.download("Download CSV", folder.resolve("usage-month.csv")))
+        YearMonth month = YearMonth.now(ZoneOffset.UTC);
+        assertThat(browser.download("Download CSV", folder.resolve("usage-" + month + ".csv")))
                 .contains(",orders/done,1,15,0,");
+        browser.fitsAPhone("usage");
+        browser.first("option[value='" + month.minusMonths(1) + "']").click();
+        browser.sees("Nothing was used");
         assertThat(browser.barriers()).isEmpty();
         assertThat(browser.complaints()).isEmpty();
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
+import io.sluice.protocol.Message;
 import io.sluice.testkit.SluiceExtension;
 import io.sluice.testkit.Tenant;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,11 @@ class OffboardingPageIT {
     void anOperatorUndoesADeletionAndPurgesTheNext(LocalCluster cluster, Tenant shop) throws Exception {
         LocalNode node = cluster.node(0);
         shop.createQueue("orders/created");
+        try (var client = shop.connect()) {
+            client.publisher("orders")
+                    .publish("created", Message.of("x").withTtlMs(3_600_000))
+                    .join();
+        }
         node.admin("DELETE", "/v1/tenants/" + shop.name(), "");
         browser.open(node.http() + "/console/#token=" + node.adminToken());
         browser.sees("Sign out");
@@ -28,8 +34,12 @@ class OffboardingPageIT {
         browser.click("Undelete…");
         browser.sees("Its keys work again");
         browser.first("dialog input").sendKeys(Keys.END, "-b");
+        browser.click("Hold expiry");
+        browser.fitsAPhone("undelete-tenant");
         browser.agree();
         browser.click("Protect");
+        assertThat(node.admin("GET", "/v1/tenants/" + shop.name() + "-b/expiry", ""))
+                .contains("\"heldQueues\":1");
         browser.sees("Allow deletion");
         browser.click("Allow deletion");
         browser.sees("Protect");

@@ -69,10 +69,11 @@ public final class KeyHandlers {
     public void listDevices(Request request) {
         TenantRecord tenant = request.tenant(state);
         if (tenant != null) {
+            String prefix = request.parameter("prefix", "");
             TreeMap<String, Key> ahead = new TreeMap<>();
             tenant.keyTable()
                     .after(request.ctx().request().getParam("after", ""))
-                    .filter(Key::isOfDevice)
+                    .filter(key -> key.isOfDevice() && key.name().startsWith(prefix))
                     .limit(LARGEST_PAGE + 1)
                     .forEach(key -> ahead.put(key.name(), key));
             request.answer(200, Pages.byName(request, "keys", ahead, Views::key));

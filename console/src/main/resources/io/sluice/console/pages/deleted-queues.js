@@ -1,0 +1,64 @@
+// Deleted queues and groups of a tenant, while they can be brought back.
+
+// @ts-expect-error The node serves this module from a library.
+import { html, nothing } from "../lit-html.js";
+import { all, call, mayWith, withQuery } from "../api.js";
+import { bytes, count, time } from "../format.js";
+import { reload, use } from "../store.js";
+import * as ui from "../ui.js";
+
+/**
+ * @typedef {{id: string, group: string, queue?: string, alias?: string, deleted: string, deletedBy: string,
+ *   keptUntil: string, messages?: number, bytes?: number}} Deleted
+ */
+
+const FORM = "deleted queues";
+const SHOWN = 20;
+
+/** @param {Deleted} row */
+const nameOf = ({ group, queue, alias }) => (queue ? `${group}/${alias || queue}` : `group ${group}`);
+
+/** @param {string} tenant @param {string} find part of a name */
+export function deletedQueues(tenant, find) {
+  const path = `tenants/${tenant}/deleted`;
+  /** @type {Deleted[]} */
+  const known = use(path, 10_000, () => all(path, "deleted")).data ?? [];
+  const rows = known.filter((row) => nameOf(row).toLowerCase().includes(find.toLowerCase()));
+  /** @type {[string, (row: Deleted) => unknown, string?][]} */
+  const columns = [
+    ["Name", nameOf, "text"],
+    ["Messages", (row) => count(row.messages), "number"],
+    ["Stored", (row) => bytes(row.bytes), "number wide"],
+    ["Deleted", (row) => `${time(row.deleted)} by ${row.deletedBy}`, "wide"],
+    ["Kept at most until", (row) => time(row.keptUntil), "wide"],
+    ["", (row) => (mayWith("manage", `${row.group}/${row.queue ?? "*"}`) ? buttons(tenant, row) : nothing)],
+  ];
+  return rows.length === 0 ? nothing : html`<h2>Deleted queues and groups</h2> ${ui.trouble(FORM)}
+    ${ui.table(columns, rows.slice(0, SHOWN))}
+    ${rows.length > SHOWN ? html`<p class="faint">The newest ${SHOWN}. Filter to see others.</p>` : nothing}`;
+}
+
+/** @param {string} tenant @param {Deleted} row */
+function buttons(tenant, row) {
+  const { id, group, queue } = row;
+  const undelete = ui.act(FORM, async () => {
+    let as = "";
+    const enter = (/** @type {{target: HTMLInputElement}} */ event) => (as = event.target.value);
+    const text = html`<p>Its messages, subscriptions and bindings return.</p>
+      <label>Another name, if its own is taken
+        <input pattern=${ui.NAME_PATTERN} title=${ui.NAME_HINT} @input=${enter}></label>`;
+    if (!(await ui.confirm({ title: `Undelete ${nameOf(row)}?`, action: "Undelete", text, typed: "" }))) return;
+    const path = `tenants/${tenant}/groups/${group}${queue ? `/queues/${queue}` : ""}/undelete`;
+    await call("POST", withQuery(path, as ? { id, as } : { id }));
+    await reload();
+    ui.tell(`${as || nameOf(row)} is back.`, undefined);
+  });
+  const erase = ui.act(FORM, async () => {
+    const text = `This destroys its messages (${count(row.messages)}). It cannot be undone.`;
+    if (!(await ui.confirm({ title: `Erase ${nameOf(row)}?`, action: "Erase", text, typed: "erase" }))) return;
+    await call("DELETE", `tenants/${tenant}/deleted/${id}`);
+    await reload();
+  });
+  return html`<button class="quiet" @click=${undelete}>Undelete…</button>
+    <button class="quiet" @click=${erase}>Erase…</button>`;
+}
