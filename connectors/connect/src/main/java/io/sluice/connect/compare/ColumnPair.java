@@ -110,6 +110,9 @@ final class ColumnPair {
     /** A value such as infinity keeps its text. */
     private String spell(String text) {
         try {
+            if (source.typeName().endsWith("timetz")) {
+                return text.replaceFirst("Z$", "+00").replaceFirst("([+-]\\d\\d):00$", "$1");
+            }
             return switch (kind) {
                 case BINARY ->
                     text.startsWith("\\x")
