@@ -112,6 +112,8 @@ export interface Message {
   readonly deliveryCount: number;
   /** In a stream: its place there, from 1 on. */
   readonly offset?: number;
+  /** The partition of its queue, from 0 on. Each partition has its own offsets. */
+  readonly partition: number;
   /** In a dead-letter queue: where it came from, and why. */
   readonly deadLetter?: DeadLetter;
   readonly text: string;
@@ -178,7 +180,7 @@ export interface RequestOptions extends PublishOptions {
 }
 
 export interface Transaction {
-  /** Messages of handlers, loops or receives that are not settled yet. Their queues must be in one shard. */
+  /** Messages of handlers, loops or receives that are not settled yet. They must be in one shard and partition. */
   ack?: Message[];
   /** Fails with NO_ROUTE if no subscription wants one of the messages. All queues must be in one shard. */
   mandatory?: boolean;

@@ -125,7 +125,9 @@ class Client {
     if (acked.some((delivery) => delivery?.client !== this)) {
       throw new TypeError("ack must list messages that this client gave to a handler, a loop or a receive");
     }
-    const outcome = this.commit(ack[0]?.queue ?? publish[0]?.queue, acked, publish, mandatory);
+    // The partition of the acks commits.
+    const source = ack[0]?.partition ? ack[0].queue.replace(/(~\d+)?\//, `~${ack[0].partition}/`) : ack[0]?.queue;
+    const outcome = this.commit(source ?? publish[0]?.queue, acked, publish, mandatory);
     acked.forEach((delivery) => delivery.claim(outcome));
     return outcome;
   }
@@ -1203,6 +1205,7 @@ class Message {
   constructor(fields, settle) {
     const { queue, key, headers = {}, priority, timestampMs, deliveryCount, deadLetter, offset } = fields;
     Object.assign(this, { queue, key, headers, priority, timestampMs, deliveryCount, deadLetter, offset });
+    this.partition = fields.partition ?? 0;
     this.#fields = fields;
     this.#settle = settle;
   }

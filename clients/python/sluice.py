@@ -209,7 +209,7 @@ class Client:
         If it fails, the messages to ack come again: as released after CONFLICT, as failed after any other error.
         Those of ``receive`` stay leased.
 
-        :param ack: messages that are not settled yet; their queues must be in one shard
+        :param ack: messages that are not settled yet; they must be in one shard and partition
         :param publish: each with queue and body, and if wanted key, headers, ttl_ms, delay_ms and priority
         :param mandatory: fail with NO_ROUTE if no subscription wants a result; all queues must be in one shard
         """
@@ -219,6 +219,8 @@ class Client:
             raise ValueError("ack must list messages that this client gave to a handler, a loop or a receive")
         results = [_result_fields(**result) for result in publish]
         group = (ack[0].queue if ack else results[0]["queue"]).partition("/")[0]
+        if ack and ack[0].partition:
+            group = f"{group.partition('~')[0]}~{ack[0].partition}"
         receipts = [message.receipt for message in ack if isinstance(message, ReceivedMessage)]
         pushed = [message for message in ack if isinstance(message, Message)]
         if any(message._settled for message in pushed):
@@ -1360,6 +1362,8 @@ class _Content:
         self.dead_letter: dict | None = fields.get("deadLetter")
         # In a stream: its place there, from 1 on.
         self.offset: int | None = fields.get("offset")
+        # The partition of its queue, from 0 on. Each partition has its own offsets.
+        self.partition: int = fields.get("partition", 0)
         self._fields = fields
         self._client = client
 

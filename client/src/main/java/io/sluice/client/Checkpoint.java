@@ -3,6 +3,8 @@ package io.sluice.client;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.Names;
+import io.sluice.protocol.Partitions;
+import io.sluice.protocol.QueueAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.UUID;
@@ -90,6 +92,7 @@ public final class Checkpoint implements AutoCloseable {
             if (next != null && next.key().equals(id)) {
                 return false;
             }
+            requireUndivided(client, queue, id);
             // Keys take turns. So a checkpoint that is only slow arrives before another key has arrived three times.
             String marker = id + ".probe";
             for (int turn = 0; turn < 3 && (next == null || !next.key().equals(id)); turn++) {
@@ -104,6 +107,25 @@ public final class Checkpoint implements AutoCloseable {
             confirm((gone ? last.publish(queue, Message.of(token() + " ").withKey(id)) : last).commit());
             return gone;
         }
+    }
+
+    /** Keys take no turns across partitions. */
+    private static void requireUndivided(SluiceClient client, String queue, String id) {
+        if (Partitions.numberIn(QueueAddress.of(queue).group()) != Partitions.ALL) {
+            return;
+        }
+        try {
+            client.consumer(Partitions.queue(queue, 1), ConsumerOptions.DEFAULT.withFilter(id), Delivery::ack)
+                    .close();
+        } catch (SluiceException e) {
+            if (e.code() == ErrorCode.NOT_FOUND) {
+                return;
+            }
+            throw e;
+        }
+        throw new SluiceException(
+                ErrorCode.FORBIDDEN,
+                queue + " has partitions, so a lost checkpoint cannot be told from a slow one: use a queue without");
     }
 
     private static Transaction acking(SluiceClient client, @Nullable Delivery delivery) {

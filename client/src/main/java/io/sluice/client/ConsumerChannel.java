@@ -280,7 +280,8 @@ final class ConsumerChannel implements Channel {
                 settledFrames,
                 frame.deadLetter(),
                 messages,
-                frame.offsetOf(frame.firstTag() + seenCount)));
+                frame.offsetOf(frame.firstTag() + seenCount),
+                frame.partition()));
     }
 
     /** Has the server send nothing more, and gives back what no handler has begun with. */

@@ -23,7 +23,8 @@ record DeliveredRun(
         long settledFrames,
         @Nullable DeadLetter deadLetter,
         ByteBuffer messages,
-        long firstOffset) {
+        long firstOffset,
+        int partition) {
     /** The first of its messages. */
     DeliveredRun first(int good) {
         return new DeliveredRun(
@@ -35,6 +36,7 @@ record DeliveredRun(
                 settledFrames,
                 deadLetter,
                 messages,
-                firstOffset);
+                firstOffset,
+                partition);
     }
 }

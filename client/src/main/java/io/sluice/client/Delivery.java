@@ -104,6 +104,11 @@ public final class Delivery {
         return run.firstOffset() == 0 ? 0 : run.firstOffset() + tag - run.firstTag();
     }
 
+    /** The partition of its queue, from 0 on. Each partition has its own offsets. */
+    public int partition() {
+        return run.partition();
+    }
+
     /** Number of this delivery to its consumer. */
     public long tag() {
         return tag;
@@ -199,7 +204,8 @@ public final class Delivery {
                         run.settledFrames(),
                         run.deadLetter(),
                         message,
-                        offset()));
+                        offset(),
+                        partition()));
     }
 
     private ByteBuffer messages() {

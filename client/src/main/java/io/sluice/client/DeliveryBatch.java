@@ -30,6 +30,11 @@ public final class DeliveryBatch implements Iterable<Delivery> {
         return run;
     }
 
+    /** The partition of all its messages, from 0 on. */
+    public int partition() {
+        return run.partition();
+    }
+
     /** Messages in it, at least 1. */
     public int count() {
         return run.count();

@@ -1,6 +1,7 @@
 package io.sluice.client;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.CancelReceive;
 import io.sluice.protocol.frame.Failure;
@@ -140,7 +141,7 @@ final class PullChannel implements Channel {
             send(one);
         } else {
             asked.remove(one);
-            one.answer.complete(messages.of(one.wish.queue(), frame.items()));
+            one.answer.complete(messages.of(Partitions.queue(one.wish.queue(), frame.partition()), frame.items()));
         }
     }
 

@@ -1,5 +1,7 @@
 package io.sluice.client;
 
+import io.sluice.protocol.Partitions;
+import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.frame.Nack;
 import io.sluice.protocol.frame.ReceiptsSettled.State;
 import io.sluice.protocol.frame.SettleReceipts.Action;
@@ -20,7 +22,7 @@ public final class Receipt {
     private final byte[] bytes;
     private final String queue;
 
-    /** @param queue {@code group/queue}, or empty if it is unknown */
+    /** @param queue {@code group/queue} with the group of its partition, or empty if it is unknown */
     Receipt(ReceiptChannel channel, byte[] bytes, String queue) {
         this.queue = queue;
         this.channel = channel;
@@ -60,6 +62,12 @@ public final class Receipt {
 
     String queue() {
         return queue;
+    }
+
+    int partition() {
+        return queue.isEmpty()
+                ? 0
+                : Math.max(0, Partitions.numberIn(QueueAddress.of(queue).group()));
     }
 
     byte[] bytes() {

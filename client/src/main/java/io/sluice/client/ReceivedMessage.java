@@ -37,4 +37,9 @@ public record ReceivedMessage(
             Receipt receipt) {
         this(body, key, headers, deliveryCount, timestampMs, firstDeliveredMs, deadLetter, receipt, 0);
     }
+
+    /** The partition of its queue, from 0 on. Each partition has its own offsets. */
+    public int partition() {
+        return receipt.partition();
+    }
 }

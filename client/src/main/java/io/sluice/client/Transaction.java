@@ -4,6 +4,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.Names;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Publish;
@@ -19,8 +20,10 @@ import org.jspecify.annotations.Nullable;
  * Acks and messages that take effect together or not at all. So the results of a message are stored once, whatever
  * fails on the way.
  *
- * <p>All messages to ack must be in one shard. Results may go to any queue of the tenant; those for another shard
- * arrive shortly after the commit. Nothing happens before {@link #commit}: to roll back, drop this object.
+ * <p>All messages to ack must be in one shard, and in one partition. Results may go to any queue of the tenant; those
+ * for another shard arrive shortly after the commit.
+ *
+ * <p>Nothing happens before {@link #commit}: to roll back, drop this object.
  *
  * <p><em>Confined to:</em> one thread.
  */
@@ -115,7 +118,7 @@ public final class Transaction {
                     "a transaction acks at most " + deliveries.size() + " deliveries or batches");
         }
         deliveries.add(batch);
-        ackedQueue = ackedQueue.isEmpty() ? batch.consumer().queue() : ackedQueue;
+        ackedQueue = ackedQueue.isEmpty() ? Partitions.queue(batch.consumer().queue(), batch.partition()) : ackedQueue;
         return this;
     }
 

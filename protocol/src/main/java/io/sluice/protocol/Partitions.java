@@ -37,6 +37,14 @@ public final class Partitions {
         return home + MARK + partition;
     }
 
+    /** The {@code group/queue} of one partition of that queue. For partition 0 the address stays as it is. */
+    public static String queue(String address, int partition) {
+        int slash = address.indexOf('/');
+        return partition == 0
+                ? address
+                : group(home(address.substring(0, slash)), partition) + address.substring(slash);
+    }
+
     /** The name without its partition. Permissions, limits and usage go by it. */
     public static String home(String group) {
         int mark = group.indexOf(MARK);

@@ -136,7 +136,7 @@ final class ConsumerLink implements LinkRole {
             link.send(message, null);
             settle(next.to(), next.tag(), TagOutcome.ACK);
         } else {
-            SentDelivery delivery = new SentDelivery(this, next.to(), next.tag(), message);
+            SentDelivery delivery = new SentDelivery(this, next.to(), next.tag(), run.partition(), message);
             unsettledCount++;
             unsettledHeap.add(UNSETTLED_BYTES);
             unsettledBytes += delivery.bytes;

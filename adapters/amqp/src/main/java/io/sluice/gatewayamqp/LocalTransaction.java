@@ -78,8 +78,9 @@ final class LocalTransaction {
             answered(discharge, null);
             return;
         }
-        String group = (deliveries.isEmpty() ? QueueAddress.of(sends.get(0).queue()) : deliveries.get(0).consumer.queue)
-                .group();
+        String group = deliveries.isEmpty()
+                ? QueueAddress.of(sends.get(0).queue()).group()
+                : deliveries.get(0).group();
         arrange(group);
         send(group, discharge);
     }

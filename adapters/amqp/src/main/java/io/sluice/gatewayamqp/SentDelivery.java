@@ -3,6 +3,7 @@ package io.sluice.gatewayamqp;
 import io.sluice.gateway.spi.session.AdapterConsumer;
 import io.sluice.gateway.spi.session.TagOutcome;
 import io.sluice.gatewayamqp.message.LeavingMessage;
+import io.sluice.protocol.Partitions;
 import org.apache.qpid.protonj2.types.messaging.Accepted;
 import org.apache.qpid.protonj2.types.messaging.Modified;
 import org.apache.qpid.protonj2.types.messaging.Outcome;
@@ -20,6 +21,7 @@ final class SentDelivery {
     final AdapterConsumer source;
 
     final long tag;
+    private final int partition;
     final int bytes;
     final long fingerprint;
 
@@ -30,7 +32,8 @@ final class SentDelivery {
     private boolean enlisted;
     private boolean settledByClient;
 
-    SentDelivery(ConsumerLink consumer, AdapterConsumer source, long tag, LeavingMessage message) {
+    SentDelivery(ConsumerLink consumer, AdapterConsumer source, long tag, int partition, LeavingMessage message) {
+        this.partition = partition;
         this.consumer = consumer;
         this.source = source;
         this.tag = tag;
@@ -104,5 +107,10 @@ final class SentDelivery {
         if (!settledByClient) {
             consumer.link.session.settleSent(id, outcome);
         }
+    }
+
+    /** The group in which a transaction can settle it. */
+    String group() {
+        return Partitions.group(Partitions.home(consumer.queue.group()), partition);
     }
 }

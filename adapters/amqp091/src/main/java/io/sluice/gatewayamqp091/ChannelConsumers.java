@@ -97,8 +97,8 @@ final class ChannelConsumers {
         if (queue.equals(ReplyNames.PSEUDO_QUEUE)) {
             return consumeReplies(tag, noAck).map(answer);
         }
-        ConsumeRequest request =
-                new ConsumeRequest(tag, queue, noAck, prefetchCount, SubscriptionSpec.NONE.withExclusive(flags.at(2)));
+        ConsumeRequest request = new ConsumeRequest(
+                tag, queue, noAck, prefetchCount, SubscriptionSpec.NONE.withExclusive(flags.at(2)), new long[1]);
         if (session.host.isStream(queue)) {
             request = request.from(ConsumeRequest.start(
                     arguments.get(ConsumeRequest.STREAM_OFFSET),
@@ -120,7 +120,9 @@ final class ChannelConsumers {
         long nowMs = session.connection.node.nowMs().getAsLong();
         Future<AdapterConsumer> answer = session.gateway
                 .subscribe(session.host.address(queue), request.subscription(), count, bytes)
-                .recover(refusal -> request.firstOffset() > 0 && GatewayRefusal.is(refusal, ErrorCode.FORBIDDEN)
+                .recover(refusal -> request.firstOffset() > 0
+                                && !session.host.hasPartitions(queue)
+                                && GatewayRefusal.is(refusal, ErrorCode.FORBIDDEN)
                         ? session.gateway.subscribe(
                                 session.host.address(queue), request.beforeItsOffset(nowMs), count, bytes)
                         : Future.failedFuture(refusal))
@@ -188,7 +190,7 @@ final class ChannelConsumers {
             return;
         }
         channel.pending(1);
-        session.gateway.atEndOfTurn(() -> subscribe(consumer.request()).onComplete(again -> {
+        session.gateway.atEndOfTurn(() -> subscribe(consumer.continuation()).onComplete(again -> {
             if (again.succeeded()) {
                 byTag.put(tag, again.result());
             } else if (GatewayRefusal.is(again.cause(), ErrorCode.UNAVAILABLE)) {

@@ -61,7 +61,7 @@ final class ChannelGets {
         Future<Received> answer =
                 session.requests.ask(Received.class, id -> new Receive(id, 1, 0, 0, LEASE_MS, host.address(queue)));
         // Where a message is likely, the count shares a log entry with the receive.
-        Future<Long> early = foundLast ? count(queue) : null;
+        Future<Long> early = foundLast && !host.hasPartitions(queue) ? count(queue) : null;
         return host.about(queue, answer).compose(received -> {
             foundLast = !received.items().isEmpty();
             return foundLast

@@ -10,8 +10,14 @@ import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A consumer as a client wants it. @param prefetchCount 0 for no limit */
-record ConsumeRequest(String tag, String queue, boolean noAck, int prefetchCount, SubscriptionSpec subscription) {
+/**
+ * A consumer as a client wants it.
+ *
+ * @param prefetchCount 0 for no limit
+ * @param nextOffsets by partition, of a consumer that this one replaces
+ */
+record ConsumeRequest(
+        String tag, String queue, boolean noAck, int prefetchCount, SubscriptionSpec subscription, long[] nextOffsets) {
     static final String STREAM_OFFSET = "x-stream-offset";
 
     private static final long CLOCK_MARGIN_MS = 1_000;
@@ -52,6 +58,25 @@ record ConsumeRequest(String tag, String queue, boolean noAck, int prefetchCount
     }
 
     ConsumeRequest from(StartPosition start) {
-        return new ConsumeRequest(tag, queue, noAck, prefetchCount, subscription.withStart(start));
+        return new ConsumeRequest(tag, queue, noAck, prefetchCount, subscription.withStart(start), nextOffsets);
+    }
+
+    /** Earlier messages of that partition are skipped. */
+    long firstOffset(int partition) {
+        return Math.max(
+                partition == 0 ? firstOffset() : 0, partition < nextOffsets.length ? nextOffsets[partition] : 0);
+    }
+
+    /** No start names an offset in each partition. So it begins where it began, and skips what the client has had. */
+    ConsumeRequest skipping(long[] offsets) {
+        long[] next = offsets.clone();
+        next[0] = Math.max(next[0], firstOffset());
+        return new ConsumeRequest(
+                tag,
+                queue,
+                noAck,
+                prefetchCount,
+                firstOffset() > 0 ? subscription.withStart(StartPosition.EARLIEST) : subscription,
+                next);
     }
 }

@@ -13,6 +13,7 @@ import io.sluice.protocol.frame.Deliver;
 import io.sluice.protocol.frame.Nack;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +31,8 @@ final class RabbitConsumer {
 
     private int prefetchCount;
     private long unackedCount;
-    private long nextOffset;
+    /** By partition. */
+    private long[] nextOffsets;
     /** Whether a settlement of the client is not applied yet. */
     private boolean awaiting;
 
@@ -47,6 +49,7 @@ final class RabbitConsumer {
                         StartPosition.time(session.connection.node.nowMs().getAsLong()))
                 : request;
         this.source = source;
+        this.nextOffsets = request.nextOffsets().clone();
         this.held = new DeliveryBuffer<>(session.connection.wire);
         this.prefetchCount = source.granted.prefetchCount();
         if (session.host.countsReturns(request.queue())) {
@@ -55,9 +58,16 @@ final class RabbitConsumer {
         source.listen(run -> held.add(source, run, this::deliver), end -> ended(end.code()));
     }
 
-    /** In a stream, it continues after the last delivery, or where this consumer began. */
     ConsumeRequest request() {
-        return nextOffset == 0 ? request : request.from(StartPosition.offset(nextOffset));
+        return request;
+    }
+
+    /** In a stream, it continues after the last delivery, or where this consumer began. */
+    ConsumeRequest continuation() {
+        if (session.host.hasPartitions(request.queue())) {
+            return request.skipping(nextOffsets);
+        }
+        return nextOffsets[0] == 0 ? request : request.from(StartPosition.offset(nextOffsets[0]));
     }
 
     /** @param shared the limit that it has together with others of its channel, or null */
@@ -85,7 +95,7 @@ final class RabbitConsumer {
     private void write(Delivery<?> next) {
         Deliver run = next.run();
         long offset = run.offsetOf(next.tag());
-        if (offset > 0 && offset < request.firstOffset()) {
+        if (offset > 0 && offset < request.firstOffset(run.partition())) {
             source.ackSoon(next.tag());
             return;
         }
@@ -96,7 +106,9 @@ final class RabbitConsumer {
 
         if (offset > 0) {
             message = message.withHeader(ConsumeRequest.STREAM_OFFSET, offset - 1);
-            nextOffset = Math.max(nextOffset, offset + 1);
+            int partition = run.partition();
+            nextOffsets = partition < nextOffsets.length ? nextOffsets : Arrays.copyOf(nextOffsets, partition + 1);
+            nextOffsets[partition] = Math.max(nextOffsets[partition], offset + 1);
         }
         if (request.noAck()) {
             source.ackSoon(next.tag());

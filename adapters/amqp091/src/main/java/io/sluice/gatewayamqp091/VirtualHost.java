@@ -34,6 +34,11 @@ record VirtualHost(String name, String group, QueueAdmin.Caller caller, Director
         return view == null ? null : view.queues().get(MappedNames.queue(queue));
     }
 
+    boolean hasPartitions(String queue) {
+        QueueView view = defined(queue);
+        return view != null && view.partitions() > 1;
+    }
+
     boolean isStream(String queue) {
         QueueView view = defined(queue);
         return view != null && view.options().get(QueueOption.FORM) == GroupForm.STREAM;

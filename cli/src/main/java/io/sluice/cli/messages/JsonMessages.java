@@ -40,6 +40,9 @@ final class JsonMessages {
         node.put("receipt", message.receipt().toString());
         node.put("timestampMs", message.timestampMs()).put("deliveryCount", message.deliveryCount());
         node.put("firstDeliveredMs", message.firstDeliveredMs());
+        if (message.partition() != 0) {
+            node.put("partition", message.partition());
+        }
         if (message.offset() != 0) {
             node.put("offset", message.offset());
         }
@@ -70,6 +73,9 @@ final class JsonMessages {
     static byte[] write(Delivery delivery) {
         ObjectNode node = described(delivery.key(), delivery.headers());
         node.put("timestampMs", delivery.timestampMs()).put("deliveryCount", delivery.deliveryCount());
+        if (delivery.partition() != 0) {
+            node.put("partition", delivery.partition());
+        }
         if (delivery.offset() != 0) {
             node.put("offset", delivery.offset());
         }

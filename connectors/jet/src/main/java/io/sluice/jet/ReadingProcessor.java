@@ -13,6 +13,7 @@ import io.sluice.client.ConsumerOptions;
 import io.sluice.client.Delivery;
 import io.sluice.client.SluiceException;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.StartPosition;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -86,6 +87,11 @@ final class ReadingProcessor extends AbstractProcessor {
             if (next == null) {
                 emitting = times.flatMapIdle();
                 break;
+            } else if (start != null
+                    && !Partitions.queue(queue, next.partition()).equals(queue)) {
+                throw new JetException(
+                        queue + " has partitions, each with its own offsets: read each as a source of its own, such as "
+                                + Partitions.queue(queue, 1));
             } else if (start != null && next.offset() > 0 && (next.offset() < lastOffset || next.tag() <= lastTag)) {
                 // After an outage the client has subscribed again at the old start.
                 MemberClient.restartable(this::subscribe);

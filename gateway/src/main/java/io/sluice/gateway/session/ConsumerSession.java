@@ -109,9 +109,10 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         scope.shards.consumerProbe().add(this);
     }
 
-    void subscribe(SubscriptionSpec subscription) {
+    /** @param graced whether it stays for the grace if this gateway is lost */
+    void subscribe(SubscriptionSpec subscription, boolean graced) {
         spec = subscription;
-        boolean resumable = handles != null && scope.link.resumable()
+        boolean resumable = graced
                 || !FormatFeature.UNRESUMABLE_CONSUMERS.isIn(
                         scope.loop.directory().version());
         commands.subscribe(prefetch.current(), subscription, scope.principal.keyName(), resumable);

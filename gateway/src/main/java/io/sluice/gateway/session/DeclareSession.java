@@ -59,8 +59,9 @@ final class DeclareSession {
             scope.refuse(id, ErrorCode.NOT_FOUND, "there is no queue group " + queue.group());
         } else if (!whole && !group.queues().containsKey(queue.queue())) {
             scope.refuse(id, ErrorCode.NOT_FOUND, "there is no partition " + queue);
-        } else if (!whole && declare.action() == DeclareAction.DELETE) {
-            scope.refuse(id, ErrorCode.FORBIDDEN, queue + " is one partition: delete the queue by its plain name");
+        } else if (!whole && (declare.action() == DeclareAction.DELETE || declare.action() == DeclareAction.PURGE)) {
+            scope.refuse(
+                    id, ErrorCode.FORBIDDEN, queue + " is one partition: purge or delete the queue by its plain name");
         } else if (problem != null) {
             scope.refuse(id, ErrorCode.BAD_FRAME, problem);
         } else if (requests.open(id, sizeBytes(declare))) {

@@ -65,6 +65,10 @@ final class MergedConsumer implements ClientConsumer {
     private int handle;
     private int openCount;
     private long toldFrames;
+    private long consumerId;
+    /** Whether its subscription would end with it, so that it stays for the grace of a lost connection. */
+    private boolean lingers;
+
     private boolean overdue;
     private boolean watchesBarrier;
     private boolean ordersByKey;
@@ -90,8 +94,10 @@ final class MergedConsumer implements ClientConsumer {
         this.prefetch = new MergedPrefetch(scope, tags, wanted, queue.size());
     }
 
-    void subscribe(int id) {
-        requestId = id;
+    void subscribe(int request, long id) {
+        requestId = request;
+        consumerId = id;
+        lingers = scope.link.resumable() && !spec.durable() && !spec.exclusive() && !queue.declares(spec);
         handles.opening(this);
         enterFrom(0);
         timers.after(ShardSilence.PATIENCE_MS, () -> {
@@ -156,7 +162,8 @@ final class MergedConsumer implements ClientConsumer {
                     new ConsumerSession(scope, null, 0, queue.parts().get(partition), prefetch.of(1), 0);
             scope.flow.operations.settled(Session.OPERATIONS_EACH);
             attach(session);
-            session.subscribe(with);
+            lingers &= !with.durable();
+            session.subscribe(lingers ? ReturningConsumers.named(with, consumerId) : with, lingers);
         });
     }
 
@@ -187,13 +194,7 @@ final class MergedConsumer implements ClientConsumer {
             prefetch.open(handle);
             Prefetch granted = prefetch.granted();
             scope.link.send(new Subscribed(
-                    requestId,
-                    handle,
-                    scope.loop.tokens().randomNumber(),
-                    granted.count(),
-                    granted.bytes(),
-                    ordersByKey,
-                    bounds));
+                    requestId, handle, consumerId, granted.count(), granted.bytes(), ordersByKey, bounds));
             followGrowth();
         }
     }
@@ -425,15 +426,29 @@ final class MergedConsumer implements ClientConsumer {
             return;
         }
         stop();
+        long stayMs = lingers && state == State.ACTIVE ? graceMs : 0;
+        if (stayMs > 0) {
+            returnAll(crashed);
+        }
         state = State.CLOSED;
         // As without partitions, a crash is blamed on the oldest message.
-        ConsumerPart oldest = tags.oldest();
-        parts.forEach(part -> part.session.end(0, crashed && (lastFailingTag != null || part.equals(oldest))));
+        MergedTags.Stretch first = tags.oldest();
+        ConsumerPart oldest = first == null ? null : first.part();
+        parts.forEach(part -> part.session.end(stayMs, crashed && (lastFailingTag != null || part.equals(oldest))));
         parts.clear();
         timers.cancel();
         handles.closed(this, handle);
         tags.close();
         heap.close();
+    }
+
+    /** The client will subscribe again, and must not wait for its own messages. */
+    private void returnAll(boolean crashed) {
+        MergedTags.Stretch oldest = tags.oldest();
+        if (oldest != null) {
+            settle(crashed ? Outcome.REQUEUE : Outcome.RELEASE, 0, Ranges.of(oldest.first(), oldest.first()));
+            settle(Outcome.RELEASE, 0, Ranges.of(1, tags.lastTag()));
+        }
     }
 
     /** Takes the frames of one partition. */

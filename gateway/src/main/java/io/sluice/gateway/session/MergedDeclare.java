@@ -57,16 +57,29 @@ final class MergedDeclare {
         List<Route> present = all.stream()
                 .filter(route -> !route.silence.lasts(timers.nowNs()))
                 .toList();
-        for (Route route : looks && !present.isEmpty() ? present : all) {
-            openCount++;
-            route.silence.asked(timers.nowNs());
-            ShardCall.start(scope.shards, route, command, ShardCall.FOR_A_WHILE, event -> {
-                route.silence.answered(timers.nowNs());
-                add(event);
-            });
+        List<Route> asked = looks && !present.isEmpty() ? present : all;
+        openCount = asked.size();
+        if (looks) {
+            asked.forEach(route -> call(route, command, List.of()));
+        } else {
+            // Partition 0 goes first, or it could forward old messages into one that is purged already.
+            call(all.get(0), command, all.subList(1, all.size()));
         }
         heap.set((long) CALL_BYTES * openCount);
         scope.flow.operations.settled(openCount);
+    }
+
+    private void call(Route route, DeclareCommand command, List<Route> following) {
+        route.silence.asked(scope.loop.timers().nowNs());
+        ShardCall.start(scope.shards, route, command, ShardCall.FOR_A_WHILE, event -> {
+            route.silence.answered(scope.loop.timers().nowNs());
+            add(event);
+            if (done) {
+                heap.add((long) -CALL_BYTES * following.size());
+            } else {
+                following.forEach(next -> call(next, command, List.of()));
+            }
+        });
     }
 
     private void add(ShardEvent event) {

@@ -179,6 +179,7 @@ final class MergedReceive implements PartitionPull.Listener, PulledPartitions.Us
     @Override
     public void fail(ErrorCode code, String message) {
         if (step != Step.DONE) {
+            scope.flow.operations.settled(source.queue.size());
             cancel();
             client.refused(source.queue.home(), code, message);
         }

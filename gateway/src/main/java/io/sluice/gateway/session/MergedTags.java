@@ -192,12 +192,11 @@ final class MergedTags {
         return tags;
     }
 
-    /** The partition of the oldest message that the client holds. */
+    /** The oldest messages that the client holds. */
     @Nullable
-    ConsumerPart oldest() {
+    Stretch oldest() {
         return open.values().stream()
                 .filter(each -> each.eachBytes > 0)
-                .map(Stretch::part)
                 .findFirst()
                 .orElse(null);
     }

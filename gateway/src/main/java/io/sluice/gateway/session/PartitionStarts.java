@@ -116,7 +116,11 @@ final class PartitionStarts {
         } else if (partition > 0 || found.paused() && !spec.seek() && found.durable()) {
             enterOne(partition, grown ? fromEarliest(spec) : spec);
         } else {
-            enterFrom(0, queue.form() == GroupForm.STREAM && (grown || found.durable()) ? like(found) : spec);
+            enterFrom(
+                    0,
+                    queue.form() == GroupForm.STREAM && (grown || found.durable())
+                            ? like(found)
+                            : spec.withDurable(spec.durable() || found.durable()));
         }
     }
 

@@ -60,6 +60,7 @@ final class Session {
     private final @Nullable Long earlierOrigin;
     private final Handles<ProducerSession> producers = new Handles<>(this::nextHandle);
     private final Handles<ClientConsumer> consumers = new Handles<>(this::nextHandle);
+    private final ReturningConsumers returning;
     private final PullSession pulls;
     private final PresenceSession presences;
     private final DeclareSession declarations;
@@ -75,6 +76,7 @@ final class Session {
     Session(SessionScope scope, @Nullable Long earlierOrigin) {
         this.scope = scope;
         this.earlierOrigin = earlierOrigin;
+        this.returning = new ReturningConsumers(scope);
         this.pulls = new PullSession(scope);
         this.presences = scope.presences;
         this.declarations = new DeclareSession(scope, presences);
@@ -210,12 +212,13 @@ final class Session {
             return;
         }
         if (divided != null) {
-            new MergedConsumer(scope, consumers, divided, spec, prefetch).subscribe(subscribe.requestId());
+            new MergedConsumer(scope, consumers, divided, spec, prefetch)
+                    .subscribe(subscribe.requestId(), returning.idFor(queue, spec));
         } else {
             ConsumerSession consumer =
                     new ConsumerSession(scope, consumers, subscribe.requestId(), queue, prefetch, bytes);
             consumers.opening(consumer);
-            consumer.subscribe(spec);
+            consumer.subscribe(spec, scope.link.resumable());
         }
     }
 
@@ -240,10 +243,7 @@ final class Session {
         }
         Prefetch prefetch = prefetch(resume.prefetchCount(), resume.prefetchBytes());
         if (PartitionedQueue.count(scope, queue) > 1) {
-            scope.refuse(
-                    resume.requestId(),
-                    ErrorCode.NOT_FOUND,
-                    "a consumer of several partitions cannot be resumed; subscribe anew");
+            returning.refuse(resume);
         } else if (admitsConsumer(resume.requestId(), prefetch)) {
             long sender = scope.consumerIds.sender(earlierOrigin, queue, resume.consumerId());
             // Not refused for its heap: the client needs it to ack.

@@ -47,11 +47,11 @@ final class PartitionClient {
         }
     }
 
-    PartitionClient(AdapterRig rig) {
+    PartitionClient(AdapterRig rig, byte[] resumeToken) {
         this.rig = rig;
         link.memory = rig.loop.openMemory();
         connection = rig.loop.connect(link);
-        connection.open(new Login(new Credential.Key("acme", AdapterRig.KEY), "", 0, Features.SETTLED, new byte[0]));
+        connection.open(new Login(new Credential.Key("acme", AdapterRig.KEY), "", 0, Features.SETTLED, resumeToken));
     }
 
     PartitionClient send(Frame frame) {

@@ -11,6 +11,7 @@ import io.sluice.protocol.Partitions;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.Close;
+import io.sluice.protocol.frame.Connected;
 import io.sluice.protocol.frame.ConsumerClosed;
 import io.sluice.protocol.frame.Declare;
 import io.sluice.protocol.frame.Declared;
@@ -21,8 +22,10 @@ import io.sluice.protocol.frame.Ranges;
 import io.sluice.protocol.frame.Receive;
 import io.sluice.protocol.frame.Received;
 import io.sluice.protocol.frame.Reject;
+import io.sluice.protocol.frame.ResumeConsumer;
 import io.sluice.protocol.frame.Settled;
 import io.sluice.protocol.frame.Subscribe;
+import io.sluice.protocol.frame.Subscribed;
 import io.sluice.protocol.frame.TagSettlement;
 import io.sluice.protocol.frame.Unsubscribe;
 import io.sluice.queuegroups.api.CommandType;
@@ -48,7 +51,7 @@ final class PartitionedConsumingTest {
     private final PartitionClient producer = client();
 
     private PartitionClient client() {
-        return new PartitionClient(rig);
+        return new PartitionClient(rig, new byte[0]);
     }
 
     private void define(String form, long partitions) {
@@ -344,5 +347,20 @@ final class PartitionedConsumingTest {
         client.send(new Subscribe(1, 2, 0, QUEUE));
         rig.time.pass(2_001);
         assertThat(client.subscribed().drain()).hasSize(1);
+    }
+
+    @Test
+    void anUnnamedSubscriptionOutlastsALostConnection() {
+        define("topic", 3);
+        PartitionClient lost = client().subscribe(2, NONE);
+        fill(3);
+        lost.connection.closed();
+        fill(3);
+        PartitionClient back =
+                new PartitionClient(rig, lost.link.last(Connected.class).resumeToken());
+        back.send(new ResumeConsumer(1, lost.link.last(Subscribed.class).consumerId(), 2, 2, 0, QUEUE));
+        assertThat(back.link.last(Failure.class).code()).isEqualTo(ErrorCode.NOT_FOUND);
+        assertThat(back.subscribe(2, NONE).drain()).hasSize(6);
+        assertThat(client().subscribe(2, NONE).drain()).isEmpty();
     }
 }

@@ -11,6 +11,8 @@ import io.sluice.protocol.Message;
 import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.ProducerOpened;
 import io.sluice.protocol.frame.Receive;
+import io.sluice.protocol.frame.Subscribe;
+import io.sluice.protocol.frame.Subscribed;
 import io.vertx.core.json.JsonObject;
 import jakarta.jms.Session;
 import java.util.ArrayList;
@@ -93,6 +95,31 @@ class ClientChargesIT {
                 peer.send(new Receive(id, 1, 0, Receive.MAX_WAIT_MS, 0, QUEUE));
             }
         });
+    }
+
+    @Test
+    void consumersOfManyPartitions() throws Exception {
+        assertEachCharged(8, tenant -> {
+            FramePeer peer = withPartitions(tenant);
+            for (int id = 1; id <= 15; id++) {
+                peer.ask(new Subscribe(id, 10, 0, "amqp/divided"), Subscribed.class);
+            }
+        });
+    }
+
+    @Test
+    void receivesThatWaitAtManyPartitions() throws Exception {
+        assertEachCharged(8, tenant -> {
+            FramePeer peer = withPartitions(tenant);
+            for (int id = 1; id <= 40; id++) {
+                peer.send(new Receive(id, 1, 0, Receive.MAX_WAIT_MS, 0, "amqp/divided"));
+            }
+        });
+    }
+
+    private FramePeer withPartitions(Account tenant) throws Exception {
+        tenant.admin("PUT", "/groups/amqp/queues/divided", "{\"partitions\":12}");
+        return clients.binary(tenant);
     }
 
     @Test

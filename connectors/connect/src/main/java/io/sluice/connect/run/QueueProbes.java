@@ -8,6 +8,7 @@ import io.sluice.client.SluiceException;
 import io.sluice.connect.settings.ConnectorProblem;
 import io.sluice.protocol.Durability;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.StartPosition;
 import java.util.UUID;
@@ -35,6 +36,18 @@ public final class QueueProbes {
         if (refusal != null && refusal.code() == ErrorCode.NOT_FOUND) {
             throw new ConnectorProblem("there is no queue " + queue + ": make it with `sluice queue put`");
         }
+    }
+
+    /** A work queue passes, since it refuses every probe. */
+    public static void requireUndivided(SluiceClient client, String queue) {
+        if (refusal(client, Partitions.queue(queue, 1), probe()) == null) {
+            throw divided(queue);
+        }
+    }
+
+    public static ConnectorProblem divided(String queue) {
+        return new ConnectorProblem(queue
+                + " has partitions, but a connector keeps one position, in one shard: use a queue without partitions");
     }
 
     /** Only a stream can seek. */
@@ -81,6 +94,7 @@ public final class QueueProbes {
                     + " settings queue and positions; if nothing else uses that queue: `sluice queue put " + queue
                     + " --set form=state`" + (refusal == null ? "" : " (" + refusal.getMessage() + ")"));
         }
+        requireUndivided(client, queue);
         String group = QueueAddress.of(queue).group();
         try (Publisher unused = client.publisher(group)) {
             if (client.durability(group) == Durability.MEMORY) {

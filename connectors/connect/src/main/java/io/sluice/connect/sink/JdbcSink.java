@@ -56,6 +56,7 @@ public final class JdbcSink implements TableConnector, CopyTarget {
             new RowStatements(database, table, true).requireUpserts();
         }
         QueueProbes.requireQueue(client, spec.queue());
+        QueueProbes.requireUndivided(client, spec.queue());
         QueueProbes.requireQueue(client, settings.deadLetters());
         if (settings.readsStream()) {
             QueueProbes.requireStream(client, spec.queue());

@@ -52,6 +52,7 @@ public final class SchemaSink implements TableConnector, CopyTarget {
     @Override
     public void check(SqlSession database, SluiceClient client) {
         QueueProbes.requireQueue(client, spec.queue());
+        QueueProbes.requireUndivided(client, spec.queue());
         if (!QueueProbes.canSeek(client, spec.queue(), 1)) {
             throw new ConnectorProblem(
                     spec.queue() + " must be a stream that the key may consume: check the key, or `sluice queue put "

@@ -130,6 +130,9 @@ final class SinkFeed<T extends SinkFeed.Mapped> {
     }
 
     private boolean isNew(Delivery delivery) {
+        if (delivery.partition() != 0) {
+            throw QueueProbes.divided(spec.queue());
+        }
         long offset = delivery.offset();
         if (isStream != (offset > 0)) {
             throw new ConnectorProblem(spec.queue() + " does not have the form " + form + ": correct the sink's form");

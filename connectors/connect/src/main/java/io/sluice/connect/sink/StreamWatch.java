@@ -84,6 +84,7 @@ final class StreamWatch {
 
     private void requireLast() {
         if (lastOffset > 0 && !hasGivenOut(lastOffset)) {
+            QueueProbes.requireUndivided(tenure.client(), queue);
             throw new ConnectorProblem(queue + " ends before offset " + lastOffset + ", which the sink has read: "
                     + policy.afterRestore());
         }

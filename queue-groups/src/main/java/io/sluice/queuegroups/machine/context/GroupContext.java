@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.context;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.Partitions;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.store.Ledger;
@@ -9,9 +10,33 @@ import io.sluice.queuegroups.machine.store.Ledger;
  * What the parts of one group's machine share: who they are, the bounds, machine time, and the way out for effects.
  *
  * @param groups of the shard
+ * @param sibling whether the group holds further partitions of the queues of another one
  */
 public record GroupContext(
-        long tenantId, long groupId, Ledger ledger, ShardScope shard, StateMap<?> groups, IdleClock idle) {
+        long tenantId,
+        long groupId,
+        Ledger ledger,
+        ShardScope shard,
+        StateMap<?> groups,
+        IdleClock idle,
+        boolean sibling) {
+    /** @param name {@code tenant/group} */
+    public GroupContext named(String name) {
+        return new GroupContext(
+                tenantId,
+                groupId,
+                ledger,
+                shard,
+                groups,
+                idle,
+                Partitions.isSibling(name.substring(name.indexOf('/') + 1)));
+    }
+
+    /** How many of so many subscriptions count against the tenant's bound: partition 0 counts for all. */
+    public int counted(int subscriptions) {
+        return sibling ? 0 : subscriptions;
+    }
+
     /** Must be called before a command for another group changes this one. */
     public void beforeChange() {
         groups.beforeChange(groupId);

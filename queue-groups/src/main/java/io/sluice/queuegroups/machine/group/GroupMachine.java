@@ -3,7 +3,6 @@ package io.sluice.queuegroups.machine.group;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
-import io.sluice.protocol.Partitions;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.TenantCounts;
@@ -77,12 +76,12 @@ public final class GroupMachine {
     private long quarantinedIndex;
     private @Nullable Throwable quarantineCause;
 
-    public GroupMachine(GroupContext context, GroupForm form, long controlIndex, String name) {
-        this.context = context;
+    public GroupMachine(GroupContext unnamed, GroupForm form, long controlIndex, String name) {
+        this.context = unnamed.named(name);
         this.form = form;
         this.controlIndex = controlIndex;
         this.name = name;
-        this.queues = new Queues(context, !Partitions.isSibling(name.substring(name.indexOf('/') + 1)));
+        this.queues = new Queues(context, !context.sibling());
         this.producers = new Producers(context, this::isStill);
         this.consumers = new Consumers(context, queues);
         this.releases = new PendingReleases(context.ledger());

@@ -90,7 +90,7 @@ public final class Groups {
 
     public GroupContext context(long tenantId, long groupId) {
         Ledger ledger = tenants.computeIfAbsent(tenantId, id -> new Ledger(id, pins, totals));
-        return new GroupContext(tenantId, groupId, ledger, scope, groups, new IdleClock(scope));
+        return new GroupContext(tenantId, groupId, ledger, scope, groups, new IdleClock(scope), false);
     }
 
     public void add(GroupMachine group) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The subscriptions of a queue, as operators list and change them by name. */
 public interface NamedSubscriptions {
-    /** Those that count against the tenant's bound, with or without a name. */
+    /** All of them, with or without a name. */
     int subscriptionCount();
 
     /** For their expiry, which follows the group's idle clock and is no part of {@link Queue#nextDueMs}. */

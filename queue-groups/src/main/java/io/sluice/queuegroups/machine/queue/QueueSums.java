@@ -24,7 +24,7 @@ public record QueueSums(Collection<Queue> queues) {
     public int topicSubscriptions() {
         return queues.stream()
                 .map(Queue::named)
-                .mapToInt(named -> named == null ? 0 : named.subscriptionCount())
+                .mapToInt(named -> named == null ? 0 : named.all().counted())
                 .sum();
     }
 

@@ -71,6 +71,11 @@ public final class TopicSubscriptions {
     }
 
     /** As they count in the tenant's bound. */
+    public int counted() {
+        return shared.context().counted(weight);
+    }
+
+    /** Those with a large selector count several times. */
     public int size() {
         return weight;
     }
@@ -221,8 +226,9 @@ public final class TopicSubscriptions {
     boolean hasRoom(BiConsumer<ErrorCode, String> refuse) {
         int most = shared.context().limits().maxSubscriptionsPerTenant();
         if (shared.context().ledger().subscriptions()
-                        + shared.context().shard().elsewhere().subscriptions()
-                >= most) {
+                                + shared.context().shard().elsewhere().subscriptions()
+                        >= most
+                || shared.context().sibling() && weight >= most) {
             refuse.accept(
                     ErrorCode.QUOTA_EXCEEDED,
                     "the tenant has the " + most
@@ -368,7 +374,7 @@ public final class TopicSubscriptions {
         if (!subscription.name.isEmpty()) {
             byName.put(subscription.name, subscription);
         }
-        shared.context().ledger().subscribe(subscription.weight());
+        shared.context().ledger().subscribe(shared.context().counted(subscription.weight()));
         weight += subscription.weight();
         dormantHeapBytes += subscription.heapBytes();
         return subscription;
@@ -386,7 +392,7 @@ public final class TopicSubscriptions {
         if (subscription.line.session != null) {
             subscription.line.session.close();
         }
-        shared.context().ledger().subscribe(-subscription.weight());
+        shared.context().ledger().subscribe(shared.context().counted(-subscription.weight()));
         weight -= subscription.weight();
         dormantHeapBytes -= subscription.heapBytes();
     }
@@ -394,7 +400,7 @@ public final class TopicSubscriptions {
     /** The topic goes. Dormant subscriptions hold nothing, so they are only counted. */
     public void leave() {
         active().forEach(this::remove);
-        shared.context().ledger().subscribe(-weight);
+        shared.context().ledger().subscribe(shared.context().counted(-weight));
     }
 
     /** Its consumers, their credit or its messages changed. */
