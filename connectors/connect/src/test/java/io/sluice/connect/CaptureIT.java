@@ -382,6 +382,18 @@ final class CaptureIT {
     }
 
     @Test
+    void aNewSnapshotEndsTheOpenTransactionOfASinkOnTheSameServer() throws Exception {
+        sql(jdbc, ITEMS);
+        String copy = newDatabase();
+        try (ConnectorSet set = rig.start(capture(ALL) + connector("copy", "sink", copy, ALL + ", create: true"))) {
+            eventually(() -> sql(copy, "TABLE items"));
+            sql(jdbc, "INSERT INTO items VALUES (1, 'a'), (2, repeat('x', 5000000))", "UPDATE items SET v = 'b'");
+            followAdvice(set, "cannot be published");
+            eventually(() -> assertThat(sql(copy, "TABLE items")).containsOnly("1|b", "2|b"));
+        }
+    }
+
+    @Test
     void checkNamesEachMissingRightWithAStatementThatGrantsIt() throws Exception {
         sql(
                 jdbc,

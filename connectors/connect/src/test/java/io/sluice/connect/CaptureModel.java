@@ -43,6 +43,11 @@ final class CaptureModel {
 
     private void apply(Delivery message, JsonNode body) throws IOException {
         String op = message.headers().get("op");
+        if (op.equals("rollback")) {
+            seq = 0;
+            open = true;
+            return;
+        }
         long last = seq;
         seq = Long.parseLong(message.headers().get("seq"));
         assertThat(seq == 1 ? op.equals("begin-snapshot") : seq == last + 1).isTrue();

@@ -93,7 +93,7 @@ final class RealDatabasesIT {
         sql(jdbc, "ALTER TABLE typed REPLICA IDENTITY FULL", insert.replace("?", "1"), insert.replace("?", "2"));
         Callable<?> equal =
                 () -> assertThat(sql(jdbc, "TABLE twin ORDER BY a")).isEqualTo(sql(jdbc, "TABLE typed ORDER BY a"));
-        try (ConnectorSet unused = rig.start(capture
+        try (ConnectorSet both = rig.start(capture
                 + connector(
                         "twin",
                         "sink",
@@ -112,6 +112,8 @@ final class RealDatabasesIT {
                             jdbc,
                             "SELECT slot_name FROM pg_replication_slots WHERE confirmed_flush_lsn >= '" + lsn + "'"))
                     .contains("sluice_typed"));
+            sql(jdbc, "TRUNCATE typed");
+            eventually(() -> assertThat(both.statuses().get(0).summary()).contains("keeps rows"));
         }
         eventually(() -> sql(jdbc, "SELECT pg_drop_replication_slot('sluice_typed')"));
         try (ConnectorSet again = rig.start(capture)) {

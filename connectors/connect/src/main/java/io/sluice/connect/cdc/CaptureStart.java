@@ -1,10 +1,12 @@
 package io.sluice.connect.cdc;
 
+import io.sluice.connect.change.ChangeLayout;
 import io.sluice.connect.jdbc.SqlSession;
 import io.sluice.connect.postgres.PgCatalog;
 import io.sluice.connect.postgres.PgQueries;
 import io.sluice.connect.postgres.ReplicationSlot;
 import io.sluice.connect.run.Tenure;
+import io.sluice.protocol.Message;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,7 +58,7 @@ record CaptureStart(Tenure tenure, SourceTables source) {
      * The snapshot of one table does not tell its consumers to drop their rows. So a slot that is left from an earlier
      * start is read first, for its deletions.
      */
-    private CapturePosition anew(boolean asked) throws SQLException {
+    private CapturePosition anew(boolean asked) throws SQLException, InterruptedException {
         ReplicationSlot slot = source.slot(tenure.database());
         boolean one = !source.spec().hasManyTables();
         SnapshotNeed need = SnapshotNeed.FIRST;
@@ -65,11 +67,25 @@ record CaptureStart(Tenure tenure, SourceTables source) {
                     ? SnapshotNeed.VALUES
                     : SnapshotNeed.ROWS;
         }
+        if (!one
+                && (asked
+                        || slot.exists()
+                        || source.publication(tenure.database()).exists())) {
+            rollBackSinks();
+        }
         PgCatalog catalog = source.publish(tenure.database());
         if (need != SnapshotNeed.VALUES) {
             slot.renew();
         }
         return position(WalMark.at(slot.start()), catalog, need);
+    }
+
+    /** A new slot waits for all transactions on its server, also for a sink that waits for this capture's commit. */
+    private void rollBackSinks() throws InterruptedException {
+        Message rollback = ChangeMessages.marker(ChangeLayout.ROLLBACK);
+        tenure.checkpoint()
+                .commit(tenure.client().transaction().publish(source.spec().queue(), rollback), "");
+        tenure.checkpoint().await();
     }
 
     private boolean isPublished() throws SQLException {

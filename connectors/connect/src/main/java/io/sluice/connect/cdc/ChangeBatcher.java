@@ -5,6 +5,7 @@ import io.sluice.client.Transaction;
 import io.sluice.connect.change.ChangeLayout;
 import io.sluice.connect.run.ConnectorSpec;
 import io.sluice.connect.run.ConnectorStatus.Phase;
+import io.sluice.connect.run.QueueProbes;
 import io.sluice.connect.run.Tenure;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
@@ -110,6 +111,14 @@ final class ChangeBatcher {
         int size = MessageWriter.sizeBytes(entry.message());
         if (!entries.isEmpty() && (entries.size() == spec.batchSize() || bytes + size > spec.batchBytes())) {
             flush();
+        }
+        if (!spec.hasManyTables()
+                && entry.message().key().equals(ChangeLayout.TRUNCATE)
+                && QueueProbes.isState(tenure.client(), spec.queue())) {
+            tenure.status()
+                    .warn("the state queue " + spec.queue()
+                            + " keeps rows that the table has lost, unless you have purged it: purge it, and run "
+                            + ChangeLayout.askForSnapshot(spec.name()));
         }
         entries.add(entry);
         bytes += size;

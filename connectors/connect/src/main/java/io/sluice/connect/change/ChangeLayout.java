@@ -25,6 +25,9 @@ public final class ChangeLayout {
     public static final String FORGET = "forget";
     public static final String COMMIT = "commit";
 
+    /** Voids all since the last commit. It has no {@link #SEQ}, and a snapshot of all tables follows. */
+    public static final String ROLLBACK = "rollback";
+
     private ChangeLayout() {}
 
     /** The statement for the source database that makes a capture replace all rows of its copies. */

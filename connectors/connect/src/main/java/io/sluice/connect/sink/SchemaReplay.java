@@ -114,7 +114,12 @@ final class SchemaReplay implements StreamWatch.Policy {
             writer.rollback();
             open = false;
         }
-        if (!follows && change.seq() != 1) {
+        if (change.op().equals(ChangeLayout.ROLLBACK)) {
+            lastSeq = 0;
+            troubled = true;
+            tenure.status().enter(ConnectorStatus.Phase.WAITING, "the capture prepares a new snapshot");
+            return false;
+        } else if (!follows && change.seq() != 1) {
             missing("message " + offset + " of " + spec.queue()
                     + (change.seq() == 0
                             ? " is not from a cdc with the setting tables, which must be the only publisher"
