@@ -19,7 +19,7 @@ public record Resources(long heapBytes, long directBytes, long maxOpenFiles) {
     private static final int HEAP_BYTES_PER_CONNECTION = 64 << 10;
     /** Jar files, listeners, the other nodes, and the log's first segments. */
     private static final int RESERVED_FILES = 500;
-    /** Each segment of the log is an open file, and a deep backlog has many. */
+    /** Each log keeps some segments open, and a large node has many logs. */
     private static final int RESERVED_SHARE = 8;
 
     /** With direct memory as the JVM has it by default, and any number of open files. */

@@ -64,6 +64,13 @@ final class OffsetIndex {
         pointDue = true;
     }
 
+    /** Keeps only the bounds and the configurations. Nothing can be added or looked up afterwards. */
+    synchronized void dropPoints() {
+        indexes = new long[0];
+        offsets = new int[0];
+        count = 0;
+    }
+
     /** Offset of the nearest point at or below an index that is held. */
     synchronized int floorOffset(long index) {
         int found = Arrays.binarySearch(indexes, 0, count, index);

@@ -50,7 +50,7 @@ final class ReadWindow {
         bytes.clear();
         bytes.limit(Math.min(bytes.capacity(), segment.header.sizeBytes() - offset));
         owner = null;
-        segment.file.read(bytes, offset);
+        segment.file().read(bytes, offset);
         bytes.flip();
         owner = segment;
         base = offset;

@@ -1,8 +1,9 @@
 package io.sluice.log.segment;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,38 +14,46 @@ import org.jspecify.annotations.Nullable;
  * <p>*Confined to:* readers from any thread see a whole list; changes are synchronized.
  */
 final class SegmentList {
-    private volatile Lists lists = new Lists(List.of(), List.of());
+    final OpenSegments open = new OpenSegments();
 
-    /** Both lists at one moment. */
-    private static final class Lists {
-        final List<Segment> installed;
-        final List<Segment> own;
-        final List<Segment> all;
-        final long installedLast;
+    private final List<Segment> installed = new ArrayList<>();
+    private final List<Segment> own = new ArrayList<>();
+    private final Map<String, Segment> byName = new HashMap<>();
 
-        Lists(List<Segment> installed, List<Segment> own) {
-            this.installed = installed;
-            this.own = own;
-            this.all = joined(installed, own);
-            this.installedLast = installed.stream()
-                    .mapToLong(segment -> segment.offsets().last())
-                    .max()
-                    .orElse(0);
-        }
+    /** How many segments share each file. */
+    private final Map<Long, Integer> countByGeneration = new HashMap<>();
+
+    private volatile long fileBytes;
+    private volatile int count;
+
+    /** Null after a change, until a reader needs it. */
+    private volatile @Nullable SegmentSearch search;
+
+    synchronized List<Segment> all() {
+        return joined(installed, own);
+    }
+
+    synchronized List<Segment> own() {
+        return List.copyOf(own);
     }
 
     private static List<Segment> joined(List<Segment> first, List<Segment> second) {
         List<Segment> joined = new ArrayList<>(first);
         joined.addAll(second);
-        return List.copyOf(joined);
+        return joined;
     }
 
-    List<Segment> all() {
-        return lists.all;
+    int count() {
+        return count;
     }
 
-    List<Segment> own() {
-        return lists.own;
+    /** The size of all files, each counted once. */
+    long fileBytes() {
+        return fileBytes;
+    }
+
+    synchronized @Nullable Segment named(String name) {
+        return byName.get(name);
     }
 
     /** Adds the next own segment and applies what its content says about earlier ones. */
@@ -53,50 +62,65 @@ final class SegmentList {
         if (!segment.offsets().isEmpty()) {
             cut(segment.offsets().first() - 1);
         }
-        lists = new Lists(lists.installed, joined(lists.own, List.of(segment)));
+        own.add(segment);
+        added(segment);
     }
 
     /** Adds one that came with a snapshot; what it once said about others was about those of its first owner. */
     synchronized void install(Segment segment) {
-        lists = new Lists(joined(lists.installed, List.of(segment)), lists.own);
+        installed.add(segment);
+        added(segment);
+    }
+
+    private void added(Segment segment) {
+        byName.put(segment.name(), segment);
+        boolean newFile = countByGeneration.merge(segment.header.generation(), 1, Integer::sum) == 1;
+        changed(newFile ? segment.header.sizeBytes() : 0);
+    }
+
+    synchronized void remove(Segment segment) {
+        (segment.isInstalled() ? installed : own).remove(segment);
+        byName.remove(segment.name());
+        Integer left =
+                countByGeneration.computeIfPresent(segment.header.generation(), (any, n) -> n == 1 ? null : n - 1);
+        changed(left == null ? -segment.header.sizeBytes() : 0);
+    }
+
+    private synchronized void changed(long moreBytes) {
+        fileBytes += moreBytes;
+        count = installed.size() + own.size();
+        search = null;
     }
 
     /** Forgets entries above an index in every own segment. */
-    void cut(long lastKept) {
-        List<Segment> segments = lists.own;
-        for (int i = segments.size() - 1; i >= 0; i--) {
-            segments.get(i).offsets().cut(lastKept);
+    synchronized void cut(long lastKept) {
+        for (int i = own.size() - 1; i >= 0; i--) {
+            OffsetIndex offsets = own.get(i).offsets();
+            offsets.cut(lastKept);
+            if (!offsets.isEmpty()) {
+                // Earlier segments end before this one begins.
+                return;
+            }
         }
-    }
-
-    /** Takes out the segments that match. */
-    synchronized void remove(Predicate<Segment> condition) {
-        Predicate<Segment> kept = condition.negate();
-        lists = new Lists(
-                lists.installed.stream().filter(kept).toList(),
-                lists.own.stream().filter(kept).toList());
     }
 
     /** The segment that holds an index. */
     @Nullable
     Segment find(long index) {
-        Lists now = lists;
-        Segment found = index <= now.installedLast ? find(now.installed, index) : null;
-        return found != null ? found : find(now.own, index);
+        SegmentSearch now = search;
+        return (now == null ? newSearch() : now).find(index);
     }
 
-    private static @Nullable Segment find(List<Segment> segments, long index) {
-        for (int i = segments.size() - 1; i >= 0; i--) {
-            if (segments.get(i).offsets().contains(index)) {
-                return segments.get(i);
-            }
+    private synchronized SegmentSearch newSearch() {
+        if (search == null) {
+            search = new SegmentSearch(joined(own, installed));
         }
-        return null;
+        return search;
     }
 
     /** Last entry of the own segments. */
     long lastIndex() {
-        List<Segment> segments = lists.own;
+        List<Segment> segments = own();
         for (int i = segments.size() - 1; i >= 0; i--) {
             if (!segments.get(i).offsets().isEmpty()) {
                 return segments.get(i).offsets().last();

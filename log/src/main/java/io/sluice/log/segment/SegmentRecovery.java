@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the segments of a folder and makes the last one fit to go on with.
  *
- * <p>A sealed segment is taken by its footer: two small reads, so that gigabytes open in milliseconds; its bodies' CRCs
+ * <p>A sealed segment is taken by its footer: a few small reads, so gigabytes open in milliseconds; its bodies' CRCs
  * are checked when they are read. The last segment is scanned whole, even when it has a seal: seal and last batch are
  * forced together, so after a crash the seal may be there without the batch. A later segment is made only after that
  * force, so earlier seals can be trusted.
@@ -79,7 +79,8 @@ final class SegmentRecovery {
             nextSequence = header.sequence() + 1;
             SegmentContent sealed = isLast ? null : SegmentTrailer.read(file, header);
             if (sealed != null) {
-                add(new Segment(path, header, file, sealed)).setSealed();
+                add(new Segment(files, segments.open, path, header, file, sealed))
+                        .setSealed();
                 return null;
             }
             return scan(path, header, file, isLast);
@@ -102,7 +103,7 @@ final class SegmentRecovery {
             throw new DamagedLogException(
                     path.toString(), found.endOffset(), "records end here, but later segments follow");
         }
-        Segment segment = add(new Segment(path, header, file, found.content()));
+        Segment segment = add(new Segment(files, segments.open, path, header, file, found.content()));
         if (isLast) {
             writeAgain(file, found.forcedOffset(), found.endOffset());
         }

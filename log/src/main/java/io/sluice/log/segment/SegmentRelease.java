@@ -71,7 +71,7 @@ final class SegmentRelease {
         segment.retire();
         boolean linked = shared.areLinked(segment.header.generation());
         boolean shares = linked || segment.isInstalled() || shared.isInstalledToo(segment);
-        segments.remove(segment::equals);
+        segments.remove(segment);
         if (shares) {
             files.delete(segment.path);
             files.forceDirectory(directory);

@@ -9,9 +9,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -166,7 +164,7 @@ public final class SegmentStore implements AutoCloseable {
         Path path = directory.resolve(SegmentRecovery.fileName(header.sequence()));
         files.rename(spare, path);
         files.forceDirectory(directory);
-        Segment segment = new Segment(path, header, files.open(path, true), new SegmentContent());
+        Segment segment = new Segment(files, segments.open, path, header, files.open(path, true), new SegmentContent());
         segments.add(segment);
         return new SegmentWriter(segment, staging, SegmentHeader.BYTES, 0);
     }
@@ -289,16 +287,16 @@ public final class SegmentStore implements AutoCloseable {
 
     /** Links a segment's file into a snapshot's folder, after sealing it if it is being written. */
     public void link(String name, Path link) throws IOException {
-        Segment segment = segments.all().stream()
-                .filter(one -> one.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new IOException("segment " + name + " of " + directory + " is gone"));
+        Segment segment = segments.named(name);
+        if (segment == null) {
+            throw new IOException("segment " + name + " of " + directory + " is gone");
+        }
         synchronized (this) {
             if (writer != null && writer.segment() == segment) {
                 change(this::sealActive);
             }
         }
-        segment.linkTo(files, link);
+        segment.linkTo(link);
     }
 
     /** Adds a snapshot's segments from a folder. When it returns, their entries are readable and durable. */
@@ -315,7 +313,7 @@ public final class SegmentStore implements AutoCloseable {
         Path path = Path.of(damage.file());
         for (Segment segment : segments.all()) {
             if (segment.path.equals(path)) {
-                return segment.repair(files, damage.offsetBytes(), source);
+                return segment.repair(damage.offsetBytes(), source);
             }
         }
         return RecordRepair.repairClosed(files, damage, source);
@@ -361,7 +359,7 @@ public final class SegmentStore implements AutoCloseable {
     }
 
     public int segmentCount() {
-        return segments.all().size();
+        return segments.count();
     }
 
     public int spareCount() {
@@ -370,10 +368,7 @@ public final class SegmentStore implements AutoCloseable {
 
     /** Each file once, however many names it has; files that only a snapshot has left as of the last release. */
     public long diskBytes() {
-        Map<Long, Integer> sizes = new HashMap<>();
-        segments.all().forEach(segment -> sizes.put(segment.header.generation(), segment.header.sizeBytes()));
-        long used = sizes.values().stream().mapToLong(Integer::longValue).sum();
-        return used + (long) spareCount() * options.segmentBytes() + release.leftBytes();
+        return segments.fileBytes() + (long) spareCount() * options.segmentBytes() + release.leftBytes();
     }
 
     /** Writes a witness that the last batch was forced, and closes. */

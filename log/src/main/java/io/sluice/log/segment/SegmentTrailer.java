@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The last bytes of a sealed segment: where its seal is, so that opening it needs two small reads and no scan. */
+/** The last bytes of a sealed segment: where its seal is, so that opening it needs few small reads and no scan. */
 final class SegmentTrailer {
     static final int BYTES = 16;
     private static final int MAGIC = 0x5EA1;
@@ -26,18 +26,17 @@ final class SegmentTrailer {
         if (at < SegmentHeader.BYTES || at > header.sizeBytes() - BYTES - RecordCodec.HEADER_BYTES) {
             return null;
         }
-        ByteBuffer seal = ByteBuffer.allocate(Math.min(MAX_SEAL_BYTES, header.sizeBytes() - BYTES - at));
-        file.read(seal, at);
-        seal.flip();
+        ByteBuffer start = ByteBuffer.allocate(RecordCodec.HEADER_BYTES);
+        file.read(start, at);
         RecordCodec codec = new RecordCodec(header.generation());
-        RecordHeader record = codec.get(seal, 0);
-        if (record == null
-                || record.type() != RecordType.SEAL
-                || record.bodyLength() > seal.limit() - RecordCodec.HEADER_BYTES) {
+        RecordHeader record = codec.get(start.flip(), 0);
+        int mostBytes = Math.min(MAX_SEAL_BYTES, header.sizeBytes() - BYTES - at) - RecordCodec.HEADER_BYTES;
+        if (record == null || record.type() != RecordType.SEAL || record.bodyLength() > mostBytes) {
             return null;
         }
-        ByteBuffer body = seal.slice(RecordCodec.HEADER_BYTES, record.bodyLength());
-        return codec.bodyCrc(body) == record.bodyCrc() ? SegmentContent.decode(body) : null;
+        ByteBuffer body = ByteBuffer.allocate(record.bodyLength());
+        file.read(body, (long) at + RecordCodec.HEADER_BYTES);
+        return codec.bodyCrc(body.flip()) == record.bodyCrc() ? SegmentContent.decode(body) : null;
     }
 
     /** Where the trailer says that the seal is; -1 without a trailer. */

@@ -58,8 +58,8 @@ public final class SegmentVerifier {
     }
 
     private void checkInstalled(Path path) throws IOException {
-        Segment segment = SnapshotSegments.open(files, path);
-        try (LogFile file = segment.file) {
+        Segment segment = SnapshotSegments.open(files, segments.open, path);
+        try (LogFile file = segment.file()) {
             SegmentScanner.Result found = new SegmentScanner(file, segment.header).scan();
             entries += found.entries();
             if (!found.sealed()) {
@@ -77,7 +77,7 @@ public final class SegmentVerifier {
         SegmentScanner.Result found = new SegmentScanner(file, header).scan();
         boolean damaged = found.damagedAt() >= 0 || (!found.sealed() && !isLast);
         SegmentContent sealed = damaged ? SegmentTrailer.read(file, header) : null;
-        segments.add(new Segment(path, header, file, sealed == null ? found.content() : sealed));
+        segments.add(new Segment(files, segments.open, path, header, file, sealed == null ? found.content() : sealed));
         resetTo = Math.max(resetTo, found.content().resetTo());
         entries += found.entries();
         if (damaged) {

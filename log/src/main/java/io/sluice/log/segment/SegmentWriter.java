@@ -87,7 +87,7 @@ final class SegmentWriter {
 
     private void flush() throws IOException {
         int length = staging.position();
-        segment.file.write(staging.flip(), stagedAt);
+        segment.file().write(staging.flip(), stagedAt);
         staging.clear();
         stagedAt += length;
     }
@@ -95,7 +95,7 @@ final class SegmentWriter {
     /** Everything put so far is on disk when this returns. */
     void force() throws IOException {
         flush();
-        segment.file.force();
+        segment.file().force();
         forcedOffset = stagedAt;
     }
 
@@ -105,8 +105,8 @@ final class SegmentWriter {
         long last = segment.offsets().last();
         put(new LogRecord(last, 0, RecordType.SEAL, segment.content.encode()));
         flush();
-        SegmentTrailer.write(segment.file, segment.header, offset);
-        segment.file.force();
+        SegmentTrailer.write(segment.file(), segment.header, offset);
+        segment.file().force();
         segment.setSealed();
     }
 }

@@ -6,6 +6,8 @@ import io.sluice.log.spi.FileLayer.LogFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,7 +68,7 @@ final class SnapshotSegments {
     /** Loads what earlier snapshots brought. */
     void recover() throws IOException {
         for (String name : names(files, directory)) {
-            segments.install(open(files, directory.resolve(name)));
+            segments.install(open(files, segments.open, directory.resolve(name)));
         }
     }
 
@@ -79,9 +81,11 @@ final class SnapshotSegments {
 
     /** Takes over those segments of a snapshot that are not held; durable when this returns. */
     void adopt(List<LinkedSegment> linked, Path folder) throws IOException {
+        Map<Long, List<Segment>> byGeneration =
+                segments.all().stream().collect(Collectors.groupingBy(segment -> segment.header.generation()));
         boolean added = false;
         for (LinkedSegment segment : linked) {
-            if (!isHeld(segment)) {
+            if (!isHeld(segment, byGeneration.getOrDefault(segment.generation(), List.of()))) {
                 adopt(segment, folder.resolve(segment.fileName()));
                 added = true;
             }
@@ -91,12 +95,10 @@ final class SnapshotSegments {
         }
     }
 
-    private boolean isHeld(LinkedSegment wanted) {
-        for (Segment segment : segments.all()) {
+    private static boolean isHeld(LinkedSegment wanted, List<Segment> ofItsGeneration) {
+        for (Segment segment : ofItsGeneration) {
             OffsetIndex offsets = segment.offsets();
-            if (segment.header.generation() == wanted.generation()
-                    && offsets.contains(wanted.firstIndex())
-                    && offsets.contains(wanted.lastIndex())) {
+            if (offsets.contains(wanted.firstIndex()) && offsets.contains(wanted.lastIndex())) {
                 segment.setDead(false);
                 return true;
             }
@@ -115,7 +117,7 @@ final class SnapshotSegments {
         }
         Path path = directory.resolve(InstalledName.of(segment));
         files.link(source, path);
-        segments.install(open(files, path));
+        segments.install(open(files, segments.open, path));
     }
 
     /** The trailer may be missing: a crash can lose it alone, and then the seal is found by a scan each time. */
@@ -128,7 +130,7 @@ final class SnapshotSegments {
         return found.sealed() ? found.content() : null;
     }
 
-    static Segment open(FileLayer files, Path path) throws IOException {
+    static Segment open(FileLayer files, OpenSegments openSegments, Path path) throws IOException {
         LogFile file = files.open(path, false);
         try {
             LinkedSegment bounds = InstalledName.parse(String.valueOf(path.getFileName()));
@@ -141,7 +143,7 @@ final class SnapshotSegments {
             if (!content.offsets.contains(bounds.firstIndex()) || !content.offsets.contains(bounds.lastIndex())) {
                 throw new DamagedLogException(path.toString(), 0, "it does not hold the entries of its name");
             }
-            Segment segment = new Segment(path, header, file, content);
+            Segment segment = new Segment(files, openSegments, path, header, file, content);
             segment.setSealed();
             return segment;
         } catch (IOException | RuntimeException e) {

@@ -2,6 +2,7 @@ package io.sluice.log.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.sluice.log.api.DamagedLogException;
 import io.sluice.log.api.LogReport;
@@ -12,6 +13,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 final class SegmentStoreTest {
@@ -179,5 +183,104 @@ final class SegmentStoreTest {
         assertThat(store.read(1)).isNull();
         SegmentInfo second = store.sealed().get(0);
         assertThat(store.read(second.firstIndex())).isNotNull();
+    }
+
+    private void readAll() throws IOException {
+        for (long index = 1; index <= store.lastIndex(); index++) {
+            assertThat(store.read(index).body().get(0)).isEqualTo((byte) index);
+            assertThat(files.openCount()).isLessThanOrEqualTo(OpenSegments.MOST + 1);
+        }
+    }
+
+    @Test
+    void keepsFewOfManySegmentsOpen() throws IOException {
+        open();
+        append(1000, 1000);
+        assertThat(store.segmentCount()).isGreaterThan(4 * OpenSegments.MOST);
+        readAll();
+        store.close();
+        assertThat(files.openCount()).isZero();
+        open();
+        readAll();
+    }
+
+    @Test
+    void aReopenedSegmentDoesNotBringBackWhatWasCutOff() throws IOException {
+        open();
+        append(5, 100);
+        store.truncateSuffix(2);
+        append(500, 1000);
+        store.truncateSuffix(7);
+        assertThat(store.read(8)).isNull();
+        append(500, 900);
+        for (int start = 0; start < 2; start++) {
+            for (long index = 3; index <= 507; index++) {
+                assertThat(store.readForward(index).body().remaining()).isEqualTo(index <= 7 ? 1000 : 900);
+            }
+            store.close();
+            open();
+        }
+    }
+
+    private void rotSeal(Path path) throws IOException {
+        try (var file = files.open(path, false)) {
+            files.rot(path, SegmentTrailer.sealOffset(file, SegmentHeader.read(file, path)) + 60);
+        }
+    }
+
+    @Test
+    void readsAndRepairsSegmentsThatWereDamagedWhileClosed() throws IOException {
+        open();
+        append(1, 1000);
+        LogRecord first = store.read(1);
+        append(500, 1000);
+        rotSeal(segment(1));
+        files.rot(segment(1), SegmentHeader.BYTES + 60);
+        rotSeal(segment(2));
+        files.rot(segment(3), OPTIONS.segmentBytes() - 1);
+        DamagedLogException damage = assertThrows(DamagedLogException.class, () -> store.read(2));
+        assertThat(store.repair(damage, index -> first)).isTrue();
+        readAll();
+        readAll();
+    }
+
+    @Test
+    void readersGetTheirEntryWhileSegmentsAreClosedAndRecycled() throws Exception {
+        open();
+        append(1000, 1000);
+        AtomicBoolean done = new AtomicBoolean();
+        List<FutureTask<Boolean>> readers = new ArrayList<>();
+        for (int seed = 0; seed < 3; seed++) {
+            Random random = new Random(seed);
+            readers.add(new FutureTask<>(() -> readUntil(done, random)));
+            new Thread(readers.get(seed)).start();
+        }
+        try {
+            for (int round = 0; round < 300; round++) {
+                SegmentInfo oldest = store.sealed().get(0);
+                store.truncatePrefix(oldest.lastIndex() + 1);
+                store.markDead(List.of(oldest.name()));
+                append(11, 1000);
+            }
+        } finally {
+            done.set(true);
+        }
+        for (FutureTask<Boolean> reader : readers) {
+            assertThat(reader.get()).isTrue();
+        }
+        assertThat(failures).isEmpty();
+        assertThat(files.openCount()).isLessThanOrEqualTo(OpenSegments.MOST + 1);
+    }
+
+    /** Returns whether each entry was right, or had been released. */
+    private boolean readUntil(AtomicBoolean done, Random random) throws IOException {
+        for (int count = 0; count < 1000 || !done.get(); count++) {
+            long index = store.firstIndex() + random.nextInt(random.nextBoolean() ? 10 : 500);
+            LogRecord record = store.read(index);
+            if (record == null ? index >= store.firstIndex() : record.body().get(0) != (byte) index) {
+                return false;
+            }
+        }
+        return true;
     }
 }

@@ -31,6 +31,7 @@ public final class CrashFiles implements FileLayer {
     private boolean failForce;
     private long changesUntilCrash = Long.MAX_VALUE;
     private int life;
+    private int openCount;
 
     public CrashFiles(long seed) {
         this.random = new Random(seed);
@@ -56,6 +57,10 @@ public final class CrashFiles implements FileLayer {
     /** The power fails at the n-th change from now: it and everything after it throws. */
     public synchronized void crashAfter(long changes) {
         changesUntilCrash = changes;
+    }
+
+    public synchronized int openCount() {
+        return openCount;
     }
 
     public synchronized boolean isCrashed() {
@@ -239,8 +244,10 @@ public final class CrashFiles implements FileLayer {
     private final class Handle implements LogFile {
         private final Content content;
         private final int born = life;
+        private boolean closed;
 
         Handle(Content content) {
+            openCount++;
             this.content = content;
         }
 
@@ -285,12 +292,20 @@ public final class CrashFiles implements FileLayer {
         }
 
         private void alive() throws IOException {
+            if (closed) {
+                throw new IOException("closed");
+            }
             if (born != life) {
                 throw new IOException("opened before the crash");
             }
         }
 
         @Override
-        public void close() {}
+        public void close() {
+            synchronized (CrashFiles.this) {
+                openCount -= closed ? 0 : 1;
+                closed = true;
+            }
+        }
     }
 }

@@ -1,0 +1,29 @@
+package io.sluice.log.segment;
+
+import java.io.IOException;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/**
+ * Keeps the sealed segments of a log open that were used last, and closes the others.
+ *
+ * <p>It never waits for a reader, so each thread that reads may keep one more open. *Confined to:* any thread.
+ */
+final class OpenSegments {
+    static final int MOST = 16;
+
+    private final Set<Segment> oldestFirst = new LinkedHashSet<>();
+
+    /** Call it after each use, without the segment's lock. */
+    synchronized void used(Segment segment) throws IOException {
+        oldestFirst.remove(segment);
+        oldestFirst.add(segment);
+        Iterator<Segment> oldest = oldestFirst.iterator();
+        while (oldestFirst.size() > MOST && oldest.hasNext()) {
+            if (oldest.next().closeIfUnused()) {
+                oldest.remove();
+            }
+        }
+    }
+}
