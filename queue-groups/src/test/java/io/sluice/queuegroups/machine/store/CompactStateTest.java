@@ -1,9 +1,11 @@
 package io.sluice.queuegroups.machine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.protocol.DeadLetterReason;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -113,5 +115,35 @@ class CompactStateTest {
         assertThat(pins.liveBytes(6_000, Long.MAX_VALUE)).isZero();
         pins.unpin(run.after(2));
         assertThat(pins.liveBytes(0, Long.MAX_VALUE)).isZero();
+    }
+
+    @Test
+    void pinsOfALongLogStayFewAndMissNoMessage() {
+        Random random = new Random(1);
+        List<Run> runs = new ArrayList<>();
+        long index = 0;
+        while (runs.size() < 40_000) {
+            index += 100 + random.nextInt(runs.size() % 1_000 == 0 ? 50_000_000 : 2_000);
+            runs.add(new Run(1, index, 0, 3, 10, Run.NEVER, 0, 0, 0, 0, 0, 0, null, 0));
+        }
+        PinTable pins = new PinTable();
+        runs.forEach(pins::pin);
+        assertThat(pins.pageCount()).isLessThanOrEqualTo(PinTable.MOST_PAGES);
+        assertThat(pins.liveBytes(0, Long.MAX_VALUE)).isEqualTo(400_000);
+        assertThat(pins.liveBytes(index - 80, index - 16))
+                .as("new blocks stay narrow")
+                .isZero();
+
+        Collections.shuffle(runs, random);
+        PinTable restored = new PinTable();
+        runs.forEach(restored::pin);
+        pins.verifySame(restored);
+        restored.unpin(runs.get(0));
+        assertThatThrownBy(() -> pins.verifySame(restored)).isInstanceOf(IllegalStateException.class);
+        for (Run run : runs) {
+            assertThat(pins.liveBytes(run.index(), run.index())).isPositive();
+            pins.unpin(run);
+        }
+        assertThat(pins.pageCount()).isZero();
     }
 }
