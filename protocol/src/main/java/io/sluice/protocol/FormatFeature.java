@@ -85,6 +85,11 @@ public enum FormatFeature {
      * Leaders ask for both by a flag, since some logs of this version are older.
      */
     LOSSLESS_REDEFINITION(4),
+    /**
+     * A stream notes no keys, and the leader reads them when they are needed. It holds for streams whose definition has
+     * the flag of {@link #LOSSLESS_REDEFINITION}.
+     */
+    OMITTED_KEYS(4),
     /** An MQTT session has one subscription for all its filters; see {@link SessionEntries}. */
     SESSION_LINES(4),
     /** Publishes can depend on a presence, and a will enters a topic of MQTT in the step in which it falls due. */

@@ -119,7 +119,9 @@ public enum CommandType {
         int known = switch (this) {
             case PUBLISH -> FormatFeature.MANDATORY_PUBLISH.isIn(layout) ? ShardCommand.MANDATORY | 0b1111 : 0b11;
             case REDRIVE -> FormatFeature.SELECTORS.isIn(layout) ? 0b1 : 0;
-            case SCREEN -> FormatFeature.LARGE_SELECTORS.isIn(layout) ? 0b1 : 0;
+            case SCREEN ->
+                (FormatFeature.LARGE_SELECTORS.isIn(layout) ? 0b1 : 0)
+                        | (FormatFeature.OMITTED_KEYS.isIn(layout) ? 0b10 : 0);
             case RELOCATE -> FormatFeature.SHARED_RELOCATION.isIn(layout) ? 0b1 : 0;
             case SUBSCRIBE ->
                 (FormatFeature.SUBSCRIPTION_OPTIONS.isIn(layout) ? 0b1 : 0)

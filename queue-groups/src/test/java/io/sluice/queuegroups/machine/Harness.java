@@ -157,6 +157,13 @@ final class Harness {
                 .forGroup(TENANT, GROUP));
     }
 
+    /** Defines it with the flag that a leader adds. */
+    List<Sent> queueAsLeader(long queueId, QueueOptions options, long deadLetterQueueId) {
+        return apply(new DefineQueueCommand(controlIndex++, queueId, deadLetterQueueId, "q" + queueId, options)
+                .forGroup(TENANT, GROUP)
+                .losslessIn(machine.machineVersion()));
+    }
+
     long nextControlIndex() {
         return controlIndex++;
     }

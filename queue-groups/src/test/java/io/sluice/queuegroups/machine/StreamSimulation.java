@@ -61,7 +61,7 @@ final class StreamSimulation {
 
     private StreamSimulation(long seed) {
         random = new Random(seed);
-        h.apply(new RaiseVersionCommand(3).forShard());
+        h.apply(new RaiseVersionCommand(seed % 2 == 0 ? 3 : 4).forShard());
         clients = new Clients(h);
         define();
         readers.put(standard, new Reader(clients.subscribe(QUEUE, PREFETCH), 1));
@@ -107,13 +107,14 @@ final class StreamSimulation {
     }
 
     private void define() {
-        clients.take(h.queue(
+        clients.take(h.queueAsLeader(
                 QUEUE,
                 QueueOptions.DEFAULT
                         .with(QueueOption.FORM, form)
                         .with(QueueOption.DEFAULT_SUBSCRIPTION, standard)
                         .with(QueueOption.MAX_MESSAGES, isStream() ? most : 0)
-                        .with(QueueOption.MAX_AGE_MS, isStream() ? MAX_AGE_MS : 0)));
+                        .with(QueueOption.MAX_AGE_MS, isStream() ? MAX_AGE_MS : 0),
+                0));
     }
 
     private void change() {

@@ -33,6 +33,7 @@ import io.sluice.queuegroups.machine.store.Ttl;
  * @param ttl its option {@code ttlMs}, or {@code maxAgeMs} of a stream
  * @param orderedLate whether {@code orderByKey} was switched on under format version 3 or later
  * @param recent whether the queue was made under format version 4 or later, which decides what {@code auto} means
+ * @param mayOmitKeys whether it is or was a stream under {@link FormatFeature#OMITTED_KEYS}
  */
 public record QueueDefinition(
         long controlIndex,
@@ -42,9 +43,11 @@ public record QueueDefinition(
         QueueOptions options,
         Ttl ttl,
         boolean orderedLate,
-        boolean recent) {
+        boolean recent,
+        boolean mayOmitKeys) {
     private static final int RECENT = 1;
     private static final int PAUSED = 2;
+    private static final int MAY_OMIT_KEYS = 4;
 
     public QueueDefinition(long controlIndex, long queueId, long deadLetterQueueId, String name, QueueOptions options) {
         this(
@@ -55,6 +58,7 @@ public record QueueDefinition(
                 options,
                 new Ttl(QueueSurvey.lifeMs(options), Ttl.UNCHANGED),
                 false,
+                false,
                 false);
     }
 
@@ -63,6 +67,7 @@ public record QueueDefinition(
         Ttl old = before.ttl;
         return withFormerTtl(old.formerMs() == Ttl.UNCHANGED && old.ms() != ttl.ms() ? old.ms() : old.formerMs())
                 .withPause(old.pause())
+                .withMayOmitKeys(mayOmitKeys || before.mayOmitKeys)
                 .withOrderedLate(shard.has(FormatFeature.UNKNOWN_KEY_ORDER)
                         && orderByKey()
                         && (before.orderedLate || !before.orderByKey()));
@@ -77,24 +82,46 @@ public record QueueDefinition(
                 options,
                 new Ttl(ttl.ms(), formerMs),
                 orderedLate,
-                recent);
+                recent,
+                mayOmitKeys);
     }
 
     public QueueDefinition withPause(ExpiryPause pause) {
         return new QueueDefinition(
-                controlIndex, queueId, deadLetterQueueId, name, options, ttl.with(pause), orderedLate, recent);
+                controlIndex,
+                queueId,
+                deadLetterQueueId,
+                name,
+                options,
+                ttl.with(pause),
+                orderedLate,
+                recent,
+                mayOmitKeys);
     }
 
     private QueueDefinition withOrderedLate(boolean late) {
-        return new QueueDefinition(controlIndex, queueId, deadLetterQueueId, name, options, ttl, late, recent);
+        return new QueueDefinition(
+                controlIndex, queueId, deadLetterQueueId, name, options, ttl, late, recent, mayOmitKeys);
     }
 
     public QueueDefinition withId(long id) {
-        return new QueueDefinition(controlIndex, id, deadLetterQueueId, name, options, ttl, orderedLate, recent);
+        return new QueueDefinition(
+                controlIndex, id, deadLetterQueueId, name, options, ttl, orderedLate, recent, mayOmitKeys);
     }
 
     public QueueDefinition withRecent(boolean isRecent) {
-        return new QueueDefinition(controlIndex, queueId, deadLetterQueueId, name, options, ttl, orderedLate, isRecent);
+        return new QueueDefinition(
+                controlIndex, queueId, deadLetterQueueId, name, options, ttl, orderedLate, isRecent, mayOmitKeys);
+    }
+
+    public QueueDefinition withMayOmitKeys(boolean may) {
+        return new QueueDefinition(
+                controlIndex, queueId, deadLetterQueueId, name, options, ttl, orderedLate, recent, may);
+    }
+
+    /** Whether new messages share a run whatever their keys. */
+    public boolean omitsKeys() {
+        return mayOmitKeys && isStream() && !orderByKey() && !ordersByHeader();
     }
 
     public static QueueDefinition of(DefineQueueCommand define) {
@@ -390,8 +417,9 @@ public record QueueDefinition(
         if (run.priorityLane() == 0) {
             return run;
         }
-        int byKey = fairByKey() ? run.key() | run.idleKey() : run.lane();
-        return run.inLane(options.get(QueueOption.PRIORITY) ? priorityLevels().lane(run.priorityLane()) : byKey);
+        int byKey = fairByKey() && !run.hasOmittedKeys() ? run.key() | run.idleKey() : run.lane();
+        return run.inLane(
+                options.get(QueueOption.PRIORITY) ? priorityLevels().lane(Math.abs(run.priorityLane())) : byKey);
     }
 
     /** As {@link #entering}, for dead letters and redriven messages. Their last queue may not have noted their keys. */
@@ -433,7 +461,7 @@ public record QueueDefinition(
         }
         if (out.has(FormatFeature.SEPARATE_COPIES)) {
             boolean paused = !ttl.pause().equals(ExpiryPause.NONE);
-            out.u8((recent ? RECENT : 0) | (paused ? PAUSED : 0));
+            out.u8((recent ? RECENT : 0) | (paused ? PAUSED : 0) | (mayOmitKeys ? MAY_OMIT_KEYS : 0));
             if (paused) {
                 ttl.pause().write(out);
             }
@@ -450,7 +478,7 @@ public record QueueDefinition(
         read = in.has(FormatFeature.LIVE_OPTIONS) ? read.withFormerTtl(in.zigzag()) : read;
         read = read.withOrderedLate(in.has(FormatFeature.UNKNOWN_KEY_ORDER) && in.bool());
         int bits = in.has(FormatFeature.SEPARATE_COPIES) ? in.u8() : 0;
-        read = read.withRecent((bits & RECENT) != 0);
+        read = read.withRecent((bits & RECENT) != 0).withMayOmitKeys((bits & MAY_OMIT_KEYS) != 0);
         return (bits & PAUSED) == 0 ? read : read.withPause(ExpiryPause.read(in));
     }
 }

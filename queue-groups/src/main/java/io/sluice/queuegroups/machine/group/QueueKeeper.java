@@ -100,7 +100,8 @@ record QueueKeeper(
             takeOver(local, queueId);
         }
         consumers.closeSelective(definition);
-        queues.define(definition, consumers::forget, releases);
+        queues.define(
+                definition.withMayOmitKeys(command.isLossless() && definition.isStream()), consumers::forget, releases);
         new DefaultDeadLetters(context, queues, locals, releases).defined(queueId);
         locals.defined(queueId);
         routing.forEach(change -> bindAgain(change, definition.name()));

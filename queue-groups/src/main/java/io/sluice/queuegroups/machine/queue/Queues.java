@@ -241,7 +241,7 @@ public final class Queues implements DeadLetters {
                 || queue != null && queue.definition().controlIndex() > own.controlIndex()) {
             return;
         }
-        QueueDefinition definition = policies.govern(own);
+        QueueDefinition definition = policies.govern(own).withMayOmitKeys(own.mayOmitKeys());
         if (queue == null) {
             Queue added = make(definition);
             added.redefine(definition.withRecent(context.shard().has(FormatFeature.SEPARATE_COPIES)));

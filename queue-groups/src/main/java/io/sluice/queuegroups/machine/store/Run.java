@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param key folded hash of the messages' key where the queue orders by key, else 0
  * @param idleKey the same where it does not, kept for when it does; else 0. Format version 1 has none
  * @param lane number of the lane in which they wait where the queue has lanes, see {@link LaneSource}
- * @param priorityLane their lane in a queue with priorities; 0 where they were published under format version 1
+ * @param priorityLane their lane in a queue with priorities; 0 where they were published under format version 1.
+ *     Negated where a stream has omitted their keys
  * @param origin where they come from if they are dead letters: that happens to a message once at most
  * @param overheadEach the bytes of each beside its body, where their queue bounds bodies; all then have one size. Else
  *     0
@@ -278,12 +279,26 @@ public record Run(
                         overheadEach);
     }
 
-    /** Format version 1 noted keys only in queues that ordered by key. */
+    /** Whether a stream did not note their keys. They may differ, and only the log has them. */
+    public boolean hasOmittedKeys() {
+        return priorityLane < 0;
+    }
+
+    /** Like a stream, format version 1 noted keys only in queues that ordered by key. */
     public boolean mayHaveUnnotedKey() {
-        return (priorityLane | key | idleKey) == 0;
+        return priorityLane <= 0 && (key | idleKey) == 0;
     }
 
     public Run withUnknownKey() {
+        return keyed(UNKNOWN_KEY, Math.min(0, priorityLane));
+    }
+
+    /** With the key that the leader has read from the log. */
+    public Run withKey(int hash) {
+        return keyed(hash, Math.abs(priorityLane));
+    }
+
+    private Run keyed(int newKey, int newPriorityLane) {
         return new Run(
                 position,
                 index,
@@ -293,10 +308,10 @@ public record Run(
                 expiryMs,
                 publishedMs,
                 readyMs,
-                UNKNOWN_KEY,
+                newKey,
                 0,
                 lane,
-                0,
+                newPriorityLane,
                 origin,
                 overheadEach);
     }

@@ -90,6 +90,7 @@ public final class Dispatcher {
 
     void readFrom(Source newSource) {
         source = newSource;
+        screening.forgetKeys();
     }
 
     /** A consumer whose credit may have grown gets its turn. */
@@ -370,7 +371,7 @@ public final class Dispatcher {
     }
 
     private Run take(int count) {
-        return totals.definition().ordering(source.take(count), context.shard());
+        return totals.definition().ordering(screening.keyed(source.take(count)), context.shard());
     }
 
     /** Clients keep the order of a key, but know of no header: they get one message of each value at a time. */

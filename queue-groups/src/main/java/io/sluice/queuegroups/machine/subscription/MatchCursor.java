@@ -85,8 +85,12 @@ final class MatchCursor {
         return new ScreenTask(address, round, filter, selector, runs);
     }
 
+    boolean awaits(ScreenCommand screen) {
+        return asks && screen.round() == round;
+    }
+
     void accept(ScreenCommand screen) {
-        if (asks && screen.round() == round) {
+        if (awaits(screen)) {
             restart(Math.max(cursor, screen.endPosition()));
             screen.matches().forEach(match -> matches.put(match.end(), match.start()));
         }

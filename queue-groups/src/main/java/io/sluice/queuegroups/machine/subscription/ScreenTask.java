@@ -16,6 +16,11 @@ public record ScreenTask(ScreenRequests.Address address, long round, String filt
     /** What the machine keeps for each range of matches. */
     public static final int MATCH_HEAP_BYTES = 88;
 
+    /** Whether it asks for the keys of the first messages whose positions follow each other, and not for matches. */
+    public boolean wantsKeys() {
+        return address.matchCursor() == KeyLookup.MATCH_CURSOR;
+    }
+
     /** @param endPosition before which all of the runs were examined */
     public ScreenCommand answer(long endPosition, List<ScreenCommand.Match> matches) {
         return new ScreenCommand(

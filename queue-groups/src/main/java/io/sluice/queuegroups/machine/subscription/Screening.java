@@ -17,6 +17,7 @@ import io.sluice.queuegroups.machine.store.Source;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The selectors of one subscription that the leader evaluates: one for all that it reads from a line, or those of a
- * work queue's consumers, pull receives and redrive.
+ * work queue's consumers, pull receives and redrive. The leader also reads the keys that a stream has omitted.
  *
  * <p><em>Invariants:</em> a consumer with a selector gets only messages that a SCREEN has named. After a dispatch, a
  * match cursor asks for a SCREEN if a client waits for messages that were not examined.
@@ -48,6 +49,9 @@ public final class Screening {
     private static final int MOST_KEPT = 16;
     private static final int REDRIVE_SIEVE = 1;
 
+    private static final int STALLED = 1;
+    private static final int HAS_KEYS = 2;
+
     private final Parts parts;
     private final TreeMap<Integer, Selection> selections = new TreeMap<>();
 
@@ -55,6 +59,7 @@ public final class Screening {
     private final PositionSpan offered = new PositionSpan();
 
     private @Nullable LineScreen screen;
+    private @Nullable KeyLookup keys;
     /** Its redrive writes and reads it. */
     private @Nullable RedriveScreen redrive;
 
@@ -90,6 +95,7 @@ public final class Screening {
 
     /** Of its line, the subscription gets only what matches both. Forgets all that was examined. */
     public void screenBy(String filter, Selector selector) {
+        forgetKeys();
         if (screen != null) {
             screen.matchCursor().ask(false);
         }
@@ -98,10 +104,36 @@ public final class Screening {
                 : new LineScreen(filter, selector, newMatchCursor(0));
     }
 
-    /** See {@link LineScreen#examined}. */
+    /** See {@link LineScreen#examined} and {@link KeyLookup#keyed}. */
     @Nullable
     Run examined(Run next) {
-        return screen == null ? next : screen.examined(next);
+        Run run = screen == null ? next : screen.examined(next);
+        return run == null || !needsKey(run) || rejects(run) ? run : keyLookup().keyed(run);
+    }
+
+    /** For messages that were taken from the start of what {@link #examined} returned. */
+    Run keyed(Run taken) {
+        return needsKey(taken) ? Objects.requireNonNull(keyLookup().keyed(taken)) : taken;
+    }
+
+    private boolean needsKey(Run run) {
+        return run.hasOmittedKeys()
+                && parts.totals.definition().orderByKey()
+                && !parts.totals.definition().ordersByHeader();
+    }
+
+    private KeyLookup keyLookup() {
+        if (keys == null) {
+            keys = new KeyLookup(newMatchCursor(KeyLookup.MATCH_CURSOR));
+        }
+        return keys;
+    }
+
+    void forgetKeys() {
+        if (keys != null) {
+            keys.close();
+            keys = null;
+        }
     }
 
     boolean rejects(Run examined) {
@@ -109,20 +141,20 @@ public final class Screening {
     }
 
     private boolean isUnused() {
-        return screen == null && selections.isEmpty() && takenEnd == 0 && !stalled;
+        return screen == null && keys == null && selections.isEmpty() && takenEnd == 0 && !stalled;
     }
 
     /** Pull receives whose wait ended by this time may be told that there is nothing. */
     long searchedUntilMs(Source source) {
         long nowMs = parts.context.nowMs();
-        Run next = screen == null ? null : source.peek();
+        Run next = screen == null && keys == null ? null : source.peek();
         return next == null || examined(next) != null
                 ? nowMs
                 : Math.min(nowMs, Math.max(nowMs - PULL_GRACE_MS, next.readyMs() - 1));
     }
 
     long lineHeapBytes() {
-        return screen == null ? 0 : screen.matchCursor().heapBytes();
+        return (screen == null ? 0 : screen.matchCursor().heapBytes()) + (keys == null ? 0 : keys.heapBytes());
     }
 
     long selectionHeapBytes() {
@@ -306,8 +338,14 @@ public final class Screening {
         Run next = source.peek();
         takenEnd = next != null && next.position() < takenEnd ? takenEnd : 0;
         stalled = asked && !paused && next != null && examined(next) == null;
+        boolean awaitsKey = stalled && next != null && (screen == null || screen.examined(next) != null);
         if (screen != null) {
-            screen.matchCursor().ask(stalled);
+            screen.matchCursor().ask(stalled && !awaitsKey);
+        }
+        if (next != null && awaitsKey) {
+            keyLookup().askFrom(next.position());
+        } else if (keys != null && (next == null || !keys.knows(next.position()))) {
+            forgetKeys();
         }
         for (Selection selection : selections.values()) {
             if (!offered.isEmpty()) {
@@ -320,6 +358,9 @@ public final class Screening {
 
     @Nullable
     ScreenTask task(int matchCursor, Source source) {
+        if (keys != null && matchCursor == KeyLookup.MATCH_CURSOR) {
+            return keys.task(source);
+        }
         if (redrive != null && matchCursor == REDRIVE_SIEVE) {
             return redrive.task();
         }
@@ -341,6 +382,8 @@ public final class Screening {
             redrive.matchCursor.accept(command);
         } else if (screen != null && command.matchCursor() == 0) {
             screen.matchCursor().accept(command);
+        } else if (keys != null && command.matchCursor() == KeyLookup.MATCH_CURSOR) {
+            keys.accept(command);
         }
     }
 
@@ -349,7 +392,10 @@ public final class Screening {
         if (isUnused()) {
             return;
         }
-        out.bool(stalled);
+        out.u8((stalled ? STALLED : 0) | (keys == null ? 0 : HAS_KEYS));
+        if (keys != null) {
+            keys.write(out);
+        }
         out.varint(takenEnd);
         (selections.isEmpty() ? new PositionSpan() : offered).write(out);
         out.bool(screen != null);
@@ -369,7 +415,11 @@ public final class Screening {
         if (in.bool()) {
             return;
         }
-        stalled = in.bool();
+        int flags = in.u8();
+        stalled = (flags & STALLED) != 0;
+        if ((flags & HAS_KEYS) != 0) {
+            keyLookup().read(in);
+        }
         takenEnd = in.varint();
         offered.clear();
         offered.read(in);

@@ -143,7 +143,7 @@ final class Selection {
     }
 
     /** Merges the lanes by position, so that one cursor serves them all. */
-    private static void scanReady(ReadyRuns runs, long from, Predicate<Run> visitor) {
+    static void scanReady(ReadyRuns runs, long from, Predicate<Run> visitor) {
         TreeMap<Long, Run> first = new TreeMap<>();
         for (RunDeque each : runs.lines()) {
             each.visit(chunk -> chunk.endPosition() > from, run -> {

@@ -9,6 +9,7 @@ import io.sluice.queuegroups.api.command.ScreenCommand;
 import io.sluice.queuegroups.api.command.ScreenCommand.Match;
 import io.sluice.queuegroups.machine.context.ScreenRequests;
 import io.sluice.queuegroups.machine.entry.EntryMessages;
+import io.sluice.queuegroups.machine.queue.messages.MessageScanner;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.subscription.ScreenTask;
 import io.sluice.queuegroups.shard.xml.TextBodies;
@@ -22,7 +23,8 @@ import net.jpountz.lz4.LZ4Factory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates a selector on the messages of one {@link ScreenTask}, one message a step. It can answer after any step.
+ * Evaluates a selector on the messages of one {@link ScreenTask}, or reads their keys, one message a step. It can
+ * answer after any step.
  *
  * <p><em>Confined to:</em> one thread at a time.
  */
@@ -33,6 +35,7 @@ public final class Examination {
     private final List<String> filter;
     private final Supplier<XmlMatcher> xml;
     private final List<Match> matches = new ArrayList<>();
+    private final List<Integer> keys = new ArrayList<>();
     private final int mostMatches;
     private int runIndex;
     private int inRun;
@@ -53,7 +56,10 @@ public final class Examination {
     }
 
     public boolean isDone() {
-        return runIndex == task.runs().size() || matches.size() == mostMatches;
+        return runIndex == task.runs().size()
+                || matches.size() == mostMatches
+                || keys.size() == ScreenCommand.MOST_KEYS
+                || !keys.isEmpty() && task.runs().get(runIndex).position() + inRun != endPosition;
     }
 
     /** Of the log entry that the next step needs. */
@@ -66,7 +72,9 @@ public final class Examination {
         Run run = task.runs().get(runIndex);
         ByteBuffer message = entry.slice(run.ordinal() + inRun, 1);
         long position = run.position() + inRun;
-        if (matches(message, run.publishedMs())) {
+        if (task.wantsKeys()) {
+            keys.add(MessageScanner.fold(MessageFormat.keyHash(message, 0)));
+        } else if (matches(message, run.publishedMs())) {
             boolean continues =
                     !matches.isEmpty() && matches.get(matches.size() - 1).end() == position;
             matches.add(new Match(continues ? matches.remove(matches.size() - 1).start() : position, position + 1));
@@ -84,7 +92,7 @@ public final class Examination {
     }
 
     ScreenCommand result() {
-        return task.answer(endPosition, matches);
+        return task.answer(endPosition, matches).withKeys(keys);
     }
 
     ScreenRequests.Address address() {

@@ -28,8 +28,8 @@ final class ScreenAnswers {
                         new Address(of.tenantId(), of.groupId(), of.queueId(), of.subscriptionId(), 0),
                         any -> new ArrayList<>())
                 .add(result);
-        count += 1 + result.matches().size();
-        hasMatches |= !result.matches().isEmpty();
+        count += 1 + result.matches().size() + result.keys().size();
+        hasMatches |= !result.matches().isEmpty() || !result.keys().isEmpty();
     }
 
     boolean isFull() {

@@ -195,6 +195,12 @@ class CommandLayoutsTest {
     }
 
     @Test
+    void aScreenWithKeysKeepsItsBytes() throws ReflectiveOperationException {
+        eachPayloadReadsWhatItWrites(new ScreenCommand(1, 2, 3, 4, 5, List.of())
+                .with(List.of(new ScreenCommand(1, 2, 0xFFFF, 7, 9, List.of()).withKeys(List.of(-1, 8)))));
+    }
+
+    @Test
     void theCommandsOfTheLeaderKeepTheirBytes() {
         MachineLimits limits = new MachineLimits(1, 2, 3, 4, 5, 6, 7, 8, 9, 10);
         for (ShardCommand command : List.of(

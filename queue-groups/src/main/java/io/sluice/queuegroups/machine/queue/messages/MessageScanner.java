@@ -64,7 +64,8 @@ public final class MessageScanner {
         List<NewRun> newRuns = new ArrayList<>(2);
         LaneChooser lanes = definition.inLanes() ? new LaneChooser(definition) : null;
         boolean looks = (flags & fieldsFor(definition, lanes)) != 0;
-        boolean keyed = looks && notesKeys(definition);
+        boolean omits = looks && definition.omitsKeys();
+        boolean keyed = looks && !omits && notesKeys(definition);
         boolean timed = looks && !definition.isStream();
         long standardDelayMs =
                 !context.shard().has(FormatFeature.LIVE_OPTIONS) ? definition.delayMs() : DelayedRuns.OF_QUEUE;
@@ -91,6 +92,7 @@ public final class MessageScanner {
                 group = new Group(measures);
                 group.takes(size, ttlMs, delayMs, key, lane, priorityLane);
             }
+            group.hasOmittedKeys |= omits && (MessageFormat.flags(entry, at) & MessageFormat.HAS_KEY) != 0;
             at += size;
             ordinal++;
         }
@@ -132,7 +134,7 @@ public final class MessageScanner {
     }
 
     /** 32 bits are enough: keys that collide only wait for each other. */
-    static int fold(long hash) {
+    public static int fold(long hash) {
         int folded = (int) (hash ^ hash >>> 32);
         return folded == 0 && hash != 0 ? 1 : folded;
     }
@@ -169,6 +171,7 @@ public final class MessageScanner {
         private int lane;
         private int priorityLane;
         private int overheadEach;
+        private boolean hasOmittedKeys;
         private final boolean measures;
 
         /** @param measures whether the size of each body must follow from its run */
@@ -223,7 +226,7 @@ public final class MessageScanner {
                     key,
                     0,
                     lane,
-                    priorityLane,
+                    hasOmittedKeys ? -priorityLane : priorityLane,
                     null,
                     overheadEach);
             return new NewRun(offset, definition.entering(run, ttlMs, context.shard()), delayMs);

@@ -18,7 +18,8 @@ import java.util.TreeSet;
 
 /**
  * Sorts the backlog of a queue into the lanes of a header that {@code fairBy} names now. The machine does not know
- * headers, so it asks the leader for those of the oldest unsorted messages, until none is left.
+ * headers, so it asks the leader for those of the oldest unsorted messages, until none is left. The same goes for the
+ * keys of a former stream.
  */
 final class HeaderSorting {
     /** A question is lost with its leader. */

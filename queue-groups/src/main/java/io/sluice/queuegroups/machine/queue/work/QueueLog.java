@@ -184,11 +184,14 @@ public final class QueueLog {
             if (lanes != null
                     && !lanes.isEmpty()
                     && context.shard().has(FormatFeature.BACKLOG_SORTING)
-                    && LaneChooser.byHeader(fairBy)) {
+                    && (LaneChooser.byHeader(fairBy) || !fairBy.isEmpty() && definition.mayOmitKeys())) {
                 byHeader = new HeaderSorting(context, lanes, definition.controlIndex(), nextPosition);
             }
         }
-        if (lanes != null && context.shard().has(FormatFeature.LIVE_OPTIONS) && definition.sortsAnew(before)) {
+        if (lanes != null
+                && context.shard().has(FormatFeature.LIVE_OPTIONS)
+                && byHeader == null
+                && definition.sortsAnew(before)) {
             lanes.sortAnew();
         }
     }

@@ -1,0 +1,94 @@
+package io.sluice.queuegroups.machine.subscription;
+
+import io.sluice.protocol.KeyFilter;
+import io.sluice.protocol.Selector;
+import io.sluice.queuegroups.api.command.ScreenCommand;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.store.LineReader;
+import io.sluice.queuegroups.machine.store.ReadyRuns;
+import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.store.Source;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** The keys of a subscription's next messages, which a stream has omitted and the leader reads from the log. */
+final class KeyLookup {
+    /** Above those of all selectors. */
+    static final int MATCH_CURSOR = 0xFFFF;
+
+    private final MatchCursor matchCursor;
+
+    /** Of the last positions before the cursor. */
+    private int[] keys = {};
+
+    KeyLookup(MatchCursor matchCursor) {
+        this.matchCursor = matchCursor;
+    }
+
+    private long startPosition() {
+        return matchCursor.cursor() - keys.length;
+    }
+
+    boolean knows(long position) {
+        return position >= startPosition() && position < matchCursor.cursor();
+    }
+
+    /** The start of the run, as far as it has one key; null if that is not known. */
+    @Nullable
+    Run keyed(Run run) {
+        if (!knows(run.position())) {
+            return null;
+        }
+        int first = (int) (run.position() - startPosition());
+        int count = 1;
+        while (count < run.count() && first + count < keys.length && keys[first + count] == keys[first]) {
+            count++;
+        }
+        return run.first(count).withKey(keys[first]);
+    }
+
+    /** A question that is under way stays. If its answer does not help, the next one will. */
+    void askFrom(long position) {
+        if (!matchCursor.asks()) {
+            keys = new int[0];
+            matchCursor.restart(position);
+            matchCursor.ask(true);
+        }
+    }
+
+    void close() {
+        matchCursor.ask(false);
+    }
+
+    @Nullable
+    ScreenTask task(Source source) {
+        MatchCursor.Scan scan = source instanceof LineReader reader
+                ? reader::lookAhead
+                : (from, visitor) -> Selection.scanReady((ReadyRuns) source, from, visitor);
+        return matchCursor.task(KeyFilter.ALL, Selector.ALL, scan);
+    }
+
+    void accept(ScreenCommand answer) {
+        if (matchCursor.awaits(answer)) {
+            matchCursor.restart(answer.endPosition());
+            keys = answer.keys().stream().mapToInt(Integer::intValue).toArray();
+        }
+    }
+
+    long heapBytes() {
+        return matchCursor.heapBytes() + (long) Integer.BYTES * keys.length;
+    }
+
+    void write(StateWriter out) {
+        matchCursor.write(out);
+        out.varint(keys.length);
+        Arrays.stream(keys).forEach(out::i32);
+    }
+
+    void read(StateReader in) {
+        matchCursor.read(in);
+        keys = new int[in.count()];
+        Arrays.setAll(keys, any -> in.i32());
+    }
+}
