@@ -120,8 +120,7 @@ public final class ApplyCommand implements Runnable {
                 admin.say("warning for " + step.name() + ": "
                         + Printer.plain(answer.path("warning").asText()));
             }
-            answer.path("warnings")
-                    .forEach(each -> admin.say("warning for " + step.name() + ": " + Printer.plain(each.asText())));
+            warn(step, answer);
             return answer;
         } catch (CliException e) {
             throw new CliException(step.kind() + " " + step.name() + ": " + e.getMessage()
@@ -129,10 +128,18 @@ public final class ApplyCommand implements Runnable {
         }
     }
 
+    private void warn(Step step, JsonNode answer) {
+        answer.path("warnings")
+                .forEach(each -> admin.say("warning for " + step.name() + ": " + Printer.plain(each.asText())));
+    }
+
     /** At once: a secret is shown only now, and a later step may fail. */
     private void print(Step step, JsonNode answer) {
         ObjectNode line = AdminApi.JSON.createObjectNode().put(step.kind(), step.name());
-        line.setAll(step.preview().<ObjectNode>deepCopy().retain("changes", "consequences", "hints"));
+        line.setAll(step.preview().<ObjectNode>deepCopy().retain("changes", "consequences", "hints", "warnings"));
+        if (dryRun) {
+            warn(step, step.preview());
+        }
         ArrayNode keys = line.putArray("keys");
         for (JsonNode key : answer.has("signing") ? List.of(answer) : answer.path("keys")) {
             if (key.has("key")) {

@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -70,6 +71,43 @@ class StreamsIT {
                         "POST",
                         TestNode.path("replay", QUEUE) + "/subscriptions/" + subscription + "/seek",
                         JsonObject.of("to", to).encode());
+    }
+
+    @Test
+    void ordersByKeysThatItHasNotNoted() throws Exception {
+        String key = node.onboard("late-order", new JsonObject(), "orders/jobs");
+        node.define("late-order", QUEUE, JsonObject.of("form", "stream"));
+        try (SluiceClient client = node.connect("late-order", key);
+                Publisher publisher = client.publisher("orders")) {
+            LongStream.rangeClosed(1, 3_000)
+                    .mapToObj(offset ->
+                            publisher.publish("history", message(offset).withKey(offset <= 5 ? "held" : "k" + offset)))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+            node.define("late-order", QUEUE, JsonObject.of("orderByKey", true));
+            CompletableFuture<Long> held = new CompletableFuture<>();
+            client.consumer(
+                    QUEUE,
+                    AUDIT.withStart(StartPosition.EARLIEST).withPrefetch(1, 1 << 20),
+                    delivery -> held.complete(delivery.offset()));
+            assertThat(held.get()).isEqualTo(1);
+            reads(client, AUDIT, 6, 3_000);
+        }
+    }
+
+    @Test
+    void warnsThatTheDefaultBoundHoldsBesideAnAge() throws Exception {
+        node.onboard("aged", new JsonObject(), "orders/jobs");
+        String path = TestNode.path("aged", QUEUE);
+        JsonObject aged = JsonObject.of("form", "stream", "maxAgeMs", 60_000);
+        for (String query : List.of("?dryRun=true", "")) {
+            assertThat(new JsonObject(node.local().admin("PUT", path + query, aged.encode())).getJsonArray("warnings"))
+                    .singleElement()
+                    .asString()
+                    .contains(QUEUE, "5,000,000");
+        }
+        assertThat(node.local().admin("PUT", path, aged.put("maxMessages", 0).encode()))
+                .doesNotContain("warnings");
     }
 
     @Test

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /** How a queue changes its form. */
 public final class FormRules {
 
-    /** Acks do not shrink a stream, and each message takes some bytes of heap. */
-    private static final long STREAM_MESSAGES = 5_000_000;
+    /** Acks do not shrink a stream. */
+    public static final long STREAM_MESSAGES = 5_000_000;
 
     /** Each key takes heap, and acks remove none. */
     private static final long STATE_KEYS = 1_000_000;

@@ -63,7 +63,12 @@ public final class ChangeResponder {
 
     private Future<Forecast> forecast(Request request, ControlCommand command) {
         return request.dryRun()
-                ? changes.preview(command, request.requester())
+                ? changes.preview(command, request.requester()).map(found -> {
+                    if (found.result() instanceof Done done) {
+                        RetentionWarning.of(command, done.tenant()).ifPresent(request::warn);
+                    }
+                    return found;
+                })
                 : consequences().of(command, request.requester());
     }
 
@@ -114,6 +119,7 @@ public final class ChangeResponder {
                     if (outcome.result() instanceof Refused refused) {
                         request.refuse(Problem.of(refused));
                     } else if (outcome.result() instanceof Done done) {
+                        RetentionWarning.of(command, done.tenant()).ifPresent(request::warn);
                         answer(
                                 request,
                                 command,

@@ -1,0 +1,67 @@
+package io.sluice.tenantmanager.rest.request;
+
+import io.sluice.protocol.QueueOption;
+import io.sluice.tenantmanager.control.command.ControlCommand;
+import io.sluice.tenantmanager.control.command.ControlCommand.GroupSpec;
+import io.sluice.tenantmanager.control.command.ControlCommand.QueueSpec;
+import io.sluice.tenantmanager.control.queues.FormRules;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueueRecord;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Tells a caller that gives a stream a {@code maxAgeMs} that its default {@code maxMessages} still holds. */
+final class RetentionWarning {
+    private static final int MOST_NAMED = 5;
+
+    private RetentionWarning() {}
+
+    /** @param after the tenant as the command leaves it */
+    static Optional<String> of(ControlCommand command, @Nullable TenantRecord after) {
+        if (after == null) {
+            return Optional.empty();
+        }
+        List<String> streams = groups(command)
+                .flatMap(group -> group.queues().stream()
+                        .filter(queue -> keepsDefault(after.groups().get(group.name()), queue))
+                        .map(queue -> group.name() + "/" + queue.name()))
+                .toList();
+        if (streams.isEmpty()) {
+            return Optional.empty();
+        }
+        String names = String.join(", ", streams.stream().limit(MOST_NAMED).toList())
+                + (streams.size() > MOST_NAMED ? " and " + (streams.size() - MOST_NAMED) + " more" : "");
+        return Optional.of(String.format(
+                Locale.ROOT,
+                "%s: the default maxMessages of %,d still holds, so messages may go before maxAgeMs;"
+                        + " set maxMessages to 0 to lift that bound",
+                names,
+                FormRules.STREAM_MESSAGES));
+    }
+
+    private static Stream<GroupSpec> groups(ControlCommand command) {
+        if (command instanceof ControlCommand.PutTenant put) {
+            return put.groups().stream();
+        }
+        if (command instanceof ControlCommand.PutGroup put) {
+            return Stream.of(put.group());
+        }
+        return command instanceof ControlCommand.PutQueue put
+                ? Stream.of(new GroupSpec(put.group(), null, List.of(put.queue())))
+                : Stream.empty();
+    }
+
+    /** A change of form counts, since it turns {@code ttlMs} into {@code maxAgeMs}. */
+    private static boolean keepsDefault(@Nullable GroupRecord group, QueueSpec asked) {
+        QueueRecord queue = group == null ? null : group.queues().get(asked.name());
+        return queue != null
+                && (asked.options().containsKey(QueueOption.MAX_AGE_MS.label())
+                        || asked.options().containsKey(QueueOption.FORM.label()))
+                && queue.options().get(QueueOption.MAX_AGE_MS) > 0
+                && queue.options().get(QueueOption.MAX_MESSAGES) == FormRules.STREAM_MESSAGES;
+    }
+}
