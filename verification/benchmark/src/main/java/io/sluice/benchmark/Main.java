@@ -18,6 +18,7 @@ import picocli.CommandLine.Spec;
             LatencyBench.class,
             EncryptionBench.class,
             BacklogBench.class,
+            LongStreamBench.class,
             TenantsBench.class,
             CrashBench.class,
             FailoverBench.class,

@@ -51,6 +51,11 @@ final class Server implements Bed {
     }
 
     static Server start(Options options, List<String> flags) throws IOException {
+        return start(options, flags, List.of());
+    }
+
+    /** @param prefix see {@link LocalNodeSpec} */
+    static Server start(Options options, List<String> flags, List<String> prefix) throws IOException {
         Path data = options.folder()
                 .toAbsolutePath()
                 .resolve("data-" + ProcessHandle.current().pid());
@@ -59,6 +64,7 @@ final class Server implements Bed {
                 .withJvmFlags(options.jvmFlags())
                 .withFlags(flags)
                 .withFlags(options.nodeFlags());
+        spec = new LocalNodeSpec(spec.classPath(), spec.heap(), data, spec.jvmFlags(), spec.flags(), prefix);
         Files.createDirectories(options.folder());
         return new Server(spec, LocalNode.start(spec, READY_TIMEOUT));
     }
