@@ -206,7 +206,8 @@ final class CaptureIT {
                     jdbc,
                     "ALTER TYPE mood ADD VALUE 'new'",
                     "TRUNCATE vacuumed, added",
-                    "BEGIN; UPDATE rewritten SET id = 5 WHERE id = 1; ALTER TABLE rewritten ALTER id TYPE BIGINT USING -id;"
+                    "BEGIN; UPDATE rewritten SET id = 5 WHERE id = 1;"
+                            + " ALTER TABLE rewritten ALTER id TYPE BIGINT USING -id;"
                             + " INSERT INTO rewritten VALUES (9, 9); INSERT INTO added VALUES (9); COMMIT");
             assertThat(model.awaitEqual(jdbc, names)).containsOnly("rewritten");
         }
@@ -359,7 +360,8 @@ final class CaptureIT {
         sql(
                 jdbc,
                 ITEMS,
-                "INSERT INTO items SELECT n, CASE WHEN n = 8 THEN repeat('x', 5000000) END FROM generate_series(1, 9) n");
+                "INSERT INTO items SELECT n, CASE WHEN n = 8 THEN repeat('x', 5000000) END"
+                        + " FROM generate_series(1, 9) n");
         rig.tenant().createQueue("g/work", "{\"maxMessages\": 3}");
         String capture = capture("table: items, queue: g/work");
         assertThat(check(capture)).contains("row {\"id\":8} of public.items cannot be published");
@@ -461,7 +463,8 @@ final class CaptureIT {
         assertThat(check(capture("tables: [items], queue: g/state"))).contains("use a stream");
         sql(
                 jdbc,
-                "SELECT pg_create_physical_replication_slot('s' || n) FROM generate_series(2, current_setting('max_replication_slots')::int) n");
+                "SELECT pg_create_physical_replication_slot('s' || n)"
+                        + " FROM generate_series(2, current_setting('max_replication_slots')::int) n");
         assertThat(check(capture(ONE))).isEmpty();
         assertThat(check(capture(ONE) + connector("other", "cdc", jdbc, ONE))).contains("max_replication_slots");
     }

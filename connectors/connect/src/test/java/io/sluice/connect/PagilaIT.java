@@ -96,7 +96,8 @@ final class PagilaIT {
             assertThat(sql(maria.url(), "SELECT constraint_name FROM information_schema.referential_constraints"))
                     .hasSize(sql(
                                     source,
-                                    "SELECT 1 FROM pg_constraint JOIN pg_publication_rel ON prrelid = conrelid WHERE contype = 'f'")
+                                    "SELECT 1 FROM pg_constraint JOIN pg_publication_rel ON prrelid = conrelid"
+                                            + " WHERE contype = 'f'")
                             .size());
             try (ConnectProcess compare = ConnectProcess.start(folder, tenant.url(), "pagila.yaml", "--compare")) {
                 assertThat(compare.process().waitFor()).as(compare.output()).isZero();

@@ -19,13 +19,14 @@ import java.util.regex.Pattern;
 import org.postgresql.util.HStoreConverter;
 
 /**
- * Spells values for the capture of one table. Its consumers rely on the spelling of Debezium's converters, which earlier releases
- * used. That stays wherever it kept the value. Stateless.
+ * Spells values for the capture of one table. Its consumers rely on the spelling of Debezium's converters, which
+ * earlier releases used. That stays wherever it kept the value. Stateless.
  */
 final class OlderValues {
     private static final Set<String> AS_USUAL =
             Set.of(("bool int2 int4 int8 oid money bytea text varchar bpchar char name uuid json"
-                            + " jsonb xml inet cidr macaddr macaddr8 tsvector int4range int8range numrange daterange tsrange"
+                            + " jsonb xml inet cidr macaddr macaddr8 tsvector"
+                            + " int4range int8range numrange daterange tsrange"
                             + " tstzrange int2vector oidvector citext ltree isbn sparsevec")
                     .split(" "));
     private static final Set<String> USUAL_IN_ARRAYS =

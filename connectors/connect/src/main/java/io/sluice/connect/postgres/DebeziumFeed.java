@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
 /**
  * One run of Debezium's engine, whose batches the connector's thread pulls.
  *
- * <p><em>Invariants:</em> the slot advances only to commits that were confirmed. Other records may name an LSN within a transaction.
+ * <p><em>Invariants:</em> the slot advances only to commits that were confirmed. Other records may name an LSN
+ * within a transaction.
  */
 final class DebeziumFeed implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DebeziumFeed.class);

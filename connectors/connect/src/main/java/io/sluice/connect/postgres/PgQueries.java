@@ -16,7 +16,8 @@ public final class PgQueries {
     /** Makes the text of each value complete, and the same in each session. */
     private static final String SETUP =
             "SET TimeZone = 'UTC'; SET IntervalStyle = 'iso_8601'; SET bytea_output = 'hex';"
-                    + " SET extra_float_digits = 3; SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0;"
+                    + " SET extra_float_digits = 3; SET statement_timeout = 0;"
+                    + " SET idle_in_transaction_session_timeout = 0;"
                     + " SET jit = off";
 
     private static final ObjectMapper JSON = new ObjectMapper();

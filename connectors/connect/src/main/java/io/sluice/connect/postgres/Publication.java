@@ -103,7 +103,8 @@ public record Publication(SqlSession session, String name) {
             PgQueries.texts(
                             session,
                             "SELECT prrelid::regclass::text" + MEMBERS + " AND prrelid <> ALL (?::oid[])"
-                                    + " AND prrelid NOT IN (SELECT pg_partition_ancestors(oid) FROM unnest(?::oid[]) oid)",
+                                    + " AND prrelid NOT IN (SELECT pg_partition_ancestors(oid)"
+                                    + " FROM unnest(?::oid[]) oid)",
                             name,
                             wanted,
                             wanted)
