@@ -35,8 +35,8 @@ record Comparisons(List<TableConnector> connectors, Consumer<String> out) {
             }
         }
         if (results.isEmpty()) {
-            throw new ConnectorProblem(
-                    "--compare needs a sink, and a cdc with the same queue and a table of that sink: if they are in two files, name both");
+            throw new ConnectorProblem("--compare needs a sink, and a cdc with the same queue and a table of that sink:"
+                    + " if they are in two files, name both");
         }
         return !results.contains(false);
     }

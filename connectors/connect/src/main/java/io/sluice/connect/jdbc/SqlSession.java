@@ -121,12 +121,13 @@ public record SqlSession(Connection connection, SqlDialect dialect) implements A
         } else if (dialect == SqlDialect.POSTGRESQL) {
             String name = schema.isEmpty() ? Objects.requireNonNullElse(connection.getSchema(), "public") : schema;
             List<String> right = row(
-                    "SELECT has_schema_privilege(oid, 'CREATE')::int, 'USAGE, CREATE ON SCHEMA ' || quote_ident(nspname)"
+                    "SELECT has_schema_privilege(oid, 'CREATE')::int,"
+                            + " 'USAGE, CREATE ON SCHEMA ' || quote_ident(nspname)"
                             + " FROM pg_namespace WHERE nspname = ?",
                     name);
             if (right.isEmpty()) {
-                right = row(
-                        "SELECT has_database_privilege(current_database(), 'CREATE')::int, 'CREATE ON DATABASE ' || quote_ident(current_database())");
+                right = row("SELECT has_database_privilege(current_database(), 'CREATE')::int,"
+                        + " 'CREATE ON DATABASE ' || quote_ident(current_database())");
             }
             if (!right.get(0).equals("1")) {
                 throw new ConnectorProblem(

@@ -47,9 +47,11 @@ public record TableRules(boolean hidesRows, boolean hasHeirs, boolean defersKey,
     static void requirePolicy(SqlSession session, SqlTable table, String command) throws SQLException {
         if (session.dialect() == SqlDialect.POSTGRESQL
                 && !session.row(
-                                "SELECT 1 FROM pg_class c WHERE oid = ?::regclass AND row_security_active(oid) AND NOT EXISTS ("
+                                "SELECT 1 FROM pg_class c WHERE oid = ?::regclass"
+                                        + " AND row_security_active(oid) AND NOT EXISTS ("
                                         + POLICIES
-                                        + " AND polpermissive AND polcmd::text IN ('*', translate(left(?, 1), 'IUD', 'awd')))",
+                                        + " AND polpermissive AND polcmd::text"
+                                        + " IN ('*', translate(left(?, 1), 'IUD', 'awd')))",
                                 table.sql(),
                                 command)
                         .isEmpty()) {

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A table that a {@link SchemaSink} writes, whose columns have the names of the source's. Any thread can convert rows. */
+/** A table that a {@link SchemaSink} writes, with the source's column names. Any thread can convert rows. */
 final class CopyTable {
     private final SqlTable table;
     private final RowStatements statements;

@@ -124,7 +124,8 @@ final class RowMapping {
                 return RowChange.without(
                         delivery,
                         Effect.STOP,
-                        "the queue has the changes of many tables: use a sink of another name, with tables in place of table and columns");
+                        "the queue has the changes of many tables: use a sink of another name,"
+                                + " with tables in place of table and columns");
             }
             byte[] body = delivery.body();
             if (body.length > MAX_BODY_BYTES && (delivery.isCompressed() || !isCaptured(delivery))) {

@@ -66,9 +66,11 @@ public final class SchemaSink implements TableConnector, CopyTarget {
         CopyTables copies = new CopyTables(database, settings, table -> ColumnValues.Rounding.REFUSE);
         List<List<String>> present = database.rows(
                 database.dialect() == SqlDialect.MARIADB
-                        ? "SELECT table_schema, table_name FROM information_schema.tables WHERE table_type = 'BASE TABLE'"
+                        ? "SELECT table_schema, table_name FROM information_schema.tables"
+                                + " WHERE table_type = 'BASE TABLE'"
                         : "SELECT nspname, relname FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace"
-                                + " WHERE relkind IN ('r', 'p') AND NOT relispartition AND nspname !~ '^(pg_|information_schema$)'");
+                                + " WHERE relkind IN ('r', 'p') AND NOT relispartition"
+                                + " AND nspname !~ '^(pg_|information_schema$)'");
         for (TablePatterns.Entry entry : settings.tables().included()) {
             String pattern = entry.text().contains(".") ? entry.text() : "public." + entry.text();
             boolean found = false;

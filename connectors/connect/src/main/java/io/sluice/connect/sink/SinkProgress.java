@@ -106,7 +106,8 @@ final class SinkProgress implements StreamWatch.Policy {
 
     @Override
     public String afterRestore() {
-        return "if Sluice was restored, stop the sink and UPDATE sluice_positions SET reached = 'OFFSET' WHERE connector = '"
+        return "if Sluice was restored, stop the sink and UPDATE sluice_positions"
+                + " SET reached = 'OFFSET' WHERE connector = '"
                 + spec.name() + "', with the offset of the last message from the backup. If it is a new stream, "
                 + startAnew();
     }

@@ -83,7 +83,8 @@ record TablePlan(
             } else if (settings.create()) {
                 LoggerFactory.getLogger(TablePlan.class)
                         .warn(
-                                "{}: the foreign key {} of {} is left out: it does not refer to the primary key of a copied table",
+                                "{}: the foreign key {} of {} is left out:"
+                                        + " it does not refer to the primary key of a copied table",
                                 status.name(),
                                 key.name(),
                                 source.fullName());

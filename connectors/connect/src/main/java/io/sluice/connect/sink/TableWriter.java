@@ -82,7 +82,8 @@ final class TableWriter {
             SqlRefusal refusal = commitOnceRelativesAreThere(change);
             if (refusal != null && refusal.byForeignKey() && RowMapping.isCaptured(delivery)) {
                 throw new ConnectorProblem("row " + delivery.key()
-                        + " waits for a row that a foreign key ties it to. If no other sink brings that, drop the key, or copy all tables by one cdc and one sink with `tables` ("
+                        + " waits for a row that a foreign key ties it to. If no other sink brings that,"
+                        + " drop the key, or copy all tables by one cdc and one sink with `tables` ("
                         + refusal.reason() + ")");
             } else if (refusal != null) {
                 deadLetter(delivery, refusal.reason());
@@ -145,7 +146,8 @@ final class TableWriter {
             return;
         } else if (!settings.readsStream()) {
             throw new ConnectorProblem(
-                    "the source table was truncated, which only a stream keeps in order with its rows: copy through a stream, or set truncate: skip to keep the old rows");
+                    "the source table was truncated, which only a stream keeps in order with its rows:"
+                            + " copy through a stream, or set truncate: skip to keep the old rows");
         }
         String doubt = settings.truncate() == Truncation.AUTO ? doubtAboutTruncation() : null;
         if (doubt != null) {
