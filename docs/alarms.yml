@@ -110,19 +110,26 @@ groups:
   - name: sluice-tenants
     rules:
       - alert: SluiceNobodyConsumes
-        expr: sum by (tenant) (sluice_ready) > 0 unless sum by (tenant) (rate(sluice_acked_total[10m])) > 0
+        expr: sum by (tenant) (sluice_backlog) > 0 unless sum by (tenant) (rate(sluice_acked_total[10m])) > 0
         for: 10m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.tenant }} has {{ $value }} messages waiting, and acks none"
           runbook: operations/runbooks.md#queue-y-grows
       - alert: SluiceBacklogGrows
-        expr: sum by (tenant) (delta(sluice_ready[30m])) > 10000
+        expr: sum by (tenant) (delta(sluice_backlog[30m])) > 10000
         for: 30m
         labels: {severity: ticket}
         annotations:
           summary: "The queues of {{ $labels.tenant }} grew by {{ $value | humanize }} messages in half an hour"
           runbook: operations/runbooks.md#queue-y-grows
+      - alert: SluiceExpiryHeld
+        expr: sum by (tenant) (max_over_time(sluice_expiry_holds[10m])) > 0
+        for: 12h
+        labels: {severity: ticket}
+        annotations:
+          summary: "Expiry has been held in queues of {{ $labels.tenant }} for 12 hours"
+          runbook: operations/data.md#expired-messages
       - alert: SluiceTenantThrottled
         expr: sum by (tenant) (rate(sluice_throttled_ms_total[10m])) > 500
         for: 10m

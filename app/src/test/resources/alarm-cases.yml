@@ -43,3 +43,16 @@ tests:
         exp_samples:
           - {labels: '{alertname="SluiceBackupOld",site="late"}', value: 1}
           - {labels: '{alertname="SluiceBackupMissing",site="never"}', value: 1}
+  - interval: 1m
+    input_series:
+      - {series: 'sluice_expiry_holds{tenant="forgotten"}', values: 1x400 0x2 1x400}
+      - {series: 'sluice_expiry_holds{tenant="released"}', values: 1x400 0x400}
+      - {series: 'sluice_ready{tenant="history"}', values: 0+1000x800}
+      - {series: 'sluice_backlog{tenant="history"}', values: 0x800}
+      - {series: 'sluice_backlog{tenant="waiting"}', values: 5x800}
+    promql_expr_test:
+      - expr: count by (alertname, tenant) (ALERTS{alertstate="firing",tenant!=""})
+        eval_time: 13h
+        exp_samples:
+          - {labels: '{alertname="SluiceExpiryHeld",tenant="forgotten"}', value: 1}
+          - {labels: '{alertname="SluiceNobodyConsumes",tenant="waiting"}', value: 1}

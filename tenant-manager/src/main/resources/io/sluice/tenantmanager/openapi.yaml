@@ -257,6 +257,8 @@ paths:
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Account"
+        - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/KeepMessages"
       responses:
         "200":
           $ref: "#/components/responses/TenantDeleted"
@@ -1242,6 +1244,26 @@ paths:
       operationId: deleteLocalQueue
       x-permission: manage
       summary: Delete a local queue with its messages, and close its consumers
+      description: One that has messages and is not exclusive is kept, and the answer is then that of a defined queue.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Queue"
+        - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Purge"
+      responses:
+        "200":
+          $ref: "#/components/responses/LocalDeleted"
+        "202":
+          $ref: "#/components/responses/LocalDeleted"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/local-queues/{queue}/purge:
+    post:
+      operationId: purgeLocalQueue
+      x-permission: manage
+      summary: Drop every message of a local queue that is not checked out
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Group"
@@ -1250,7 +1272,19 @@ paths:
         - $ref: "#/components/parameters/KeepMessages"
       responses:
         "200":
-          $ref: "#/components/responses/LocalDeleted"
+          description: The queue is purged.
+          content:
+            application/json:
+              schema:
+                anyOf:
+                  - type: object
+                    required: [purged]
+                    properties:
+                      consequences:
+                        $ref: "#/components/schemas/Consequences"
+                      purged:
+                        const: true
+                  - $ref: "#/components/schemas/Preview"
         default:
           $ref: "#/components/responses/Problem"
   /v1/tenants/{tenant}/groups/{group}/queues/{queue}/subscriptions:
@@ -1335,6 +1369,8 @@ paths:
         - $ref: "#/components/parameters/Group"
         - $ref: "#/components/parameters/Queue"
         - $ref: "#/components/parameters/Subscription"
+        - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/KeepMessages"
       requestBody:
         required: true
         content:
@@ -2906,6 +2942,7 @@ components:
           schema:
             anyOf:
               - $ref: "#/components/schemas/LocalDeleted"
+              - $ref: "#/components/schemas/QueueDeleted"
               - $ref: "#/components/schemas/Preview"
     SubscriptionPage:
       description: One page.
@@ -2932,7 +2969,9 @@ components:
       content:
         application/json:
           schema:
-            $ref: "#/components/schemas/SubscriptionMoved"
+            anyOf:
+              - $ref: "#/components/schemas/SubscriptionMoved"
+              - $ref: "#/components/schemas/Preview"
     SubscriptionPurged:
       description: It is purged.
       content:
@@ -5863,6 +5902,8 @@ components:
       type: object
       required: [queue, subscription, to]
       properties:
+        consequences:
+          $ref: "#/components/schemas/Consequences"
         queue:
           type: string
           description: As `group/queue`.
@@ -6019,6 +6060,7 @@ components:
             - tenant-waits
             - tenant-held-back
             - backlog-grows
+            - expiry-held
             - fine
         severity:
           type: string

@@ -98,17 +98,21 @@ final class PrunePlanner {
         if (wanted.has(DEAD_LETTER_QUEUE) || !before.has(DEAD_LETTER_QUEUE)) {
             return wanted.path(DEAD_LETTER_QUEUE).asText();
         }
+        return declaration(address, before, wanted).options().contains(DEAD_LETTER_QUEUE)
+                ? before.path(DEAD_LETTER_QUEUE).asText()
+                : "";
+    }
+
+    /** What a client has declared for the queue, unless the file takes it over. */
+    static ClientDeclaration declaration(String address, JsonNode before, JsonNode wanted) {
         Map<String, String> marks = texts(before);
         marks.keySet().retainAll(Set.of(QueueOption.FORM.label(), QueueOption.OUTCOME_RULE.label()));
-        ClientDeclaration kept = ClientDeclaration.kept(
+        return ClientDeclaration.kept(
                 address,
                 QueueOptions.DEFAULT.with(marks),
                 texts(before.path("labels")),
                 texts(wanted),
                 texts(wanted.path("labels")).keySet());
-        return kept.options().contains(DEAD_LETTER_QUEUE)
-                ? before.path(DEAD_LETTER_QUEUE).asText()
-                : "";
     }
 
     private static Map<String, String> texts(JsonNode object) {

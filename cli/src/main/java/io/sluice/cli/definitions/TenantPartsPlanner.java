@@ -6,11 +6,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sluice.cli.access.AdminApi;
 import io.sluice.cli.definitions.ApplyPlanner.Step;
 import io.sluice.cli.terminal.CliException;
+import io.sluice.protocol.RabbitArguments;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Plans the parts of a tenant's document that have routes of their own. A part that a file leaves out stays. */
@@ -117,16 +120,48 @@ final class TenantPartsPlanner {
                 .filter(each -> !now.bindings().contains(each))
                 .forEach(each -> post(group, "bindings", each.describe(group), each));
         policies(group, wanted.policies(), now.policies(), prune && document.has("policies"));
-        if (prune && document.has("bindings")) {
+        if (prune) {
+            pruneRouting(document, wanted, now);
+        }
+    }
+
+    /** A client binds its queue only as it starts, so later messages would be dropped as unrouted. */
+    private void pruneRouting(JsonNode document, GroupRouting wanted, GroupRouting now) {
+        String group = document.path("name").asText();
+        Set<String> ofClients = queuesOfClients(document);
+        Set<GroupRouting.Binding> spared = now.bindings().stream()
+                .filter(each -> !each.toExchange() && ofClients.contains(each.destination()))
+                .collect(Collectors.toSet());
+        Set<String> sources = spared.stream().map(GroupRouting.Binding::source).collect(Collectors.toSet());
+        if (document.has("bindings")) {
             now.bindings().stream()
-                    .filter(each -> !wanted.bindings().contains(each))
+                    .filter(each -> !wanted.bindings().contains(each) && !spared.contains(each))
                     .forEach(each -> post(group, "bindings/delete", each.describe(group), each));
         }
-        if (prune && document.has("exchanges")) {
+        if (document.has("exchanges")) {
             now.exchanges().keySet().stream()
-                    .filter(name -> !wanted.exchanges().containsKey(name))
+                    .filter(name -> !wanted.exchanges().containsKey(name) && !sources.contains(name))
                     .forEach(name -> delete(group, "exchanges", "exchange", name));
         }
+    }
+
+    /** Those that clients of AMQP 0-9-1 have declared, and that the file names without taking them over. */
+    private Set<String> queuesOfClients(JsonNode document) {
+        String group = document.path("name").asText();
+        Map<String, JsonNode> known = ApplyPlanner.byName(ApplyPlanner.byName(before.path("groups"))
+                .getOrDefault(group, AdminApi.JSON.missingNode())
+                .path("queues"));
+        Set<String> names = new HashSet<>();
+        ApplyPlanner.byName(document.path("queues")).forEach((name, wanted) -> {
+            JsonNode queue = known.get(name);
+            if (queue != null
+                    && PrunePlanner.declaration(group + "/" + name, queue, wanted)
+                            .labels()
+                            .contains(RabbitArguments.LABEL)) {
+                names.add(name);
+            }
+        });
+        return names;
     }
 
     private void policies(

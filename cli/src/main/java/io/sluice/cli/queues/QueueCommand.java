@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -318,11 +319,12 @@ public final class QueueCommand extends CommandGroup {
                             required = true,
                             paramLabel = "PLACE",
                             description = "earliest, latest, an offset, or a time such as 2026-01-31T08:00:00Z")
-                    String to) {
+                    String to,
+            @Mixin DropOptions drop) {
         TenantItem item = admin.queue(queue);
         ObjectNode body = AdminApi.JSON.createObjectNode().put("to", to);
         admin.done(
-                admin.api().post(path(item, subscription) + "/seek", body),
+                admin.api().post(drop.addTo(path(item, subscription) + "/seek"), body),
                 "moved " + name(item, subscription) + " to " + to);
     }
 
@@ -348,8 +350,10 @@ public final class QueueCommand extends CommandGroup {
             @Option(names = "--yes", description = DropOptions.YES) boolean yes,
             @Mixin DropOptions drop) {
         TenantItem item = admin.queue(queue);
-        String path = drop.addTo(path(item, subscription) + "/purge", yes);
-        admin.done(admin.api().post(path, null), "purged " + name(item, subscription));
+        String end = drop.addTo("/purge", yes);
+        admin.done(
+                send(admin, item, subscription, path -> admin.api().post(path + end, null)),
+                "purged " + name(item, subscription));
     }
 
     @Command(
@@ -364,8 +368,10 @@ public final class QueueCommand extends CommandGroup {
             @Mixin DropOptions drop,
             @Mixin GraceOptions grace) {
         TenantItem item = admin.queue(queue);
-        String path = drop.addTo(grace.addTo(path(item, subscription)), yes);
-        admin.done(admin.api().delete(path), "deleted " + name(item, subscription));
+        String query = drop.addTo(grace.addTo(""), yes);
+        admin.done(
+                send(admin, item, subscription, path -> admin.api().delete(path + query)),
+                "deleted " + name(item, subscription));
     }
 
     @Command(
@@ -378,6 +384,22 @@ public final class QueueCommand extends CommandGroup {
             @Option(names = "--force", description = "delete a local queue that has its name now") boolean force) {
         TenantItem item = admin.queue(queue);
         options.undelete(admin, item, DropOptions.with(path(item) + "/undelete", "force", force));
+    }
+
+    /** Tries the local queue if there is no defined one, since {@code list} shows both. */
+    private static JsonNode send(
+            AdminOptions admin, TenantItem queue, @Nullable String subscription, Function<String, JsonNode> request) {
+        try {
+            return request.apply(path(queue, subscription));
+        } catch (CliException e) {
+            if (!e.isNotFound() || subscription != null) {
+                throw e;
+            }
+            String[] parts = Addresses.split(
+                    QueueFinder.local(admin, queue, e).path("queue").asText());
+            return request.apply(
+                    AdminApi.path("tenants", queue.tenant(), "groups", parts[0], "local-queues", parts[1]));
+        }
     }
 
     private static String path(TenantItem queue, @Nullable String subscription) {

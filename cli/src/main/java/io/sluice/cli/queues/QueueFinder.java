@@ -55,16 +55,21 @@ final class QueueFinder {
             if (!e.isNotFound()) {
                 throw e;
             }
-            QueueFinder finder = new QueueFinder();
-            finder.find = Addresses.mapped(queue.name());
-            try {
-                return finder.list(api, queue.tenant(), admin::say).stream()
-                        .filter(row -> row.path("queue").asText().equals(finder.find))
-                        .findFirst()
-                        .orElseThrow(() -> e);
-            } catch (CliException other) {
-                throw other.isBadRequest() ? e : other;
-            }
+            return local(admin, queue, e);
+        }
+    }
+
+    /** @param missing is thrown if there is no such queue */
+    static JsonNode local(AdminOptions admin, TenantItem queue, CliException missing) {
+        QueueFinder finder = new QueueFinder();
+        finder.find = Addresses.mapped(queue.name());
+        try {
+            return finder.list(admin.api(), queue.tenant(), admin::say).stream()
+                    .filter(row -> row.path("queue").asText().equals(finder.find))
+                    .findFirst()
+                    .orElseThrow(() -> missing);
+        } catch (CliException other) {
+            throw other.isBadRequest() || other.isNotFound() ? missing : other;
         }
     }
 

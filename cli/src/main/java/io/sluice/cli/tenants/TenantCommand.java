@@ -165,8 +165,10 @@ public final class TenantCommand extends CommandGroup {
     void purge(
             @Mixin AdminOptions admin,
             @Mixin DeletedTenantOptions which,
-            @Option(names = "--yes", required = true, description = "say that you mean it") boolean yes) {
-        JsonNode answer = admin.api().post(which.path("purge", null), null);
+            @Option(names = "--yes", description = DropOptions.YES) boolean yes,
+            @Mixin DropOptions drop) {
+        String path = drop.addTo(which.path("purge", null), yes);
+        JsonNode answer = admin.api().post(path, null);
         admin.done(answer, DeletedTenantOptions.describe(answer));
     }
 

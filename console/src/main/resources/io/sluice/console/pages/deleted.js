@@ -4,9 +4,10 @@
 import { html, nothing } from "../lit-html.js";
 import { all, call, mayManageAny, withQuery } from "../api.js";
 import { bytes, count, several, time } from "../format.js";
-import { reload, use } from "../store.js";
+import { use } from "../store.js";
 import * as ui from "../ui.js";
 import { expiryChoice } from "./expiry.js";
+import { redeploy } from "./redeploy.js";
 
 /**
  * @typedef {{tenant: string, account: string, deleted: string, deletedBy: string, keptUntil: string, purged: string,
@@ -60,10 +61,9 @@ function buttons({ tenant, account }) {
     location.hash = `tenant/${name}`;
   });
   const purge = ui.act("deleted", async () => {
-    const text = "This destroys its queues, keys and messages. It can't be undone.";
-    if (!(await ui.confirm({ title: `Purge ${tenant}?`, action: "Purge", text, typed: tenant }))) return;
-    await call("POST", `deleted-tenants/${tenant}/purge?account=${account}`);
-    await reload();
+    const question = { title: `Purge ${tenant}?`, action: "Purge", text: "This destroys its queues and keys." };
+    await redeploy({ ...question, name: tenant, ask: "name" }, "POST",
+      `deleted-tenants/${tenant}/purge?account=${account}`);
   });
   return mayManageAny()
     ? html`<span class="buttons"><button class="quiet" @click=${undelete}>Undelete…</button>

@@ -102,7 +102,8 @@ function localPage(data, row, query, traced) {
   return html`<div class="title">
       <h2><a href="#tenant/${tenant}/queues">Queues</a> › ${givenAddress(row)}</h2>
       ${mayWith("manage", row.queue)
-        ? html`<button class="end" @click=${remove(tenant, givenAddress(row), path)}>Delete queue…</button>`
+        ? html`<span class="buttons end"><button @click=${purge(givenAddress(row), path)}>Purge queue…</button>
+          <button @click=${remove(tenant, givenAddress(row), path)}>Delete queue…</button></span>`
         : nothing}
     </div>
     ${derivedName(row.queue, row)} ${ui.trouble(path)}
@@ -120,21 +121,23 @@ const remove = (tenant, name, path) => ui.act(path, async () => {
   ui.tell(`${name} is deleted.`, undefined);
 });
 
+/** @param {string} address @param {string} path */
+const purge = (address, path) => ui.act(path, async () => {
+  const question = { title: `Purge ${address}?`, action: "Purge", text: "Messages that consumers have stay." };
+  if (!(await askFirst({ ...question, name: address, ask: "name" }, "POST", `${path}/purge`))) return;
+  await reload();
+  ui.tell(`${address} is purged.`, undefined);
+});
+
 /** @param {string} tenant @param {string} address @param {string} path @param {Queue} queue */
 function actions(tenant, address, path, { paused }) {
   const pause = ui.act(path, async () => {
     await call("PATCH", path, { paused: !paused });
     await reload(path);
   });
-  const purge = ui.act(path, async () => {
-    const question = { title: `Purge ${address}?`, action: "Purge", text: "Messages that consumers have stay." };
-    if (!(await askFirst({ ...question, name: address, ask: "name" }, "POST", `${path}/purge`))) return;
-    await reload(path);
-    ui.tell(`${address} is purged.`, undefined);
-  });
   return html`<span class="buttons end">
     <button ?disabled=${ui.busy(path)} @click=${pause}>${paused ? "Resume" : "Pause"} queue</button>
-    <button ?disabled=${ui.busy(path)} @click=${purge}>Purge queue…</button>
+    <button ?disabled=${ui.busy(path)} @click=${purge(address, path)}>Purge queue…</button>
     <button ?disabled=${ui.busy(path)} @click=${remove(tenant, address, path)}>Delete queue…</button>
   </span>`;
 }

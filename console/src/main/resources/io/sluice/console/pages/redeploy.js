@@ -9,6 +9,7 @@ import { givenNames } from "./names.js";
 import { warn } from "./document.js";
 
 const FORMS = ["work", "topic", "stream", "state"];
+const UNDELETE = "For a while, it is listed as deleted, and Undelete brings it back.";
 
 /**
  * @typedef {object} Preview
@@ -45,7 +46,7 @@ export async function askFirst({ title, action, text, name, ask }, method, path,
   const preview = () => html`${text} <ul>
     ${consequences.map(({ what, drops, wayBack }) => html`
       <li>${drops ? html`<strong class="bad">${givenNames(tenant, what)}</strong>` : givenNames(tenant, what)}
-        ${wayBack ? html`<div>For a while, <i>Undelete</i> below the list of queues brings it back.</div>` : nothing}
+        ${wayBack ? html`<div>${method === "DELETE" ? UNDELETE : html`Way back: <code>${wayBack}</code>`}</div>` : nothing}
         ${drops && !wayBack ? html`<div>This cannot be undone.</div>` : nothing}</li>`)}
     ${text ? nothing : changes.map(({ op, what, from, to }) => html`
       <li class="faint">${givenNames(tenant, op === "update" ? `${what}: ${from} → ${to}` : `${op} ${what}`)}</li>`)}

@@ -5,6 +5,7 @@ import { all, call, get, mayWith, Problem } from "../api.js";
 import { count, duration } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
+import { askFirst } from "./redeploy.js";
 
 /** @param definition of the queue */
 export function subscriptions(tenant, group, definition) {
@@ -67,7 +68,8 @@ function seek(queue, { name }) {
       <label>earliest, latest, an offset, or a time such as 2026-01-31T08:00:00Z
         <input name="to" value=${to} required @input=${(event) => (to = event.target.value.trim())}></label>`;
     if (!(await ui.confirm({ title: `Move ${name}?`, action: "Seek", text }))) return;
-    await call("POST", `${queue}/subscriptions/${name}/seek`, { to });
+    const question = { title: `Move ${name}?`, action: "Seek", text: `It reads on from ${to}.`, ask: "if-drops" };
+    await askFirst(question, "POST", `${queue}/subscriptions/${name}/seek`, { to });
     await reload(queue);
   });
   return html`<button class="quiet" @click=${ask}>Seek…</button>`;
@@ -87,15 +89,19 @@ function actions(queue, { name, lag, unacked, paused }) {
     await call("PATCH", `${queue}/subscriptions/${name}`, { paused: !paused });
     await reload(queue);
   });
-  const drop = (method, suffix, action, text) => ui.act("subscription", async () => {
-    if (!(await ui.confirm({ title: `${action} ${name}?`, action, typed: name, text }))) return;
-    if (method === "DELETE") await undeclare(queue, name);
-    await call(method, `${queue}/subscriptions/${name}${suffix}`);
+  const path = `${queue}/subscriptions/${name}`;
+  const purge = ui.act("subscription", async () => {
+    const question = { title: `Purge ${name}?`, action: "Purge", text: "Other subscriptions keep the messages." };
+    if (await askFirst({ ...question, name, ask: "name" }, "POST", `${path}/purge`)) await reload(queue);
+  });
+  const remove = ui.act("subscription", async () => {
+    // A declared subscription has no dry run of its deletion, so the row gives the count.
+    const text = `Its consumers are closed, and ${count(lag + unacked)} messages are lost to it.`;
+    if (!(await ui.confirm({ title: `Delete ${name}?`, action: "Delete", typed: name, text }))) return;
+    await undeclare(queue, name);
+    await call("DELETE", path);
     await reload(queue);
   });
-  const purge = drop("POST", "/purge", "Purge", `${count(lag)} messages are lost to it. Others keep them.`);
-  const remove = drop("DELETE", "", "Delete",
-    `Its consumers are closed, and ${count(lag + unacked)} messages are lost to it.`);
   const busy = ui.busy("subscription");
   return html`<button class="quiet" ?disabled=${busy} @click=${pause}>${paused ? "Resume" : "Pause"} it</button>
     <button class="quiet" ?disabled=${busy} @click=${purge}>Purge…</button>

@@ -24,6 +24,7 @@ import { ownUsage } from "./usage.js";
 import { givenNames } from "./names.js";
 import { policies } from "./policies.js";
 import { expiryChoice } from "./expiry.js";
+import { askFirst } from "./redeploy.js";
 
 const TABS = [
   ["", "Overview"], ["queues", "Queues"], ["exchanges", "Exchanges"], ["policies", "Policies"],
@@ -63,14 +64,12 @@ function actions({ tenant: name, suspended, protected: locked }) {
     if (sure) await change(name, "suspend");
   });
   const remove = ui.act("tenant", async () => {
-    const sure = await ui.confirm({
-      title: `Delete ${name}?`, action: "Delete", typed: name,
-      text: `This deletes its queues, its keys and ${count(row(name).waiting)} messages that wait.
-        From format version 3 on, the list of tenants can undo this for up to 7 days.
-        If disk space or memory is short, the data is purged earlier, even at once: export what must stay.`,
-    });
-    if (!sure) return;
-    const { warning } = await call("DELETE", `tenants/${name}`);
+    const text = `This deletes its queues and its keys.
+      If disk space or memory is short, the data is purged early, even at once: export what must stay.`;
+    const question = { title: `Delete ${name}?`, action: "Delete", name, ask: "name", text };
+    const answer = await askFirst(question, "DELETE", `tenants/${name}`);
+    if (!answer) return;
+    const { warning } = answer;
     if (warning) await ui.confirm({ title: `Deleted ${name}`, text: `Warning: ${warning}.` });
     location.hash = "tenants";
   });

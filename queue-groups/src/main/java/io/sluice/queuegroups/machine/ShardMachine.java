@@ -465,6 +465,11 @@ public final class ShardMachine {
                 && (queue.definition().isStream() || queue.definition().isState());
     }
 
+    public boolean holdsExpiry(long groupId, long queueId) {
+        Queue queue = queue(groupId, queueId);
+        return queue != null && queue.definition().ttl().pause().isHeld();
+    }
+
     public boolean isStateQueue(long groupId, long queueId) {
         Queue queue = queue(groupId, queueId);
         return queue != null && queue.definition().isState();

@@ -107,12 +107,12 @@ class ExpiryHoldsTest {
     }
 
     @Test
-    void anOwnTtlEndsAtTheResumptionUnlessItIsHeld() {
+    void aReleaseLetsTheOriginalEndOfAnOwnTtlCount() {
         group.queue(QUEUE, Map.of());
         publish(1, 500, 0);
         suspend(true);
         assertThat(expiredAfter(HOUR_MS)).isZero();
-        assertReports(1, 1, false);
+        assertReports(1, 0, false);
         group.apply(new HoldExpiryCommand(0, true));
         suspend(false);
         assertThat(group.drain(QUEUE, SettleCommand.Outcome.RELEASE)).containsExactly(1L);
@@ -165,5 +165,51 @@ class ExpiryHoldsTest {
         group.pass(60_000);
         assertThat(group.drain(queueId, SettleCommand.Outcome.ACK)).containsExactly(3L);
         assertThat(group.home().machine.stats(GROUP, queueId)).isNull();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"WORK", "TOPIC"})
+    void anOwnTtlThatWouldEndInASuspensionKeepsWhatItHadLeft(GroupForm form) {
+        define(form);
+        publish(1, 500, 0);
+        publish(2, 700, 0);
+        group.pass(100);
+        suspend(true);
+        group.pass(HOUR_MS);
+        assertReports(2, 0, false);
+        suspend(false);
+        group.home().restart();
+
+        assertThat(expiredAfter(399)).isZero();
+        assertThat(group.home().machine.nextDueMs()).isGreaterThan(group.home().nowMs);
+        assertThat(expiredAfter(2_000)).isEqualTo(2);
+        publish(3, 100, 0);
+        assertThat(expiredAfter(2_000)).isEqualTo(3);
+    }
+
+    @Test
+    void aLaterDeadlineHoldsBehindAPostponedOne() {
+        group.queue(QUEUE, Map.of());
+        publish(1, 60_000, 0);
+        suspend(true);
+        group.pass(HOUR_MS);
+        suspend(false);
+        publish(2, 100, 0);
+        group.pass(5_000);
+
+        assertThat(group.home().machine.nextDueMs()).isGreaterThan(group.home().nowMs);
+        assertThat(group.drain(QUEUE, SettleCommand.Outcome.ACK)).containsExactly(1L);
+    }
+
+    @Test
+    void aTtlThatIsSetDuringASuspensionWaitsForItsEnd() {
+        group.queue(QUEUE, Map.of());
+        publish(1, 0, 0);
+        suspend(true);
+        define(GroupForm.WORK);
+
+        assertThat(expiredAfter(HOUR_MS)).isZero();
+        suspend(false);
+        assertThat(List.of(expiredAfter(999), expiredAfter(1))).containsExactly(0L, 1L);
     }
 }

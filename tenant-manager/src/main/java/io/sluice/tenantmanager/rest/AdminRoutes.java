@@ -26,6 +26,7 @@ import io.sluice.tenantmanager.rest.monitoring.TenantMetrics;
 import io.sluice.tenantmanager.rest.monitoring.UsageHandlers;
 import io.sluice.tenantmanager.rest.queues.DeletionHandlers;
 import io.sluice.tenantmanager.rest.queues.GroupHandlers;
+import io.sluice.tenantmanager.rest.queues.LocalQueueDeletion;
 import io.sluice.tenantmanager.rest.queues.LocalsHandlers;
 import io.sluice.tenantmanager.rest.queues.MessageHandlers;
 import io.sluice.tenantmanager.rest.queues.RedriveHandlers;
@@ -348,6 +349,7 @@ public final class AdminRoutes {
         handlers.put("listPresences", locals::listPresences);
         handlers.put("deletePresence", locals::deletePresence);
         handlers.put("listLocalQueues", locals::listQueues);
-        handlers.put("deleteLocalQueue", locals::deleteQueue);
+        handlers.put("deleteLocalQueue", new LocalQueueDeletion(control, changes, shards, locals::deleteQueue)::delete);
+        handlers.put("purgeLocalQueue", locals::purgeQueue);
     }
 }

@@ -51,7 +51,8 @@ final class Diagnosis {
                         this::quarantined,
                         this::refused,
                         this::waits,
-                        this::heldBack)
+                        this::heldBack,
+                        this::expiryHeld)
                 .map(Supplier::get)
                 .flatMap(Optional::stream)
                 .findFirst()
@@ -65,6 +66,7 @@ final class Diagnosis {
                 .or(this::refused)
                 .or(this::heldBack)
                 .or(this::heldByRule)
+                .or(this::expiryHeld)
                 .orElseGet(
                         () -> Finding.of(Kind.FINE, "Nothing holds " + name + " back", "It is within all its limits."));
     }
@@ -207,6 +209,17 @@ final class Diagnosis {
                         Kind.TENANT_HELD_BACK,
                         "A group, queue or key of " + tenant.tenant() + " is at its limit",
                         "The tenant's events and its limit rules show which one.",
+                        tenant.tenant(),
+                        "",
+                        ""));
+    }
+
+    private Optional<Finding> expiryHeld() {
+        return most(tenant -> tenant.get(Figure.EXPIRY_HOLDS))
+                .map(tenant -> new Finding(
+                        Kind.EXPIRY_HELD,
+                        "Expiry is held in queues of " + tenant.tenant(),
+                        "No message expires there until an operator runs: sluice expiry release " + tenant.tenant(),
                         tenant.tenant(),
                         "",
                         ""));

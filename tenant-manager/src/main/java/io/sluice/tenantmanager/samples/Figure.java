@@ -34,7 +34,9 @@ enum Figure {
     LOG_COMMANDS(Kind.EVENTS, "sluice_log_commands_total"),
     LOG_BYTES(Kind.EVENTS, "sluice_log_bytes_total"),
     QUARANTINED_GROUPS(Kind.LEVEL, "sluice_quarantined_groups"),
-    HELD_BY_RULES(Kind.EVENTS, "sluice_limit_enforced_total");
+    HELD_BY_RULES(Kind.EVENTS, "sluice_limit_enforced_total"),
+    BACKLOG(Kind.LEVEL, "sluice_backlog"),
+    EXPIRY_HOLDS(Kind.LEVEL, "sluice_expiry_holds");
 
     static final int COUNT = values().length;
 

@@ -21,6 +21,7 @@ public record Finding(Kind kind, String title, String detail, String tenant, Str
         TENANT_WAITS("tenant-waits", Severity.WARNING),
         TENANT_HELD_BACK("tenant-held-back", Severity.WARNING),
         BACKLOG_GROWS("backlog-grows", Severity.WARNING),
+        EXPIRY_HELD("expiry-held", Severity.WARNING),
         FINE("fine", Severity.FINE);
 
         private final String label;

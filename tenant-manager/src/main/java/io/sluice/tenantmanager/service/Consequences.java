@@ -5,6 +5,7 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.RoutingChange;
+import io.sluice.protocol.StartPosition;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
@@ -13,8 +14,10 @@ import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.command.NamedQueues;
+import io.sluice.tenantmanager.control.command.OffboardingCommand;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.GroupStorage;
+import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
@@ -31,6 +34,8 @@ import java.util.TreeMap;
  * cannot refuse a definition. Safe for any thread.
  */
 public final class Consequences {
+    private static final Done NO_DEFINITION = new Done(false, null, List.of(), List.of(), List.of(), 0);
+
     private final ControlService control;
     private final Surveys surveys;
     private final DeletionQuestions deletions;
@@ -50,13 +55,19 @@ public final class Consequences {
                 || command instanceof ControlCommand.PutTenant put
                         && !put.groups().isEmpty()
                         && control.state().tenant(put.tenant()) != null;
-        return defines || command instanceof KeepingCommand.UndeleteItem || DeletionQuestions.tenantOf(command) != null;
+        return defines
+                || command instanceof OffboardingCommand.PurgeTenant
+                || command instanceof KeepingCommand.UndeleteItem
+                || DeletionQuestions.tenantOf(command) != null;
     }
 
     /** What the command would do now. */
     public Future<Forecast> of(ControlCommand command, Requester requester) {
         Refused forbidden = requester.refuse(command);
         ControlResult result = forbidden != null ? forbidden : control.preview(command);
+        if (command instanceof OffboardingCommand.PurgeTenant purge) {
+            return Future.succeededFuture(new Forecast(result, List.of(DeletionQuestions.purgedTenant(purge))));
+        }
         TenantRecord after = result instanceof Done done ? done.tenant() : null;
         String name = after == null ? DeletionQuestions.tenantOf(command) : after.name();
         TenantRecord before = name == null ? null : control.state().tenant(name);
@@ -92,6 +103,20 @@ public final class Consequences {
                 requester);
     }
 
+    /** For a local queue that gets a grace period. */
+    public Future<Forecast> ofRetiringLocal(TenantRecord tenant, KeepingCommand.RetireItem retire) {
+        return Future.succeededFuture(new Forecast(NO_DEFINITION, deletions.known(retire, tenant)));
+    }
+
+    public Future<Forecast> ofPurgingLocal(GroupRecord group, String queue, Requester requester) {
+        return ask(List.of(deletions.ofPurge(group, LocalQueueIds.of(group.id(), queue))), requester);
+    }
+
+    public Future<Forecast> ofSeek(
+            String tenant, GroupRecord group, QueueRecord queue, String name, StartPosition to, Requester requester) {
+        return ask(List.of(deletions.ofSeek(tenant, group, queue, name, to)), requester);
+    }
+
     public Future<Forecast> ofEndingPresence(GroupRecord group, long presenceId, Requester requester) {
         return ask(List.of(deletions.ofPresence(group, presenceId)), requester);
     }
@@ -110,10 +135,7 @@ public final class Consequences {
 
     /** For a change that the control shard does not decide. */
     private static Future<Forecast> ask(List<ShardQuestion> questions, Requester requester) {
-        return ask(
-                new Forecast(new Done(false, null, List.of(), List.of(), List.of(), 0), new ArrayList<>()),
-                questions,
-                requester);
+        return ask(new Forecast(NO_DEFINITION, new ArrayList<>()), questions, requester);
     }
 
     private static Future<Forecast> ask(Forecast begun, List<ShardQuestion> questions, Requester requester) {

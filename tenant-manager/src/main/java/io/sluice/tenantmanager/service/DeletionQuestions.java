@@ -4,6 +4,7 @@ import static io.sluice.tenantmanager.service.Consequence.several;
 
 import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.StartPosition;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.tenantmanager.control.command.ControlCommand;
@@ -17,7 +18,6 @@ import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +60,13 @@ record DeletionQuestions(Surveys surveys) {
         return List.of();
     }
 
+    static Consequence purgedTenant(OffboardingCommand.PurgeTenant purge) {
+        long messages = purge.contents() == null
+                ? Consequence.UNCOUNTED
+                : purge.contents().messages();
+        return purged("deleted tenant " + purge.tenant(), messages);
+    }
+
     static Consequence erased(DeletedItem item) {
         long messages = messages(item.contents());
         return Consequence.loss("deleted " + item.describe() + ": is erased with " + text(messages), messages);
@@ -95,7 +102,7 @@ record DeletionQuestions(Surveys surveys) {
                     delete.queue(),
                     (group, queue) -> ofQueue(group, queue.id(), group.name() + "/" + queue.name()));
         } else if (command instanceof ControlCommand.PurgeQueue purge) {
-            return partitions(tenant, purge.group(), purge.queue(), this::ofPurge);
+            return partitions(tenant, purge.group(), purge.queue(), (group, queue) -> ofPurge(group, queue.id()));
         } else if (command instanceof ControlCommand.DropSubscription drop) {
             return partitions(tenant, drop.group(), drop.queue(), (group, queue) -> ofSubscription(group, queue, drop));
         }
@@ -139,12 +146,12 @@ record DeletionQuestions(Surveys surveys) {
                         .map(count -> List.of(deleted("presence " + group.name() + "/" + presenceId, count))));
     }
 
-    private ShardQuestion ofPurge(GroupRecord group, QueueRecord queue) {
+    ShardQuestion ofPurge(GroupRecord group, long queueId) {
         return new ShardQuestion(
                 group,
-                () -> surveys.one(group, queue.id())
+                () -> surveys.one(group, queueId)
                         .map(found -> found.queues().stream()
-                                .map(row -> purged(group.name() + "/" + queue.name(), row.purgeable()))
+                                .map(row -> purged(group.name() + "/" + row.name(), row.purgeable()))
                                 .toList()));
     }
 
@@ -153,21 +160,54 @@ record DeletionQuestions(Surveys surveys) {
     }
 
     private ShardQuestion ofSubscription(GroupRecord group, QueueRecord queue, ControlCommand.DropSubscription drop) {
-        String name = drop.subscription();
+        return ofSubscription(
+                group,
+                queue,
+                drop.subscription(),
+                (subject, found) -> drop.delete()
+                        ? deleted(subject, found.lag() + found.unacked())
+                        : purged(subject, found.lag()).undoneBy(seekBack(drop.tenant(), group, queue, found)));
+    }
+
+    ShardQuestion ofSeek(String tenant, GroupRecord group, QueueRecord queue, String name, StartPosition to) {
+        return ofSubscription(group, queue, name, (subject, found) -> {
+            long skipped = mostSkipped(found, to);
+            return Consequence.loss(
+                            subject + ": skips " + (skipped == 0 ? "no message" : "up to " + text(skipped)), skipped)
+                    .undoneBy(seekBack(tenant, group, queue, found));
+        });
+    }
+
+    /** Unacked messages lie before the subscription's offset, and only the shard knows which offset a time has. */
+    private static long mostSkipped(SubscriptionStats found, StartPosition to) {
+        return switch (to.kind()) {
+            case EARLIEST -> 0;
+            case OFFSET -> Math.max(0, Math.min(found.lag(), to.value() - found.offset())) + found.unacked();
+            case DEFAULT, LATEST, LAST, TIME -> found.lag() + found.unacked();
+        };
+    }
+
+    private static String seekBack(String tenant, GroupRecord group, QueueRecord queue, SubscriptionStats found) {
+        return queue.form() != GroupForm.STREAM
+                ? ""
+                : "sluice queue seek " + tenant + " " + group.name() + "/" + queue.name() + " --subscription "
+                        + found.name() + " --to " + found.offset();
+    }
+
+    private ShardQuestion ofSubscription(
+            GroupRecord group,
+            QueueRecord queue,
+            String name,
+            BiFunction<String, SubscriptionStats, Consequence> loss) {
         String subject = group.name() + "/" + queue.name() + ", subscription '" + name + "'";
         // No name lies between this text and the wanted one, since every character of a name is less than '~'.
         String before = name.substring(0, name.length() - 1) + (char) (name.charAt(name.length() - 1) - 1) + '~';
-        String seek = "sluice queue seek " + drop.tenant() + " " + group.name() + "/" + queue.name()
-                + " --subscription " + name + " --to ";
-        Function<SubscriptionStats, Consequence> loss = found -> drop.delete()
-                ? deleted(subject, found.lag() + found.unacked())
-                : purged(subject, found.lag()).undoneBy(queue.form() == GroupForm.STREAM ? seek + found.offset() : "");
         return new ShardQuestion(
                 group,
                 () -> Surveys.inTime(surveys.shards().subscriptions(group.shard(), group.id(), queue.id(), before, 1))
                         .map(found -> found.stream()
                                 .filter(each -> each.name().equals(name))
-                                .map(loss)
+                                .map(each -> loss.apply(subject, each))
                                 .toList()));
     }
 }

@@ -96,6 +96,7 @@ class DescriptionIT {
             "GET /tenants/acme/groups/orders/presences",
             "DELETE /tenants/acme/groups/orders/presences/1",
             "GET /tenants/acme/groups/orders/local-queues",
+            "POST /tenants/acme/groups/orders/local-queues/replies/purge",
             "DELETE /tenants/acme/groups/orders/local-queues/replies",
             "POST /tenants/acme/groups/orders/bindings {'source':'events','destination':'paid'}",
             "GET /tenants/acme/groups/orders/bindings?after=0&limit=1",

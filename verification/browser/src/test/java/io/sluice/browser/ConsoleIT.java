@@ -186,7 +186,7 @@ class ConsoleIT {
         browser.go("tenant/" + shop.name() + "/queues/orders/news");
         browser.sees("orders.#");
         browser.click("Purge…");
-        browser.sees("1 messages are lost to it");
+        browser.sees("the purge drops 1 message");
         browser.press("billing");
         browser.agree();
         browser.sees("There is no message here.");

@@ -49,7 +49,8 @@ class OffboardingPageIT {
         node.admin("DELETE", "/v1/tenants/" + shop.name() + "-b", "");
         browser.go("tenants?find=" + shop.name());
         browser.click("Purge…");
-        browser.sees("It can't be undone");
+        browser.sees("the purge drops 1 message");
+        browser.fitsAPhone("purge-tenant");
         browser.first("dialog input").sendKeys(shop.name() + "-b");
         browser.agree();
         browser.sees("Receipts of purges");

@@ -181,6 +181,7 @@ class SelfServiceIT {
         browser.go("tenant/" + shop.name());
         browser.click("Resume");
         browser.click("Hold expiry");
+        browser.fitsAPhone("resume");
         browser.agree();
         browser.sees("Suspend…");
         assertThat(node.admin("GET", "/v1/tenants/" + shop.name() + "/expiry", ""))
@@ -219,5 +220,34 @@ class SelfServiceIT {
         }
         assertThat(browser.complaints()).isEmpty();
         node.admin("DELETE", "/v1/operators/" + shop.name(), "");
+    }
+
+    @Test
+    void anOperatorUndeletesAGroupErasesAQueueAndIsToldWhatATenantHolds() throws Exception {
+        publish(3);
+        shop.createQueue("old/q");
+        node.admin("DELETE", "/v1/tenants/" + shop.name() + "/groups/old/queues/q", "");
+        node.admin("DELETE", "/v1/tenants/" + shop.name() + "/groups/amqp", "");
+        browser.open(node.http() + "/console/#token=" + node.adminToken());
+        browser.sees("Sign out");
+
+        browser.go("tenant/" + shop.name() + "/queues");
+        browser.click("Undelete…");
+        browser.fitsAPhone("undelete-group");
+        browser.agree();
+        browser.sees("group amqp is back");
+        browser.click("Erase…");
+        browser.sees("Erase old/q?");
+        browser.fitsAPhone("erase");
+        browser.press("erase");
+        browser.agree();
+        browser.go("tenant/" + shop.name() + "/history");
+        browser.sees("undelete group");
+        browser.fitsAPhone("history");
+        browser.click("Delete tenant");
+        assertThat(browser.first("dialog .bad").getText()).contains("3 messages");
+        browser.fitsAPhone("delete-tenant");
+        assertThat(node.admin("GET", "/v1/tenants/" + shop.name() + "/deleted", ""))
+                .doesNotContain("old");
     }
 }

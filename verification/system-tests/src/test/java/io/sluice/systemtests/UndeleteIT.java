@@ -13,6 +13,7 @@ import io.sluice.protocol.Message;
 import io.sluice.testkit.Tenant;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -190,6 +191,11 @@ class UndeleteIT {
 
         assertThat(run("queue undelete g/q --dry-run")).contains("3 messages have expired");
         assertThat(run("queue undelete g/q --hold-expiry")).contains("expiry is held");
+        Eventually.holds(
+                () -> node.local()
+                        .admin("GET", "/metrics", "")
+                        .contains("sluice_expiry_holds{tenant=\"" + shop.name() + "\"} 1"),
+                () -> "no metric shows the hold");
         assertThat(depth()).isEqualTo(3);
     }
 
@@ -225,6 +231,66 @@ class UndeleteIT {
                     .isFalse();
             assertThat(publish(channel)).isEqualTo(4);
         }
+    }
+
+    @Test
+    void aLocalQueueIsPurgedDeletedAndUndeletedByItsClientsName() throws Exception {
+        try (Connection connection = connect()) {
+            Channel channel = connection.createChannel();
+            channel.confirmSelect();
+            Map<String, Object> arguments = Map.of("x-expires", 86_400_000, "x-message-ttl", 3_600_000);
+            channel.queueDeclare("mail", true, false, false, Map.of());
+            channel.queueDeclare("a@host", true, false, false, arguments);
+            channel.queueBind("a@host", "amq.direct", "m");
+            publish(channel);
+            assertThat(run("queue purge amqp/a@host --yes")).contains("the purge drops 1 message");
+            publish(channel);
+
+            assertThat(run("local-queue delete amqp/a@host --dry-run")).contains("1 message; way back");
+            assertThat(run("queue delete amqp/a@host --yes")).contains("1 message; way back");
+            publish(channel);
+            assertThat(run("queue undelete amqp/a@host")).contains("messages: 1");
+
+            publish(channel);
+            assertThat(channel.queueDeclare("a@host", true, false, false, arguments)
+                            .getMessageCount())
+                    .isEqualTo(2);
+            assertThat(run("queue get amqp/a@host --json")).contains("\"ttlMs\":3600000");
+        }
+    }
+
+    @Test
+    void aPruneSparesTheBindingsOfAClientsQueueAndTheirExchanges() throws Exception {
+        try (Connection connection = connect()) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare("mail", true, false, false, Map.of());
+            channel.exchangeDeclare("events", "topic", true);
+            channel.exchangeDeclare("unused", "topic", true);
+            channel.queueBind("mail", "events", "#");
+        }
+        Path file = Files.writeString(
+                dir.resolve("shop.yaml"),
+                "tenant: " + shop.name()
+                        + "\ngroups: [{name: amqp, queues: [{name: mail}], exchanges: [], bindings: []}]");
+
+        assertThat(run("apply --prune --confine --dry-run -f " + file))
+                .contains("exchange amqp/unused")
+                .doesNotContain("events");
+    }
+
+    @Test
+    void aSeekAndThePurgeOfATenantSayWhatTheyDrop() throws Exception {
+        fill("{'form':'stream','subscriptions':{'s':'#'}}", Message.of("m"));
+        String seek = "queue seek g/q --subscription s --to ";
+
+        assertThat(run(seek + "latest --keep-messages")).contains("drops messages");
+        assertThat(run(seek + "3 --dry-run")).contains("skips up to 2 messages");
+        assertThat(run(seek + "latest")).contains("skips up to 3 messages", "--subscription s --to 1");
+        assertThat(run(seek + "1 --keep-messages")).contains("moved");
+
+        admin("DELETE", "", "");
+        assertThat(run("tenant purge --dry-run " + shop.name())).contains("! deleted tenant", "drops 3 messages");
+        assertThat(run("tenant undelete " + shop.name())).contains("undeleted");
     }
 
     /** Returns the depth of the queue. */

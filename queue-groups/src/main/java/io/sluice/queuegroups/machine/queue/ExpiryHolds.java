@@ -33,9 +33,9 @@ public final class ExpiryHolds {
     /** Passes over queues that have nothing to lose, since clients also use a TTL as a timer. */
     public void setAll(ExpiryPause.Reason reason, boolean on) {
         for (Queue queue : queues.all()) {
-            // Dead letters may reach an empty queue after its clients were locked out.
+            // During a lockout, an empty queue may get dead letters, and a filled one may get a TTL.
             boolean mayGetSome = reason != ExpiryPause.Reason.HELD
-                    && queue.definition().ttl().ms() > 0;
+                    && (queue.definition().ttl().ms() > 0 || QueueSums.storedBytes(queue) > 0);
             if (!on || mayGetSome || OverdueCount.of(queue, Run.NEVER - 1, 0).overdue() > 0) {
                 set(queue, reason, on);
             }

@@ -66,9 +66,10 @@ public final class OverdueCount {
 
     private void add(RetainedMessages retained) {
         int most = (int) Math.min(Integer.MAX_VALUE, 1 + (long) mostChunks * RunDeque.CHUNK_RUNS);
-        int count = retained.countExpiring(nowMs, most);
+        int count = retained.countExpiring(original, nowMs, most);
         exact &= count < most;
-        add(count, !unlocked.pause().isInForce());
+        overdue += count;
+        expiring += retained.countExpiring(unlocked, nowMs, most);
     }
 
     private void add(long count, boolean expires) {

@@ -38,8 +38,8 @@ public record ExpiryPause(int reasons, long lockedSinceMs, List<Lockout> lockout
         return reasons != 0;
     }
 
-    public boolean has(Reason reason) {
-        return (reasons & reason.bit) != 0;
+    public boolean isHeld() {
+        return (reasons & Reason.HELD.bit) != 0;
     }
 
     /** Without {@link Reason#HELD}, past lockouts count again too: the operator asks for the original times. */
@@ -78,6 +78,21 @@ public record ExpiryPause(int reasons, long lockedSinceMs, List<Lockout> lockout
             }
         }
         return extendedMs;
+    }
+
+    /**
+     * A deadline within a lockout moves by the length of that lockout, and any other one stays. So an earlier deadline
+     * may end later, and a sweep that goes by the earliest one can be late, but never early.
+     */
+    long postpone(long deadlineMs) {
+        long endMs = deadlineMs;
+        for (int i = 0; i < lockouts.size(); i++) {
+            Lockout lockout = lockouts.get(i);
+            if (lockout.fromMs < endMs && endMs < lockout.toMs) {
+                endMs += lockout.toMs - lockout.fromMs;
+            }
+        }
+        return endMs;
     }
 
     public void write(StateWriter out) {

@@ -297,7 +297,7 @@ public final class Line {
         }
         long before = added;
         Chunk chunk = sealed.values().stream()
-                .filter(each -> each.minExpiryMs() <= nowMs)
+                .filter(each -> ttl.ownEndMs(each.minExpiryMs()) <= nowMs)
                 .findFirst()
                 .orElse(null);
         if (chunk != null) {
@@ -314,7 +314,7 @@ public final class Line {
                         tail.stream().mapToLong(Run::expiryMs))
                 .min()
                 .orElse(Run.NEVER);
-        if (minExpiryMs > nowMs) {
+        if (ttl.ownEndMs(minExpiryMs) > nowMs) {
             return -1;
         }
         List<Run> kept = withoutExpired(tail, ttl, nowMs, readers);

@@ -26,14 +26,15 @@ public record Ttl(long ms, long formerMs, ExpiryPause pause) {
         return with(ExpiryPause.NONE);
     }
 
-    /** When messages with this expiry of their own end. It is a deadline, which past lockouts do not move. */
+    /** When messages with this expiry of their own end. See {@link ExpiryPause#postpone}. */
     public long ownEndMs(long expiryMs) {
-        return pause.isInForce() ? Run.NEVER : expiryMs;
+        return pause.isInForce() ? Run.NEVER : pause.postpone(expiryMs);
     }
 
     /** A run leaves the delayed ones early if it expires first, and no pause may deliver it then. */
     public boolean expiredInDelay(Run run, long nowMs) {
-        return pause.isInForce() ? run.expiryMs() <= run.readyMs() : expired(run, nowMs);
+        boolean postponed = ownEndMs(run.expiryMs()) > run.expiryMs();
+        return postponed && run.expiryMs() <= run.readyMs() || expired(run, nowMs);
     }
 
     /** Machine time from which on the messages are expired; {@link Run#NEVER} for never. */

@@ -51,8 +51,8 @@ public final class ShardFigures implements ChangeVisitor {
     private final Long2ObjectOpenHashMap<TenantTotals> queueSums = new Long2ObjectOpenHashMap<>();
     private final ConcurrentHashMap<Long, TenantTotals> tenants = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, SubscriptionLags.Topic> topics = new ConcurrentHashMap<>();
-    /** By queue; see {@link #backlog}. */
-    private final Long2LongOpenHashMap backlogs = new Long2LongOpenHashMap();
+    /** By queue. */
+    private final Long2ObjectOpenHashMap<QueueLevels> levels = new Long2ObjectOpenHashMap<>();
 
     /** The tenant of each quarantined group. */
     private final Long2LongOpenHashMap quarantined = new Long2LongOpenHashMap();
@@ -117,7 +117,7 @@ public final class ShardFigures implements ChangeVisitor {
     public void forget() {
         queues.keySet().forEach(queueId -> consumers.put(queueId, List.of()));
         queues.clear();
-        backlogs.clear();
+        levels.clear();
         queueSums.clear();
         queueHeaps.clear();
         groupHeaps.clear();
@@ -142,10 +142,12 @@ public final class ShardFigures implements ChangeVisitor {
     public void queue(long tenantId, long groupId, long queueId, @Nullable QueueStats stats, StateHeap heap) {
         QueueStats before = stats == null ? queues.remove(queueId) : queues.put(queueId, stats);
         StateHeap heapBefore = replace(queueHeaps, queueId, heap);
-        long backlog = stats == null ? 0 : backlog(groupId, queueId, stats);
-        long backlogBefore = backlog == 0 ? backlogs.remove(queueId) : backlogs.put(queueId, backlog);
-        TenantTotals more =
-                TenantTotals.of(stats, backlog, heap).minus(TenantTotals.of(before, backlogBefore, heapBefore));
+        QueueLevels level = stats == null
+                ? QueueLevels.NONE
+                : new QueueLevels(backlog(groupId, queueId, stats), machine().holdsExpiry(groupId, queueId) ? 1 : 0);
+        QueueLevels levelBefore = Objects.requireNonNullElse(
+                level.equals(QueueLevels.NONE) ? levels.remove(queueId) : levels.put(queueId, level), QueueLevels.NONE);
+        TenantTotals more = TenantTotals.of(stats, level, heap).minus(TenantTotals.of(before, levelBefore, heapBefore));
         queueSums.merge(tenantId, more, TenantTotals::plus);
         boolean wasKept = !keptQueues.isEmpty() && keptQueues.remove(queueId);
         if (stats == null && machine().isKept(groupId, queueId)) {

@@ -143,6 +143,14 @@ public final class TenantShardFigures {
         meters.gauge("sluice_storage_bytes", "Message bytes held in all queues", () -> totals.storageBytes());
         meters.gauge("sluice_unacked", "Messages checked out", () -> totals.unacked());
         meters.gauge("sluice_ready", "Messages that could be delivered now", () -> totals.ready());
+        meters.gauge(
+                "sluice_backlog",
+                "Messages that wait for a consumer, without history",
+                () -> totals.levels().backlog());
+        meters.gauge(
+                "sluice_expiry_holds",
+                "Queues in which an operator holds expiry",
+                () -> totals.levels().expiryHolds());
         meters.gauge("sluice_delayed", "Messages that wait for their time", () -> totals.delayed());
         meters.gauge("sluice_failing", "Messages that failed maxDeliveries times and stay", () -> totals.failing());
         meters.gauge("sluice_blocked_keys", "Keys whose messages wait for a failing one", () -> totals.blockedKeys());

@@ -19,11 +19,12 @@ record TenantTotals(
         long producerBytes,
         long looseRuns,
         StateHeap heap,
-        long quarantinedGroups) {
+        long quarantinedGroups,
+        QueueLevels levels) {
     private static final int LANE_BYTES = 400;
     private static final int DEDUPE_ID_BYTES = 40;
 
-    static final TenantTotals NONE = new TenantTotals(0, 0, 0, 0, 0, 0, 0, 0, 0, StateHeap.NONE, 0);
+    static final TenantTotals NONE = new TenantTotals(0, 0, 0, 0, 0, 0, 0, 0, 0, StateHeap.NONE, 0, QueueLevels.NONE);
 
     static TenantTotals of(TenantUsage usage, long quarantinedGroups) {
         return new TenantTotals(
@@ -37,20 +38,32 @@ record TenantTotals(
                 usage.producerBytes(),
                 usage.looseRuns(),
                 StateHeap.ofBacklog(usage.dedupeIds() * DEDUPE_ID_BYTES + usage.lanes() * LANE_BYTES),
-                quarantinedGroups);
+                quarantinedGroups,
+                QueueLevels.NONE);
     }
 
     /** What the tenant's usage does not tell already. */
-    static TenantTotals of(@Nullable QueueStats queue, long backlog, StateHeap heap) {
+    static TenantTotals of(@Nullable QueueStats queue, QueueLevels levels, StateHeap heap) {
         if (queue == null) {
             return NONE;
         }
         return new TenantTotals(
-                0, 0, backlog, queue.delayed(), queue.consumers(), queue.failing(), queue.blockedKeys(), 0, 0, heap, 0);
+                0,
+                0,
+                queue.ready(),
+                queue.delayed(),
+                queue.consumers(),
+                queue.failing(),
+                queue.blockedKeys(),
+                0,
+                0,
+                heap,
+                0,
+                levels);
     }
 
     static TenantTotals ofHeap(StateHeap heap) {
-        return new TenantTotals(0, 0, 0, 0, 0, 0, 0, 0, 0, heap, 0);
+        return new TenantTotals(0, 0, 0, 0, 0, 0, 0, 0, 0, heap, 0, QueueLevels.NONE);
     }
 
     /** @param inMemory whether the bodies of its messages are on the heap too */
@@ -81,7 +94,8 @@ record TenantTotals(
                 producerBytes - other.producerBytes,
                 looseRuns - other.looseRuns,
                 heap.minus(other.heap),
-                quarantinedGroups - other.quarantinedGroups);
+                quarantinedGroups - other.quarantinedGroups,
+                levels.minus(other.levels));
     }
 
     TenantTotals plus(TenantTotals other) {
@@ -96,6 +110,7 @@ record TenantTotals(
                 producerBytes + other.producerBytes,
                 looseRuns + other.looseRuns,
                 heap.plus(other.heap),
-                quarantinedGroups + other.quarantinedGroups);
+                quarantinedGroups + other.quarantinedGroups,
+                levels.plus(other.levels));
     }
 }

@@ -215,7 +215,8 @@ class ShardFiguresTest {
         }
 
         assertThat(storageBytes()).containsEntry(7L, 20L);
-        assertThat(meters.gauge("acme/sluice_ready")).isEqualTo(backlog);
+        assertThat(meters.gauge("acme/sluice_backlog")).isEqualTo(backlog);
+        assertThat(meters.gauge("acme/sluice_ready")).isEqualTo(2);
     }
 
     @Test

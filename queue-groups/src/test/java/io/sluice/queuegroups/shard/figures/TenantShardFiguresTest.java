@@ -14,7 +14,7 @@ class TenantShardFiguresTest {
     @Test
     void showsHowManyMessagesFailForGoodAndHowManyKeysTheyBlock() {
         RecordingMeters meters = new RecordingMeters();
-        TenantTotals oneShard = new TenantTotals(0, 0, 0, 0, 0, 3, 2, 0, 0, StateHeap.NONE, 0);
+        TenantTotals oneShard = new TenantTotals(0, 0, 0, 0, 0, 3, 2, 0, 0, StateHeap.NONE, 0, QueueLevels.NONE);
         TenantShardFigures.of(meters, "acme").holds(oneShard.plus(oneShard));
         assertThat(meters.gauge("acme/sluice_failing")).isEqualTo(6);
         assertThat(meters.gauge("acme/sluice_blocked_keys")).isEqualTo(4);
@@ -50,7 +50,7 @@ class TenantShardFiguresTest {
                     }
                 },
                 HeapAccount.unlimited());
-        node.leading(0, Map.of(7L, new TenantTotals(0, 0, 0, 0, 0, 3, 2, 0, 0, StateHeap.NONE, 0)));
+        node.leading(0, Map.of(7L, new TenantTotals(0, 0, 0, 0, 0, 3, 2, 0, 0, StateHeap.NONE, 0, QueueLevels.NONE)));
         node.tenant(7).published(1);
         node.publish((shard, uses) -> {});
 

@@ -7,6 +7,7 @@ import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.DeclareCommand;
 import io.sluice.queuegroups.api.command.EndPresenceCommand;
+import io.sluice.queuegroups.api.command.PurgeQueueCommand;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -142,8 +143,9 @@ public record LocalsHandlers(ControlState state, ChangeResponder changes, DataSh
             throw new RequestReader.InvalidRequest(
                     "presence", "must be the number that the list shows as id, not a client id");
         }
-        delete(
+        drop(
                 request,
+                "delete",
                 "presence",
                 id,
                 (tenantId, groupId) -> new EndPresenceCommand(Long.parseLong(id)).forGroup(tenantId, groupId),
@@ -152,16 +154,30 @@ public record LocalsHandlers(ControlState state, ChangeResponder changes, DataSh
 
     public void deleteQueue(Request request) {
         String name = request.path("queue");
-        delete(
+        drop(
                 request,
+                "delete",
                 "local queue",
                 name,
                 (tenantId, groupId) -> DeclareCommand.deletion(name).forGroup(tenantId, groupId),
                 group -> changes.consequences().ofDeletingLocal(group, name, request.requester()));
     }
 
-    private void delete(
+    public void purgeQueue(Request request) {
+        String name = request.path("queue");
+        drop(
+                request,
+                "purge",
+                "local queue",
+                name,
+                (tenantId, groupId) ->
+                        new PurgeQueueCommand(0, LocalQueueIds.of(groupId, name), false).forGroup(tenantId, groupId),
+                group -> changes.consequences().ofPurgingLocal(group, name, request.requester()));
+    }
+
+    private void drop(
             Request request,
+            String verb,
             String kind,
             String name,
             BiFunction<Long, Long, ShardCommand> command,
@@ -181,8 +197,11 @@ public record LocalsHandlers(ControlState state, ChangeResponder changes, DataSh
                                         "group '" + group.name() + "' has no " + kind + " '" + name + "'"));
                             } else {
                                 changes.note(
-                                        request, "delete " + kind, tenant.name() + ":" + group.name() + "/" + name, "");
-                                request.answer(200, told.apply(JsonObject.of("deleted", true)));
+                                        request,
+                                        verb + " " + kind,
+                                        tenant.name() + ":" + group.name() + "/" + name,
+                                        "");
+                                request.answer(200, told.apply(JsonObject.of(verb + "d", true)));
                             }
                         }));
     }

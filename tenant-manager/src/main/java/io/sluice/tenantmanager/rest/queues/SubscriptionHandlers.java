@@ -18,6 +18,7 @@ import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Subscriptions of a topic. They are made by consumers, or with their queue. */
@@ -124,6 +125,14 @@ public final class SubscriptionHandlers {
             return;
         }
         String name = request.path("subscription");
+        changes.checked(
+                request,
+                changes.consequences()
+                        .ofSeek(at.tenant().name(), at.group(), at.queue(), name, to, request.requester()),
+                told -> seek(request, at, name, to, told));
+    }
+
+    private void seek(Request request, QueuePath at, String name, StartPosition to, UnaryOperator<JsonObject> told) {
         shards.seek(
                         at.group().shard(),
                         at.tenant().id(),
@@ -146,7 +155,9 @@ public final class SubscriptionHandlers {
                             at.tenant().name() + ":" + at.address() + "/" + name,
                             "to " + to);
                     request.answer(
-                            200, JsonObject.of("queue", at.address(), "subscription", name, "to", to.toString()));
+                            200,
+                            told.apply(
+                                    JsonObject.of("queue", at.address(), "subscription", name, "to", to.toString())));
                 });
     }
 

@@ -86,9 +86,9 @@ public final class GrowingBacklogs {
                 : "Its consumers are too slow: add consumers, or make them faster.";
     }
 
-    /** The given finding, unless that is fine and a backlog of these tenants grows. */
+    /** The given finding, unless a backlog of these tenants grows and that matters more. */
     public Finding orGrowing(Finding found, List<TenantSample> tenants) {
-        if (found.kind() != Finding.Kind.FINE) {
+        if (found.kind().compareTo(Finding.Kind.BACKLOG_GROWS) < 0) {
             return found;
         }
         return tenants.stream()

@@ -19,6 +19,7 @@ import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.StateRow;
 import io.sluice.queuegroups.machine.store.StateTable;
+import io.sluice.queuegroups.machine.store.Ttl;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -197,7 +198,7 @@ public final class RetainedMessages {
             return;
         }
         for (long number : expiries.dueBy(context.nowMs(), WorkBudget.MOST_VISITS)) {
-            if (budget.take(1)) {
+            if (totals.definition().ttl().ownEndMs(expiries.of(number)) <= context.nowMs() && budget.take(1)) {
                 remove(table.get((int) number));
             }
         }
@@ -208,8 +209,12 @@ public final class RetainedMessages {
     }
 
     /** Counts those whose own TTL is over by then, up to {@code most}. */
-    public int countExpiring(long byMs, int most) {
-        return expiries.dueBy(byMs, most).size();
+    public int countExpiring(Ttl ttl, long byMs, int most) {
+        int count = 0;
+        for (long number : expiries.dueBy(byMs, most)) {
+            count += ttl.ownEndMs(expiries.of(number)) <= byMs ? 1 : 0;
+        }
+        return count;
     }
 
     /** Deletes all. Every scan must end too. */
