@@ -37,6 +37,8 @@ public final class PublishWindow {
     private final OutcomeTime outcomeTime;
     private final BooleanSupplier servesLight;
     private final BooleanSupplier light;
+    private long startBytes = START;
+    private long maxBytes = MAX;
     private long window;
     private long sent;
     private long resolved;
@@ -64,6 +66,16 @@ public final class PublishWindow {
         this.light = light;
         tenant.force(MIN);
         window = MIN + (memoryShort.test(START) ? 0 : tenant.take(START - MIN));
+    }
+
+    /**
+     * Makes it the window of one among so many partitions; call it before the first raise. An idle producer keeps its
+     * window, so full ones would let a single publisher take all the credit of its tenant.
+     */
+    public void divideBy(int partitions) {
+        startBytes = Math.max(MIN, START / partitions);
+        maxBytes = Math.max(START, MAX / partitions);
+        narrowTo(Math.min(window, startBytes));
     }
 
     /** For a producer that is not open yet: it takes nothing from its tenant. */
@@ -159,10 +171,10 @@ public final class PublishWindow {
     private void adapt(long left, long most) {
         long freeBytes = tenant.freeBytes();
         // Idle producers of the tenant give nothing back, and this one must not make up for all of that.
-        long floor = Math.min(START, tenant.shareBytes());
+        long floor = Math.min(startBytes, tenant.shareBytes());
         if (freeBytes < 0 && window > floor) {
             narrowTo(Math.max(floor, Math.max(window / 2, window + freeBytes)));
-        } else if (window > MIN && memoryShort.test(window) || window > START && tenant.scarce()) {
+        } else if (window > MIN && memoryShort.test(window) || window > startBytes && tenant.scarce()) {
             narrowTo(window / 2);
         } else if (left < window / 4 && resolved >= window && most > window && (window < least() || !isSlow())) {
             widen();
@@ -170,7 +182,7 @@ public final class PublishWindow {
     }
 
     private void widen() {
-        long more = Math.min(window, MAX - window);
+        long more = Math.min(window, maxBytes - window);
         if (!memoryShort.test(window + more)) {
             window += tenant.take(more);
         }

@@ -346,6 +346,10 @@ final class ProducerSession implements RetransmissionTimer.Requester {
                 scope.loop.timers()::nowNs,
                 () -> scope.shards.sharing(route.shard()).servesLight(),
                 scope::isLight);
+        TenantView tenant = scope.loop.directory().tenant(scope.principal.tenantId());
+        if (partition != Partitions.ALL && tenant != null) {
+            window.divideBy(tenant.mostPartitions(Partitions.home(group.name())));
+        }
         log = log(handle, opened.epoch(), opened.lastSequence());
         raiseCredit();
         state = State.OPEN;

@@ -253,4 +253,20 @@ final class PublishWindowTest {
         assertThat(window.raise(1)).isTrue();
         assertThat(window.admits(1_000_000, true)).isTrue();
     }
+
+    @Test
+    void thePartitionsOfAPublisherTogetherTakeTheCreditOfOne() {
+        CreditBudget shared = new CreditBudget(CreditBudget.LOOP_BYTES, () -> 0, () -> 1, () -> {});
+        for (int partition = 0; partition < 16; partition++) {
+            PublishWindow each = new PublishWindow(shared, bytes -> false, () -> 0, () -> false, () -> false);
+            each.divideBy(16);
+            for (int round = 0; round < 30; round++) {
+                long before = each.limit();
+                each.raise(Long.MAX_VALUE);
+                each.sent(each.limit() - before);
+                each.resolved(each.limit() - before);
+            }
+        }
+        assertThat(shared.usedBytes()).isEqualTo(4 << 20);
+    }
 }

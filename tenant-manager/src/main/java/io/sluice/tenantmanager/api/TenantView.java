@@ -30,6 +30,15 @@ public record TenantView(
         return groups.get(Partitions.stored(address));
     }
 
+    /** The greatest number of partitions in a group. */
+    public int mostPartitions(String home) {
+        int count = 1;
+        while (groups.containsKey(Partitions.group(home, count))) {
+            count++;
+        }
+        return count;
+    }
+
     /** Null unless this is the plain name of a queue with partitions. */
     public @Nullable Partitioner partitioner(String group, String queue) {
         GroupView home = groups.get(group);

@@ -1,0 +1,104 @@
+package io.sluice.gateway.held;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.ClientLink;
+import io.sluice.gateway.spi.HeldPublish;
+import io.sluice.gateway.spi.HeldPublishers;
+import io.sluice.gateway.spi.Login;
+import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.testkit.AdapterRig;
+import io.sluice.gateway.testkit.FakeLink;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Message;
+import io.sluice.protocol.MessageWriter;
+import io.sluice.protocol.Partitions;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.frame.Frame;
+import io.sluice.queuegroups.api.CommandType;
+import io.sluice.tenantmanager.api.Credential;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Each test begins with a publish to partition 0 that was lost on its way to the shard. */
+class PartitionChoiceTest implements ClientLink, HeldPublishers.Answers {
+    private static final QueueAddress QUEUE = QueueAddress.of("g/q");
+
+    private final AdapterRig rig = new AdapterRig();
+    private final FakeLink peer = new FakeLink("127.0.0.1");
+    private final ClientConnection connection = rig.loop.connect(this);
+    private final HeldPublishers publishers =
+            rig.loop.publishers(connection, peer, this, HeldPublishers.Bounds.ofBytes(1 << 20));
+    private final List<Object> confirmed = new ArrayList<>();
+
+    PartitionChoiceTest() {
+        rig.admin.makeQueue(QUEUE.toString(), Map.of("partitions", 2L));
+        connection.open(Login.of(new Credential.Key("acme", AdapterRig.KEY), 0));
+        rig.shards.drop(CommandType.PUBLISH, 1);
+        publish(to(0, "late"));
+    }
+
+    private static HeldPublish to(int partition, String id) {
+        String key = IntStream.range(0, 99)
+                .mapToObj(i -> "k" + i)
+                .filter(each -> Partitions.ofKey(each, 2) == partition)
+                .findFirst()
+                .orElse("");
+        return new HeldPublish(
+                id,
+                QUEUE.queue(),
+                0,
+                false,
+                MessageWriter.toBuffer(Message.of("x").withKey(key)));
+    }
+
+    private void publish(HeldPublish publish) {
+        publishers.publish(QUEUE, "", publish);
+        rig.time.pass(5);
+    }
+
+    @Test
+    void silentPartitionDelaysOnlyItsKeys() {
+        publish(to(1, "other"));
+        assertThat(confirmed).containsExactly("other");
+    }
+
+    @Test
+    void transactionFollowsDirectPublishesAndLaterOnesFollowIt() {
+        publish(HeldPublish.atomic("transaction", List.of(to(0, "")), List.of(), List.of()));
+        publish(to(1, "after"));
+        assertThat(confirmed).isEmpty();
+        rig.time.pass(4_000);
+        assertThat(confirmed).containsExactly("late", "transaction", "after");
+    }
+
+    @Override
+    public void confirmed(HeldPublish publish) {
+        confirmed.add(publish.id());
+    }
+
+    @Override
+    public void rejected(HeldPublish publish, ErrorCode code, String message, int retryAfterMs) {
+        throw new AssertionError(message);
+    }
+
+    @Override
+    public void send(Frame frame) {
+        publishers.accept(frame);
+    }
+
+    @Override
+    public Peer peer() {
+        return peer;
+    }
+
+    @Override
+    public void close() {}
+
+    @Override
+    public void abort() {}
+}
