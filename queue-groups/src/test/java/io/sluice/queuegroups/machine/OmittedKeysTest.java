@@ -83,6 +83,16 @@ class OmittedKeysTest {
     }
 
     @Test
+    void aSinglePublishTakesAFewBytes() {
+        long before = h.machine.capture().sizeBytes();
+        for (Messages.Spec message : Harness.plain(1, 600)) {
+            h.nowMs += 5;
+            clients.send(QUEUE, List.of(message.withKey("k" + message.id())));
+        }
+        assertThat(h.machine.capture().sizeBytes() - before).isLessThan(600 * 5);
+    }
+
+    @Test
     void aFilterGoesWithTheOrder() {
         send("eu.x", "us.x", "eu.x", "eu.y");
         define(Map.of("orderByKey", true));
