@@ -69,6 +69,14 @@ public final class Partitions {
         return number < MAX_COUNT ? number : ALL;
     }
 
+    /** A {@code group/queue} without its partition. */
+    public static String plain(String address) {
+        int slash = address.indexOf('/');
+        return slash < 0 || address.indexOf(MARK) < 0
+                ? home(address)
+                : home(address.substring(0, slash)) + address.substring(slash);
+    }
+
     public static boolean isSibling(String group) {
         return numberIn(group) > 0;
     }

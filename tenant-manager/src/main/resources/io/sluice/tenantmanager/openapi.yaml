@@ -778,7 +778,7 @@ paths:
       summary: One queue group with the definitions of its queues
       parameters:
         - $ref: "#/components/parameters/Tenant"
-        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/GroupOrPartition"
       responses:
         "200":
           $ref: "#/components/responses/Group"
@@ -910,7 +910,7 @@ paths:
         503 where it was called off.
       parameters:
         - $ref: "#/components/parameters/Tenant"
-        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/GroupOrPartition"
         - $ref: "#/components/parameters/DryRun"
       requestBody:
         required: true
@@ -977,7 +977,7 @@ paths:
         purged, discarded, unrouted) count since the queue exists.
       parameters:
         - $ref: "#/components/parameters/Tenant"
-        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/GroupOrPartition"
         - $ref: "#/components/parameters/Queue"
       responses:
         "200":
@@ -1040,7 +1040,7 @@ paths:
         250 messages, and returns those that meet all conditions. Go on until `next` is null, also after an empty page.
       parameters:
         - $ref: "#/components/parameters/Tenant"
-        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/GroupOrPartition"
         - $ref: "#/components/parameters/Queue"
         - name: state
           in: query
@@ -1130,7 +1130,7 @@ paths:
         go.
       parameters:
         - $ref: "#/components/parameters/Tenant"
-        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/GroupOrPartition"
         - $ref: "#/components/parameters/Queue"
       requestBody:
         required: true
@@ -1149,7 +1149,7 @@ paths:
       summary: Send no more dead letters back
       parameters:
         - $ref: "#/components/parameters/Tenant"
-        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/GroupOrPartition"
         - $ref: "#/components/parameters/Queue"
       responses:
         "200":
@@ -1163,7 +1163,7 @@ paths:
       summary: Drop single messages that no consumer has
       parameters:
         - $ref: "#/components/parameters/Tenant"
-        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/GroupOrPartition"
         - $ref: "#/components/parameters/Queue"
       requestBody:
         required: true
@@ -1183,7 +1183,7 @@ paths:
       summary: Drop every message that is not checked out
       parameters:
         - $ref: "#/components/parameters/Tenant"
-        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/GroupOrPartition"
         - $ref: "#/components/parameters/Queue"
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/KeepMessages"
@@ -1294,7 +1294,7 @@ paths:
       summary: Named subscriptions of a topic with their figures, by name, a page at a time
       parameters:
         - $ref: "#/components/parameters/Tenant"
-        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/GroupOrPartition"
         - $ref: "#/components/parameters/Queue"
         - $ref: "#/components/parameters/Limit"
         - $ref: "#/components/parameters/After"
@@ -1311,7 +1311,7 @@ paths:
       description: A paused one keeps its messages, within the bounds of its topic, and delivers none.
       parameters:
         - $ref: "#/components/parameters/Tenant"
-        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/GroupOrPartition"
         - $ref: "#/components/parameters/Queue"
         - $ref: "#/components/parameters/Subscription"
       requestBody:
@@ -1349,7 +1349,7 @@ paths:
       summary: Drop every message of a subscription that its consumers do not have
       parameters:
         - $ref: "#/components/parameters/Tenant"
-        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/GroupOrPartition"
         - $ref: "#/components/parameters/Queue"
         - $ref: "#/components/parameters/Subscription"
         - $ref: "#/components/parameters/DryRun"
@@ -1366,7 +1366,7 @@ paths:
       summary: Move a subscription of a stream, and forget what its consumers have
       parameters:
         - $ref: "#/components/parameters/Tenant"
-        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/GroupOrPartition"
         - $ref: "#/components/parameters/Queue"
         - $ref: "#/components/parameters/Subscription"
         - $ref: "#/components/parameters/DryRun"
@@ -2320,6 +2320,13 @@ components:
       required: true
       schema:
         $ref: "#/components/schemas/Name"
+    GroupOrPartition:
+      name: group
+      in: path
+      required: true
+      description: A group. `GROUP~N` addresses only partition N of its queues.
+      schema:
+        $ref: "#/components/schemas/GroupAddress"
     Queue:
       name: queue
       in: path
@@ -2392,7 +2399,8 @@ components:
     Force:
       name: force
       in: query
-      description: Change the form of a queue, or replace a local queue, even if that drops messages.
+      description: Change the form of a queue, or replace a local queue, even if that drops messages. Add partitions,
+        even if that breaks order or deduplication.
       schema:
         type: boolean
     Replace:
@@ -3137,6 +3145,9 @@ components:
     Name:
       type: string
       pattern: "^[a-z0-9][a-z0-9._-]{0,63}$"
+    GroupAddress:
+      type: string
+      pattern: "^[a-z0-9][a-z0-9._-]{0,63}(~(0|[1-9][0-9]{0,2}))?$"
     QueueName:
       type: string
       pattern: "^[A-Za-z0-9_-][A-Za-z0-9._-]{0,79}$"
@@ -4921,15 +4932,15 @@ components:
                 $ref: "#/components/schemas/Name"
         - $ref: "#/components/schemas/Changes"
     ReadyStatus:
-      description: pending until the data shards have confirmed it, as with 202.
+      description: pending until the data shards have confirmed it, as with 202; incomplete if a partition is silent.
       type: string
-      enum: [ready, pending]
+      enum: [ready, pending, incomplete]
     GroupView:
       type: object
       required: [name, form, status, queues]
       properties:
         name:
-          $ref: "#/components/schemas/Name"
+          $ref: "#/components/schemas/GroupAddress"
         form:
           $ref: "#/components/schemas/Form"
         storage:
@@ -5184,6 +5195,47 @@ components:
         growing:
           type: string
           description: Why the backlog grows, for people; missing if it does not.
+        hotPartition:
+          type: integer
+          description: A partition with over three times the others' mean of new or waiting messages, if there is one.
+        hot:
+          type: string
+          description: Its share, for people.
+        partitionFigures:
+          type: array
+          description: For the plain name of a queue with partitions; not in lists.
+          items:
+            $ref: "#/components/schemas/PartitionFigures"
+    PartitionFigures:
+      description: As in `QueueFigures`. Only the operator sees `shard`.
+      type: object
+      required: [partition, status]
+      properties:
+        status:
+          type: string
+          enum: [ready, pending, unavailable, stopped]
+        partition:
+          type: integer
+        shard:
+          type: integer
+        depth:
+          type: integer
+        unacked:
+          type: integer
+        consumers:
+          type: integer
+        bytes:
+          type: integer
+        oldestAgeMs:
+          type: integer
+        inPerSecond:
+          type: number
+        outPerSecond:
+          type: number
+        firstOffset:
+          type: integer
+        nextOffset:
+          type: integer
     Lane:
       type: object
       required: [position, oldestAgeMs, ready, unacked]
@@ -5220,7 +5272,7 @@ components:
           type: boolean
           description: Whether somebody stopped it before all had gone.
     QueueView:
-      description: The figures are missing while `status` is pending.
+      description: The figures are missing while `status` is pending, or incomplete since a partition does not answer.
       allOf:
         - $ref: "#/components/schemas/QueueDefinition"
         - $ref: "#/components/schemas/QueueFigures"
@@ -5290,7 +5342,9 @@ components:
                     description: True for a local queue, else missing.
                   status:
                     type: string
-                    enum: [ready, paused, pending, unavailable]
+                    enum: [ready, paused, pending, unavailable, incomplete]
+                  partitions:
+                    $ref: "#/components/schemas/PartitionCount"
               - $ref: "#/components/schemas/QueueFigures"
         complete:
           type: boolean
@@ -5671,6 +5725,9 @@ components:
         position:
           type: integer
           description: Names a message that is ready, to send it back or to discard it.
+        partition:
+          type: integer
+          description: If the queue has partitions. The position holds only there.
         published:
           type: string
         expires:

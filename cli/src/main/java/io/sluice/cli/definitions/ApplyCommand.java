@@ -46,7 +46,9 @@ public final class ApplyCommand implements Runnable {
     @Option(names = "--yes", description = "let --prune delete whole tenants and groups")
     private boolean yes;
 
-    @Option(names = "--force", description = "change a form, or replace a local queue, even if that drops messages")
+    @Option(
+            names = "--force",
+            description = "change a form, replace a local queue or add partitions, even at a loss of messages or order")
     private boolean force;
 
     @Option(names = "--keep-messages", description = "refuse any change that drops messages, also with --force")
@@ -77,7 +79,8 @@ public final class ApplyCommand implements Runnable {
             }
             if (!dryRun && !force && step.preview().path("needsForce").asBoolean()) {
                 throw new CliException("tenant " + step.name()
-                        + ": a change of form, or of a local queue, loses data: --dry-run lists it,"
+                        + ": a change of form, or of a local queue, loses data,"
+                        + " or more partitions break order: --dry-run lists it,"
                         + " and --force allows it (nothing was changed)");
             }
         }

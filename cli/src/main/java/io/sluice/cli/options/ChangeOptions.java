@@ -12,7 +12,8 @@ public final class ChangeOptions {
 
     @Option(
             names = "--force",
-            description = "change the form of a queue, or replace a local queue, even if that drops messages")
+            description = "change the form of a queue, or replace a local queue, even if that drops messages;"
+                    + " add partitions, even if that breaks order")
     private boolean force;
 
     @Option(names = "--keep-messages", description = DropOptions.KEEP_MESSAGES)

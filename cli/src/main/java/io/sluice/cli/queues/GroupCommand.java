@@ -80,7 +80,7 @@ public final class GroupCommand extends CommandGroup {
                             arity = "2..3",
                             paramLabel = GROUP + " SHARD",
                             hideParamSyntax = true,
-                            description = "the group, and the number of the shard that it goes to")
+                            description = "the group, or GROUP~N for its partitions N, and the number of the new shard")
                     List<String> words,
             @Option(names = "--dry-run", description = ChangeOptions.DRY_RUN) boolean dryRun) {
         int last = words.size() - 1;

@@ -149,7 +149,9 @@ public final class QueueCommand extends CommandGroup {
                     List<String> queue) {
         String path = path(admin.queue(queue));
         ObjectNode found = (ObjectNode) QueueFinder.get(admin, admin.queue(queue), path);
-        if (!found.has("local") && !found.path("form").asText("work").equals("work")) {
+        if (!found.has("local")
+                && !found.path("status").asText().equals("incomplete")
+                && !found.path("form").asText("work").equals("work")) {
             found.set("subscriptionFigures", admin.api().all(path + "/subscriptions", "subscriptions"));
         }
         admin.printer().print(found);
@@ -219,19 +221,19 @@ public final class QueueCommand extends CommandGroup {
         JsonNode page = admin.apiFor(item.tenant())
                 .get(path(item) + "/messages?state=" + state.name().toLowerCase(Locale.ROOT) + "&limit=" + count
                         + "&after=" + after);
-        admin.printer()
-                .rows(
-                        page,
-                        (ArrayNode) page.path("messages"),
-                        List.of(
-                                TableColumn.of("POSITION", "position"),
-                                TableColumn.time("PUBLISHED", "published"),
-                                TableColumn.of("DELIVERIES", "deliveries"),
-                                TableColumn.of("FAILURES", "failures"),
-                                TableColumn.of("BYTES", "bytes"),
-                                new TableColumn("DIED", QueueCommand::death),
-                                TableColumn.of("KEY", "key"),
-                                new TableColumn("BODY", QueueCommand::body)));
+        List<TableColumn> columns = new ArrayList<>(List.of(
+                TableColumn.of("POSITION", "position"),
+                TableColumn.time("PUBLISHED", "published"),
+                TableColumn.of("DELIVERIES", "deliveries"),
+                TableColumn.of("FAILURES", "failures"),
+                TableColumn.of("BYTES", "bytes"),
+                new TableColumn("DIED", QueueCommand::death),
+                TableColumn.of("KEY", "key"),
+                new TableColumn("BODY", QueueCommand::body)));
+        if (page.at("/messages/0").has("partition")) {
+            columns.add(0, TableColumn.of("PARTITION", "partition"));
+        }
+        admin.printer().rows(page, (ArrayNode) page.path("messages"), columns);
         if (page.path("next").isNumber()) {
             admin.say("there may be more: --after " + page.path("next"));
         }

@@ -80,7 +80,11 @@ final class RedriveRunner {
     }
 
     private JsonNode progress() {
-        return api.get(queue).path("redrive");
+        JsonNode found = api.get(queue);
+        if (found.path("status").asText().equals("incomplete")) {
+            throw new CliException("a partition of " + name + " does not answer, so the progress is not known");
+        }
+        return found.path("redrive");
     }
 
     private static String end(long moved, long wanted, boolean stopped) {

@@ -5,6 +5,7 @@ import { call, get, mayWith, Problem } from "../api.js";
 import { count, several } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
+import { inPartition } from "./partitions.js";
 import { givenNames } from "./names.js";
 
 const REASONS = { failed: "failed", discarded: "discarded by a consumer", overflow: "the queue was full" };
@@ -87,15 +88,16 @@ function actions(path, message, maySend) {
   // A message that a search has found stays in its list, and may have no position.
   const { position, gone } = message;
   if (gone || position === undefined) return gone;
+  const own = inPartition(path, message.partition);
   const sendBack = ui.act("dead letters", async () => {
-    const { messages } = await call("POST", `${path}/redrive`, { positions: [position] });
+    const { messages } = await call("POST", `${own}/redrive`, { positions: [position] });
     await reload(path);
     if (messages === 0) throw new Problem(409, { detail: STAYS });
     message.gone = "sent back";
     ui.tell("The message goes back to the queue that it came from.");
   });
   const discard = after(path, { title: "Discard this message?", action: "Discard", text: "It can't be undone." },
-    () => call("POST", `${path}/discard`, { positions: [position] }).then(() => (message.gone = "gone")));
+    () => call("POST", `${own}/discard`, { positions: [position] }).then(() => (message.gone = "gone")));
   return html`${maySend ? html`<button class="quiet" @click=${sendBack}>Send back</button>` : nothing}
     <button class="quiet" @click=${discard}>Discard…</button>`;
 }

@@ -6,6 +6,7 @@ import { bytes, count, time } from "../format.js";
 import { use } from "../store.js";
 import * as ui from "../ui.js";
 import { deadLetters } from "./dead-letters.js";
+import { inPartition } from "./partitions.js";
 import { search } from "./search.js";
 
 const STATES = [["ready", "Waiting"], ["delayed", "Delayed"], ["unacked", "With consumers"]];
@@ -17,10 +18,13 @@ export function messages(data, group, queue, query, figures) {
   const tenant = data.tenant;
   const state = query.get("state") ?? "ready";
   const after = query.get("after") ?? "0";
-  const base = `tenants/${tenant}/groups/${group}/queues/${queue}/messages`;
+  const chosen = figures.partitionFigures?.find(({ partition }) => String(partition) === query.get("partition"));
+  const only = chosen ? `&partition=${chosen.partition}` : "";
+  const base = inPartition(`tenants/${tenant}/groups/${group}/queues/${queue}/messages`, chosen?.partition);
+  const place = figures.partitions > 1 ? [["Partition", ({ partition }) => partition, "number wide"]] : [];
   const path = withQuery(base, { state, limit: PAGE, after });
   const here = `#tenant/${tenant}/queues/${group}/${queue}`;
-  const first = `${here}?${new URLSearchParams({ state })}`;
+  const first = `${here}?${new URLSearchParams({ state })}${only}`;
   const definition = data.groups.find(({ name }) => name === group)?.queues.find(({ name }) => name === queue);
   const states = definition?.keySyntax === "mqtt" ? [...STATES, ["retained", "Retained"]] : STATES;
   const dead = deadLetters(data, group, queue);
@@ -29,12 +33,12 @@ export function messages(data, group, queue, query, figures) {
   const list = () => html`
     <nav class="tabs" aria-label="Messages">
       ${states.map(([key, text]) => html`
-        <a href="${here}?state=${key}" aria-current=${key === state ? "page" : nothing}>${text}</a>`)}
+        <a href="${here}?state=${key}${only}" aria-current=${key === state ? "page" : nothing}>${text}</a>`)}
     </nav>
-    ${state === "ready" ? dead.sendBack() : nothing}
+    ${state === "ready" && !chosen ? dead.sendBack() : nothing}
     ${changesAll() ? lookInside(tenant, `${group}/${queue}`) : nothing}
     ${ui.loaded(entry, (page) => html`
-      ${ui.table(columns(dead.columns(state)), page.messages, "There is no message here.")}
+      ${ui.table(columns([...place, ...dead.columns(state)]), page.messages, "There is no message here.")}
       <p class="buttons">
         ${download(fileName, page.messages)}
         ${after === "0" ? nothing : html`<a class="button" href=${first}>From the beginning</a>`}
@@ -43,10 +47,11 @@ export function messages(data, group, queue, query, figures) {
           : html`<a class="button" href="${first}&after=${page.next}">Next</a>`}
       </p>`)}`;
   const where = ["State", (message) => states.find(([key]) => key === message.state)?.[1], "wide"];
-  const matches = (found) => html`${ui.table(columns([where, ...dead.columns("ready")]), found, "No match.")}
+  const matches = (found) => html`${ui.table(columns([where, ...place, ...dead.columns("ready")]), found, "No match.")}
     <p class="buttons">${download(fileName, found)}</p>`;
-  return html`<h2>Messages</h2>
-    ${isOperator() || entry.problem?.status === 403 ? list() : search(base, figures, matches, list)}`;
+  return html`<h2>Messages${chosen ? ` of partition ${chosen.partition}` : ""}</h2>
+    ${chosen ? html`<p><a href=${here}>Show all partitions</a></p>` : nothing}
+    ${isOperator() || entry.problem?.status === 403 ? list() : search(base, { ...figures, ...chosen }, matches, list)}`;
 }
 
 function download(name, shown) {

@@ -12,6 +12,7 @@ import { givenAddress } from "./names.js";
 /** @type {[string, string, number | boolean | string | string[], string?][]} name, meaning, blank or choices, and
  * the option without which a form has no use for it */
 const OPTIONS = [
+  ["partitions", "Partitions, each with these bounds", 1],
   ["maxMessages", "Most messages, 0 for any", 0],
   ["maxBytes", "Most bytes, 0 for any", 0],
   ["overflow", "When it is full", ["reject", "drop-oldest", "dead-letter"]],

@@ -8,6 +8,7 @@ import { bytes, count, duration } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
 import { messages } from "./messages.js";
+import { partitionFinding, partitions } from "./partitions.js";
 import { settings } from "./queue-settings.js";
 import { retains } from "./queues.js";
 import { askFirst, queueForm } from "./redeploy.js";
@@ -59,6 +60,7 @@ export function queuePage(data, group, name, query) {
     if (row.local) return localPage(data, row, query, trace(path, found));
   }
   const entry = watch(path);
+  const here = `#tenant/${tenant}/queues/${address}`;
   return ui.loaded(entry, (/** @type {Queue} */ queue) => html`
     <div class="title">
       <h2><a href="#tenant/${tenant}/queues">Queues</a> › ${group}/${queue.alias || name}</h2>
@@ -70,7 +72,8 @@ export function queuePage(data, group, name, query) {
     ${queue.growing
       ? html`<section class="finding warning"><strong>The backlog grows.</strong> ${queue.growing}</section>`
       : nothing}
-    ${figures(queue)} ${charts(queue.past)}
+    ${partitionFinding(queue)} ${figures(queue)} ${charts(queue.past)}
+    ${partitions(queue, retains(queue) ? "Kept" : "Waiting", mayLook(address) ? here : "")}
     ${queueForm(tenant, group, queue)} ${settings(address, path, queue)} ${policy(tenant, group, queue)}
     ${queue.consumers > 0 ? consumers(tenant, address) : nothing}
     ${subscriptions(tenant, group, queue)}
@@ -147,6 +150,7 @@ function figures(queue) {
   const rare = {
     Delayed: queue.delayed, Failing: queue.failing, "Dead-lettered": queue.deadLettered, Refilling: queue.refilling,
     Retained: queue.retained, Dropped: Object.values(queue.dropped ?? {}).reduce((sum, one) => sum + one, 0),
+    Forwarding: queue.forwarding,
   };
   const shown = [
     [retains(queue) ? "Kept" : "Waiting", count(queue.depth)],

@@ -101,10 +101,12 @@ function sortable(page, query, rows, total) {
     <a href="#${page}?${new URLSearchParams({ find, sort: by })}" title="Sort by this"
       aria-current=${by === sort ? "true" : nothing}>${text}</a>`;
   const columns = [
-    [heading("queue", "Queue"), (/** @type {Row} */ { tenant, queue, alias, local }) => html`
+    [heading("queue", "Queue"), (/** @type {Row} */ { tenant, queue, alias, local, partitions, hotPartition }) => html`
       <a class="name" href="#tenant/${tenant}/queues/${queue}">
         ${page === "queues" ? `${tenant}/` : ""}${givenAddress({ queue, alias })}</a>
-      ${local ? html`<span class="faint">local</span>` : nothing}`],
+      ${local ? html`<span class="faint">local</span>` : nothing}
+      ${partitions ? html`<span class="faint">${partitions}&nbsp;partitions</span>` : nothing}
+      ${hotPartition === undefined ? nothing : html`<strong class="warn">#${hotPartition} is hot</strong>`}`],
     ["Form", (/** @type {Row} */ row) => row.form + (row.storage === "memory" ? ", in memory" : ""), "wide"],
     ...FIGURES.map(([figure, text, cell, kind]) => [heading(figure, text), cell, "number", kind]),
   ];
@@ -116,7 +118,10 @@ function sortable(page, query, rows, total) {
 
 /** @param {Tenant} data */
 function create({ tenant, groups }) {
-  const submit = ui.act("new queue", async (/** @type {Record<string, string>} */ { group, name, form, storage }) => {
+  const submit = ui.act("new queue", async (/** @type {Record<string, string>} */ fields) => {
+    const { group, name, form, storage } = fields;
+    // An older format refuses even the default.
+    const options = { form, partitions: Number(fields.partitions) > 1 ? Number(fields.partitions) : undefined };
     /** @type {Tenant} */
     const now = await call("GET", `tenants/${tenant}`, undefined);
     const known = now.groups.find((one) => one.name === group);
@@ -128,8 +133,8 @@ function create({ tenant, groups }) {
     }
     const path = `tenants/${tenant}/groups/${group}`;
     const question = { title: `Replace the local queue ${group}/${name}?`, action: "Replace", name };
-    if (known && !(await askFirst({ ...question, ask: "if-drops" }, "PUT", `${path}/queues/${name}`, { form }))) return;
-    if (!known) await call("PUT", path, { storage, queues: [{ name, form }] });
+    if (known && !(await askFirst({ ...question, ask: "if-drops" }, "PUT", `${path}/queues/${name}`, options))) return;
+    if (!known) await call("PUT", path, { storage, queues: [{ name, ...options }] });
     await reload(`tenants/${tenant}`);
     location.hash = `tenant/${tenant}/queues/${group}/${name}`;
   });
@@ -143,6 +148,7 @@ function create({ tenant, groups }) {
       <label>Form <select name="form">
         ${Object.entries(FORMS).map(([form, text]) => html`<option value=${form}>${form}: ${text}</option>`)}
       </select></label>
+      <label>Partitions <input name="partitions" type="number" min="1" max="256" value="1" required></label>
       <label class="choice"><input type="checkbox" name="storage" value="memory"> transient: in memory only</label>
       <button class="primary" ?disabled=${ui.busy("new queue")}>Create queue</button>
     </form>${ui.trouble("new queue")}

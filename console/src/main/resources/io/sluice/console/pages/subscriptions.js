@@ -18,7 +18,7 @@ export function subscriptions(tenant, group, definition) {
     ["Subscription", ({ name, paused }) => html`${name} ${paused ? html`<b class="warn">paused</b>` : nothing}`],
     ["Filter", ({ filter, where }) => html`<code>${where ? `${filter} where ${where}` : filter}</code>`, "wide"],
     ["Consumers", consumers, "number"],
-    ...(isStream ? [["Offset", ({ offset }) => offset, "number wide"]] : []),
+    ...(isStream && !definition.partitionFigures ? [["Offset", ({ offset }) => offset, "number wide"]] : []),
     ["Behind", ({ lag }) => count(lag), "number"],
     ["Oldest", ({ lag, oldestAgeMs }) => (lag ? duration(oldestAgeMs) : "–"), "number wide"],
     ["Unacked", ({ unacked }) => count(unacked), "number wide"],

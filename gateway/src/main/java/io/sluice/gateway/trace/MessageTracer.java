@@ -3,6 +3,7 @@ package io.sluice.gateway.trace;
 import io.github.bucket4j.TimeMeter;
 import io.sluice.config.SluiceConfig.TracingSettings;
 import io.sluice.gateway.spi.SpanSink;
+import io.sluice.protocol.Partitions;
 import io.sluice.queuegroups.api.DepartureListener;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.tenantmanager.api.GroupView;
@@ -145,7 +146,7 @@ public final class MessageTracer implements NodeTraces, DepartureListener {
             MessageMark mark = entry.mark();
             if ((id.isEmpty() || mark.idHash() == idHash || mark.isOfTrace(id))
                     && (key.isEmpty() || mark.keyHash() == keyHash)
-                    && entry.step().queue().startsWith(group + "/")) {
+                    && Partitions.plain(entry.step().queue()).startsWith(group + "/")) {
                 found.add(new Sighting(
                         entry.timeUs(), mark.fingerprint(), mark.id(), mark.key(), mark.traceId(), entry.step()));
             }

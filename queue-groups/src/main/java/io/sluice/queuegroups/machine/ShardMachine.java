@@ -470,6 +470,11 @@ public final class ShardMachine {
         return queue != null && queue.definition().ttl().pause().isHeld();
     }
 
+    public boolean isPartition(long groupId, long queueId) {
+        Queue queue = queue(groupId, queueId);
+        return queue != null && queue.definition().partitions() > 1;
+    }
+
     public boolean isStateQueue(long groupId, long queueId) {
         Queue queue = queue(groupId, queueId);
         return queue != null && queue.definition().isState();

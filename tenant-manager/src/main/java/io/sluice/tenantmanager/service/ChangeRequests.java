@@ -1,5 +1,8 @@
 package io.sluice.tenantmanager.service;
 
+import io.sluice.protocol.Partitions;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.queuegroups.api.command.PurgeQueueCommand;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
@@ -7,6 +10,7 @@ import io.sluice.tenantmanager.control.command.ControlResult.Reason;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.PlacementCommand;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.spi.DataShards;
@@ -14,7 +18,6 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -42,6 +45,12 @@ public final class ChangeRequests {
      * @param notReached the nodes that have not confirmed that they know it
      */
     public record Outcome(ControlResult result, boolean inForce, List<String> notReached) {}
+
+    /** The partitions that a tenant's address means now. */
+    List<QueuePart> parts(String tenantName, QueueAddress address) {
+        TenantRecord tenant = control.state().tenant(tenantName);
+        return tenant == null ? List.of() : tenant.parts(address.group(), address.queue());
+    }
 
     public Consequences consequences() {
         return consequences;
@@ -86,19 +95,32 @@ public final class ChangeRequests {
 
     private Future<Optional<Refused>> refusal(ControlCommand command, Requester requester) {
         Refused refused = requester.refuse(command);
-        return refused != null ? Future.succeededFuture(Optional.of(refused)) : filters.check(command, requester);
+        return refused != null
+                ? Future.succeededFuture(Optional.of(refused))
+                : filters.check(command, requester)
+                        .compose(found -> found.isPresent()
+                                ? Future.succeededFuture(found)
+                                : new PartitionPolicies(control, shards).check(command, requester));
     }
 
     /** Drops the messages of a queue. @param anew see {@link DataShards#purgeQueue} */
     public Future<ControlResult> purge(ControlCommand.PurgeQueue command, Requester requester, boolean anew) {
-        return drop(
-                command,
-                command.group(),
-                command.queue(),
-                requester,
-                at -> shards.purgeQueue(
-                                at.group.shard(), at.tenant.id(), at.group.id(), at.done.index(), at.queue.id(), anew)
-                        .<ControlResult>map(at.done));
+        boolean firstAlone = Partitions.numberIn(command.group()) == 0;
+        return drop(command, command.group(), command.queue(), requester, at -> {
+            // What waits in partition 0 for the others stays.
+            Future<?> purged = firstAlone
+                    ? shards.tell(
+                                    at.group.shard(),
+                                    new PurgeQueueCommand(at.done.index(), at.queue.id(), anew)
+                                            .forGroup(at.tenant.id(), at.group.id())
+                                            .placed())
+                            .compose(refusal -> refusal.isEmpty()
+                                    ? Future.succeededFuture()
+                                    : Future.failedFuture(refusal.get().message()))
+                    : shards.purgeQueue(
+                            at.group.shard(), at.tenant.id(), at.group.id(), at.done.index(), at.queue.id(), anew);
+            return purged.<ControlResult>map(at.done);
+        });
     }
 
     /** Drops the messages of a subscription, or all of it. */
@@ -116,15 +138,8 @@ public final class ChangeRequests {
                         .<ControlResult>map(known -> known ? at.done : unknown));
     }
 
-    /** The queue that a command is about, as it was when that was decided. */
-    private record Decided(Done done, TenantRecord tenant, GroupRecord group, QueueRecord queue) {
-        static Decided of(Done done, String groupName, String queueName) {
-            TenantRecord tenant = Objects.requireNonNull(done.tenant());
-            GroupRecord group = Objects.requireNonNull(tenant.groups().get(groupName));
-            return new Decided(
-                    done, tenant, group, Objects.requireNonNull(group.queues().get(queueName)));
-        }
-    }
+    /** A partition that a command is about, as it was when that was decided. */
+    private record Decided(Done done, TenantRecord tenant, GroupRecord group, QueueRecord queue) {}
 
     /** On record first, then once at the shard: sent again later it would drop messages that came after. */
     private Future<ControlResult> drop(
@@ -137,10 +152,18 @@ public final class ChangeRequests {
             if (!(result instanceof Done done)) {
                 return Future.succeededFuture(result);
             }
-            Decided decided = Decided.of(done, group, queue);
-            return atShard.apply(decided)
-                    .timeout(CONFIRM_WAIT_MS, TimeUnit.MILLISECONDS)
-                    .otherwise(failure -> requester.unanswered(decided.group, failure));
+            TenantRecord tenant = Objects.requireNonNull(done.tenant());
+            List<QueuePart> parts = tenant.parts(group, queue);
+            Function<QueuePart, Future<ControlResult>> call =
+                    part -> atShard.apply(new Decided(done, tenant, part.group(), part.queue()));
+            // Partition 0 comes first: it forwards messages, and tells new consumers which subscriptions exist.
+            return PartitionCalls.each(parts.subList(0, 1), call)
+                    .compose(first -> PartitionCalls.each(parts.subList(1, parts.size()), call)
+                            .map(others -> others.stream()
+                                    .filter(Done.class::isInstance)
+                                    .findAny()
+                                    .orElse(first.get(0))))
+                    .otherwise(failure -> requester.unanswered(parts.get(0).group(), failure));
         });
     }
 }

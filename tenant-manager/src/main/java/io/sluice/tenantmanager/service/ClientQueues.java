@@ -7,20 +7,21 @@ import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.Names;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.tenantmanager.admission.OpenOperations;
-import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueAdmin;
-import io.sluice.tenantmanager.api.QueueView;
+import io.sluice.tenantmanager.api.QueueAdmin.LastRedrive;
+import io.sluice.tenantmanager.api.QueueAdmin.Settings;
 import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlCommand.PutQueue;
 import io.sluice.tenantmanager.control.command.ControlCommand.QueueSpec;
 import io.sluice.tenantmanager.control.command.ControlResult;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.directory.TenantDirectory;
+import io.sluice.tenantmanager.rest.request.Caller;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -127,17 +128,16 @@ public final class ClientQueues implements QueueAdmin {
 
     @Override
     public Future<Counts> count(Caller caller, QueueAddress queue) {
-        TenantView tenant = directory.tenant(caller.key().tenantId());
-        GroupView group = tenant == null ? null : tenant.groups().get(queue.group());
-        QueueView view = group == null ? null : group.queues().get(queue.queue());
-        if (group == null || view == null) {
+        List<QueuePart> parts = changes.parts(caller.key().tenant(), queue);
+        if (parts.isEmpty() || !parts.get(0).queue().ready()) {
             return Future.succeededFuture(none(refused(ErrorCode.NOT_FOUND, "there is no queue " + queue)));
         }
         return charged(
                 caller,
                 ClientQueues::none,
-                () -> shards.stats(group.shard(), group.groupId(), view.queueId())
-                        .timeout(ChangeRequests.CONFIRM_WAIT_MS, TimeUnit.MILLISECONDS)
+                () -> new PartitionFigures(shards)
+                        .all(parts)
+                        .map(PartitionSums::of)
                         .map(report -> report.details().stats())
                         .map(stats -> new Counts(Verdict.ADMITTED, stats.ready(), stats.delayed(), stats.unacked()))
                         .otherwise(

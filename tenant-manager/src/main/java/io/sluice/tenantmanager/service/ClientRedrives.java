@@ -10,15 +10,13 @@ import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.control.command.ControlResult.Reason;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.state.ControlState;
-import io.sluice.tenantmanager.control.tenants.GroupRecord;
-import io.sluice.tenantmanager.control.tenants.QueueRecord;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.service.Redrives.Order;
 import io.sluice.tenantmanager.service.Redrives.Outcome;
 import io.sluice.tenantmanager.service.Redrives.Source;
 import io.vertx.core.Future;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +55,6 @@ public final class ClientRedrives {
         return source == null || refused != null
                 ? Future.succeededFuture(new LastRedrive(ClientQueues.verdict(refused), null))
                 : redrives.progress(source)
-                        .timeout(ChangeRequests.CONFIRM_WAIT_MS, TimeUnit.MILLISECONDS)
                         .map(progress -> new LastRedrive(Verdict.ADMITTED, view(progress)))
                         .otherwise(failure -> new LastRedrive(
                                 ClientQueues.verdict(requester.unanswered(source.group(), failure)), null));
@@ -82,8 +79,7 @@ public final class ClientRedrives {
     private @Nullable Source find(Requester requester, QueueAddress address) {
         Principal key = requester.key();
         TenantRecord tenant = key == null ? null : state.tenant(key.tenant());
-        GroupRecord group = tenant == null ? null : tenant.groups().get(address.group());
-        QueueRecord queue = group == null ? null : group.queues().get(address.queue());
-        return tenant == null || group == null || queue == null ? null : new Source(tenant, group, queue);
+        List<QueuePart> parts = tenant == null ? List.of() : tenant.parts(address.group(), address.queue());
+        return tenant == null || parts.isEmpty() ? null : new Source(tenant, parts);
     }
 }

@@ -19,6 +19,11 @@ public record Consequence(String what, boolean drops, long messages, String wayB
         return new Consequence(what, messages != 0, messages, "", false);
     }
 
+    /** It drops nothing, but breaks a promise of the queue. */
+    static Consequence risk(String what) {
+        return new Consequence(what, false, 0, "", true);
+    }
+
     Consequence undoneBy(String command) {
         return new Consequence(what, drops, messages, command, needsForce);
     }

@@ -17,7 +17,7 @@ import io.sluice.tenantmanager.control.command.NamedQueues;
 import io.sluice.tenantmanager.control.command.OffboardingCommand;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.GroupStorage;
-import io.sluice.tenantmanager.control.tenants.QueueRecord;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
@@ -76,11 +76,13 @@ public final class Consequences {
         }
         List<ShardQuestion> questions =
                 new ArrayList<>(deletions.about(command, before).toList());
+        List<Consequence> known = new ArrayList<>(deletions.known(command, before));
         if (after != null) {
+            known.addAll(GrowthConsequences.of(before, after));
             questions.addAll(options.about(before, after, command instanceof KeepingCommand.UndeleteItem));
             questions.addAll(aboutMoves(done, after));
         }
-        return ask(new Forecast(result, new ArrayList<>(deletions.known(command, before))), questions, requester);
+        return ask(new Forecast(result, known), questions, requester);
     }
 
     /** The same for a valid change of exchanges, bindings or policies. */
@@ -113,8 +115,8 @@ public final class Consequences {
     }
 
     public Future<Forecast> ofSeek(
-            String tenant, GroupRecord group, QueueRecord queue, String name, StartPosition to, Requester requester) {
-        return ask(List.of(deletions.ofSeek(tenant, group, queue, name, to)), requester);
+            String tenant, List<QueuePart> parts, String name, StartPosition to, Requester requester) {
+        return ask(List.of(deletions.ofSeek(tenant, parts, name, to)), requester);
     }
 
     public Future<Forecast> ofEndingPresence(GroupRecord group, long presenceId, Requester requester) {

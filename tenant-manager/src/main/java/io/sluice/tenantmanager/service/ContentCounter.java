@@ -49,7 +49,8 @@ public final class ContentCounter {
             TenantContents sum = before;
             for (Report report : reports.values()) {
                 sum = sum.plus(
-                        messages(report.details()), report.details().stats().bytes());
+                        messages(report.details()) + report.details().figures().getOrDefault("forwarding", 0L),
+                        report.details().stats().bytes());
             }
             return addQueues(sum, group, ids.subList(end, ids.size()));
         });

@@ -13,11 +13,14 @@ import io.sluice.tenantmanager.control.command.OffboardingCommand;
 import io.sluice.tenantmanager.control.tenants.DeletedItem;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.KeptContents;
-import io.sluice.tenantmanager.control.tenants.QueueRecord;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BiFunction;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -88,46 +91,65 @@ record DeletionQuestions(Surveys surveys) {
 
     Stream<ShardQuestion> about(ControlCommand command, TenantRecord tenant) {
         if (command instanceof OffboardingCommand.RetireTenant) {
-            return tenant.groups().values().stream()
+            return tenant.homeGroups().values().stream()
                     .filter(group -> ShardNumbers.isMemoryShard(group.shard()))
-                    .map(this::ofGroup);
+                    .map(group -> ofGroup(List.of(group)));
         } else if (command instanceof ControlCommand.DeleteTenant) {
-            return tenant.groups().values().stream().map(this::ofGroup);
+            return tenant.homeGroups().keySet().stream()
+                    .map(tenant::withSiblings)
+                    .map(this::ofGroup);
         } else if (command instanceof ControlCommand.DeleteGroup delete) {
-            return tenant.withSiblings(delete.group()).stream().map(this::ofGroup);
+            return Stream.of(tenant.withSiblings(delete.group()))
+                    .filter(groups -> !groups.isEmpty())
+                    .map(this::ofGroup);
         } else if (command instanceof ControlCommand.DeleteQueue delete) {
-            return partitions(
-                    tenant,
-                    delete.group(),
-                    delete.queue(),
-                    (group, queue) -> ofQueue(group, queue.id(), group.name() + "/" + queue.name()));
+            return about(
+                    tenant.parts(delete.group(), delete.queue()),
+                    parts -> count(
+                            parts,
+                            QueueSurvey.Surveyed::messages,
+                            sum -> deleted(delete.group() + "/" + delete.queue(), sum)));
         } else if (command instanceof ControlCommand.PurgeQueue purge) {
-            return partitions(tenant, purge.group(), purge.queue(), (group, queue) -> ofPurge(group, queue.id()));
+            return about(
+                    tenant.parts(purge.group(), purge.queue()),
+                    parts -> count(
+                            parts,
+                            QueueSurvey.Surveyed::purgeable,
+                            sum -> purged(purge.group() + "/" + purge.queue(), sum)));
         } else if (command instanceof ControlCommand.DropSubscription drop) {
-            return partitions(tenant, drop.group(), drop.queue(), (group, queue) -> ofSubscription(group, queue, drop));
+            return about(tenant.parts(drop.group(), drop.queue()), parts -> ofSubscription(parts, drop));
         }
         return Stream.empty();
     }
 
-    private static Stream<ShardQuestion> partitions(
-            TenantRecord tenant,
-            String home,
-            String name,
-            BiFunction<GroupRecord, QueueRecord, ShardQuestion> question) {
-        return tenant.withSiblings(home).stream()
-                .flatMap(group ->
-                        Stream.ofNullable(group.queues().get(name)).map(queue -> question.apply(group, queue)));
+    /** One question for all partitions, so that a silent one leaves the queue uncounted. */
+    private static Stream<ShardQuestion> about(
+            List<QueuePart> parts, Function<List<QueuePart>, Future<List<Consequence>>> ask) {
+        return parts.stream().limit(1).map(first -> new ShardQuestion(first.group(), () -> ask.apply(parts)));
     }
 
-    private ShardQuestion ofGroup(GroupRecord group) {
+    private Future<List<Consequence>> count(
+            List<QueuePart> parts, Function<QueueSurvey.Surveyed, Long> figure, Function<Long, Consequence> loss) {
+        return PartitionCalls.each(
+                        parts, part -> surveys.one(part.group(), part.queue().id()))
+                .map(found -> sum(found, figure).map(loss).stream().toList());
+    }
+
+    private static Optional<Long> sum(List<QueueSurvey> found, Function<QueueSurvey.Surveyed, Long> figure) {
+        return found.stream()
+                .flatMap(survey -> survey.queues().stream())
+                .map(figure)
+                .reduce(Long::sum);
+    }
+
+    private ShardQuestion ofGroup(List<GroupRecord> withSiblings) {
+        GroupRecord home = withSiblings.get(0);
         return new ShardQuestion(
-                group,
-                () -> surveys.all(group)
+                home,
+                () -> PartitionCalls.each(withSiblings, group -> group, surveys::all)
                         .map(found -> List.of(deleted(
-                                group.name(),
-                                found.queues().stream()
-                                        .mapToLong(QueueSurvey.Surveyed::messages)
-                                        .sum()))));
+                                home.name(),
+                                sum(found, QueueSurvey.Surveyed::messages).orElse(0L)))));
     }
 
     ShardQuestion ofQueue(GroupRecord group, long queueId, String subject) {
@@ -159,23 +181,27 @@ record DeletionQuestions(Surveys surveys) {
         return Consequence.loss(subject + ": the purge drops " + text(messages), messages);
     }
 
-    private ShardQuestion ofSubscription(GroupRecord group, QueueRecord queue, ControlCommand.DropSubscription drop) {
+    private Future<List<Consequence>> ofSubscription(List<QueuePart> parts, ControlCommand.DropSubscription drop) {
         return ofSubscription(
-                group,
-                queue,
+                drop.tenant(),
+                parts,
                 drop.subscription(),
-                (subject, found) -> drop.delete()
-                        ? deleted(subject, found.lag() + found.unacked())
-                        : purged(subject, found.lag()).undoneBy(seekBack(drop.tenant(), group, queue, found)));
+                found -> drop.delete()
+                        ? deleted(found.subject, found.sum.lag() + found.sum.unacked())
+                        : purged(found.subject, found.sum.lag()).undoneBy(found.seekBack));
     }
 
-    ShardQuestion ofSeek(String tenant, GroupRecord group, QueueRecord queue, String name, StartPosition to) {
-        return ofSubscription(group, queue, name, (subject, found) -> {
-            long skipped = mostSkipped(found, to);
-            return Consequence.loss(
-                            subject + ": skips " + (skipped == 0 ? "no message" : "up to " + text(skipped)), skipped)
-                    .undoneBy(seekBack(tenant, group, queue, found));
-        });
+    ShardQuestion ofSeek(String tenant, List<QueuePart> parts, String name, StartPosition to) {
+        return new ShardQuestion(
+                parts.get(0).group(),
+                () -> ofSubscription(tenant, parts, name, found -> {
+                    long skipped = mostSkipped(found.sum, to);
+                    return Consequence.loss(
+                                    found.subject + ": skips "
+                                            + (skipped == 0 ? "no message" : "up to " + text(skipped)),
+                                    skipped)
+                            .undoneBy(found.seekBack);
+                }));
     }
 
     /** Unacked messages lie before the subscription's offset, and only the shard knows which offset a time has. */
@@ -187,27 +213,40 @@ record DeletionQuestions(Surveys surveys) {
         };
     }
 
-    private static String seekBack(String tenant, GroupRecord group, QueueRecord queue, SubscriptionStats found) {
-        return queue.form() != GroupForm.STREAM
-                ? ""
-                : "sluice queue seek " + tenant + " " + group.name() + "/" + queue.name() + " --subscription "
-                        + found.name() + " --to " + found.offset();
-    }
+    private record Subscribed(String subject, SubscriptionStats sum, String seekBack) {}
 
-    private ShardQuestion ofSubscription(
-            GroupRecord group,
-            QueueRecord queue,
-            String name,
-            BiFunction<String, SubscriptionStats, Consequence> loss) {
-        String subject = group.name() + "/" + queue.name() + ", subscription '" + name + "'";
+    private Future<List<Consequence>> ofSubscription(
+            String tenant, List<QueuePart> parts, String name, Function<Subscribed, Consequence> loss) {
+        String subject = QueuePart.addressOf(parts) + ", subscription '" + name + "'";
         // No name lies between this text and the wanted one, since every character of a name is less than '~'.
         String before = name.substring(0, name.length() - 1) + (char) (name.charAt(name.length() - 1) - 1) + '~';
-        return new ShardQuestion(
-                group,
-                () -> Surveys.inTime(surveys.shards().subscriptions(group.shard(), group.id(), queue.id(), before, 1))
-                        .map(found -> found.stream()
-                                .filter(each -> each.name().equals(name))
-                                .map(each -> loss.apply(subject, each))
-                                .toList()));
+        return PartitionCalls.each(
+                        parts,
+                        part -> surveys.shards()
+                                .subscriptions(
+                                        part.group().shard(),
+                                        part.group().id(),
+                                        part.queue().id(),
+                                        before,
+                                        1)
+                                .map(found -> found.stream()
+                                        .filter(each -> each.name().equals(name))
+                                        .findAny()))
+                .map(found -> found.stream()
+                        .flatMap(Optional::stream)
+                        .reduce(PartitionSums::plus)
+                        .map(sum -> loss.apply(new Subscribed(subject, sum, seeks(tenant, parts, found))))
+                        .stream()
+                        .toList());
+    }
+
+    /** The commands that bring a stream's subscription back to where it is. */
+    private static String seeks(String tenant, List<QueuePart> parts, List<Optional<SubscriptionStats>> found) {
+        List<String> commands = new ArrayList<>();
+        for (int i = 0; i < parts.size() && parts.get(i).queue().form() == GroupForm.STREAM; i++) {
+            String seek = "sluice queue seek " + tenant + " " + parts.get(i).address() + " --subscription ";
+            found.get(i).ifPresent(each -> commands.add(seek + each.name() + " --to " + each.offset()));
+        }
+        return String.join(" && ", commands);
     }
 }

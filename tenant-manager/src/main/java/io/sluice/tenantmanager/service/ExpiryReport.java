@@ -1,10 +1,13 @@
 package io.sluice.tenantmanager.service;
 
+import io.sluice.protocol.Partitions;
 import io.sluice.queuegroups.api.ExpiryPage;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * What is past its time in some groups, for the admin API. Immutable.
@@ -14,6 +17,31 @@ import java.util.List;
  */
 public record ExpiryReport(List<ExpiryPage.Row> rows, boolean complete) {
     private static final int MOST_ROWS = 1_000;
+
+    /** The partitions of a queue make one row. */
+    public ExpiryReport {
+        Map<String, ExpiryPage.Row> byQueue = new LinkedHashMap<>();
+        for (ExpiryPage.Row row : rows) {
+            String name = Partitions.plain(row.queue());
+            ExpiryPage.Row sum = byQueue.getOrDefault(name, new ExpiryPage.Row(row.queueId(), name, 0, 0, false, true));
+            byQueue.put(
+                    name,
+                    new ExpiryPage.Row(
+                            sum.queueId(),
+                            name,
+                            sum.overdue() + row.overdue(),
+                            sum.expiring() + row.expiring(),
+                            sum.held() || row.held(),
+                            sum.exact() && row.exact()));
+        }
+        rows = List.copyOf(byQueue.values());
+    }
+
+    public static ExpiryReport join(List<ExpiryReport> reports) {
+        return new ExpiryReport(
+                reports.stream().flatMap(report -> report.rows.stream()).toList(),
+                reports.stream().allMatch(ExpiryReport::complete));
+    }
 
     public JsonObject toJson() {
         JsonArray queues = new JsonArray();

@@ -6,6 +6,7 @@ import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.command.HoldExpiryCommand;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -40,6 +41,18 @@ public final class ExpiryReports {
         Future<Void> held =
                 hold ? set(tenantId, groups, new HoldExpiryCommand(queueId, true)) : Future.succeededFuture();
         return held.compose(done -> report(groups, queueId));
+    }
+
+    /** The same for the partitions of one queue. */
+    public Future<ExpiryReport> beforeReturn(long tenantId, List<QueuePart> parts, boolean hold) {
+        return PartitionCalls.each(
+                        parts,
+                        part -> beforeReturn(
+                                tenantId, List.of(part.group()), part.queue().id(), hold))
+                .map(ExpiryReport::join)
+                .recover(failure -> hold
+                        ? Future.failedFuture(failure)
+                        : Future.succeededFuture(new ExpiryReport(List.of(), false)));
     }
 
     /** It may be repeated after a failure. */

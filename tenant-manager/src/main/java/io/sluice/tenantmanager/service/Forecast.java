@@ -17,15 +17,19 @@ public record Forecast(ControlResult result, List<Consequence> consequences) {
             return Optional.of(refused)
                     .filter(any -> keepMessages || refused.reason() == ControlResult.Reason.UNAVAILABLE);
         }
-        String remedy = keepMessages
+        return consequences.stream()
+                .filter(each -> (keepMessages && each.drops()) || (each.needsForce() && !force))
+                .findFirst()
+                .map(each -> refusal(each, keepMessages && each.drops()));
+    }
+
+    private static Refused refusal(Consequence cause, boolean toKeepMessages) {
+        String remedy = toKeepMessages
                 ? "it needs a request without keepMessages or --keep-messages"
                 : "force=true or --force allows it";
-        return consequences.stream()
-                .filter(each -> keepMessages ? each.drops() : each.needsForce() && !force)
-                .findFirst()
-                .map(loss -> Refused.conflict(
-                        keepMessages ? "keepMessages" : "force",
-                        "the change drops messages (" + loss.what() + "): a dry run lists all that it does, and "
-                                + remedy));
+        return Refused.conflict(
+                toKeepMessages ? "keepMessages" : "force",
+                (cause.drops() ? "the change drops messages (" : "the change breaks a guarantee (") + cause.what()
+                        + "): a dry run lists all that it does, and " + remedy);
     }
 }

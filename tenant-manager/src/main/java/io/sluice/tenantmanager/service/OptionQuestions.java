@@ -4,11 +4,13 @@ import static io.sluice.tenantmanager.service.Consequence.several;
 
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.spi.DataShards;
@@ -83,7 +85,7 @@ record OptionQuestions(Surveys surveys) {
         return shards.stats(group.shard(), group.id(), queue.id())
                 .compose(report -> shards.subscriptions(group.shard(), group.id(), queue.id(), "", MOST_SUBSCRIPTIONS)
                         .map(named -> new FormConsequences(
-                                        group.name() + "/" + queue.name(),
+                                        new QueuePart(group, queue).address(),
                                         queue.options(),
                                         next.options(),
                                         report.details(),
@@ -152,7 +154,9 @@ record OptionQuestions(Surveys surveys) {
 
     private static String address(GroupRecord group, QueueSurvey.Surveyed queue) {
         String alias = queue.ownOptions().get(QueueOption.ALIAS);
-        return group.name() + "/" + (alias.isEmpty() ? queue.name() : alias);
+        boolean firstOfSeveral = !group.holdsPartitions() && Partitions.count(queue.ownOptions()) > 1;
+        return (firstOfSeveral ? Partitions.address(group.name(), 0) : group.name()) + "/"
+                + (alias.isEmpty() ? queue.name() : alias);
     }
 
     private static List<Consequence> excess(GroupRecord group, QueueSurvey survey) {

@@ -9,13 +9,14 @@ import io.sluice.tenantmanager.control.command.ControlCommand.Note;
 import io.sluice.tenantmanager.control.command.ControlResult.Reason;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,10 +37,18 @@ public final class Redrives {
         this.shards = shards;
     }
 
-    /** A queue as it is defined now. */
-    public record Source(TenantRecord tenant, GroupRecord group, QueueRecord queue) {
+    /** A queue as it is defined now. @param parts all its partitions, or one */
+    public record Source(TenantRecord tenant, List<QueuePart> parts) {
+        GroupRecord group() {
+            return parts.get(0).group();
+        }
+
+        private QueueRecord queue() {
+            return parts.get(0).queue();
+        }
+
         private String address() {
-            return group.name() + "/" + queue.name();
+            return QueuePart.addressOf(parts);
         }
 
         private Refused invalid(String field, String message) {
@@ -56,7 +65,13 @@ public final class Redrives {
      * @param positions only these, at once; empty for the oldest
      * @param where only those that match
      */
-    public record Order(@Nullable String to, long most, int perSecond, List<Long> positions, Selector where) {}
+    public record Order(@Nullable String to, long most, int perSecond, List<Long> positions, Selector where) {
+        /** The id of the target in that group, or 0. */
+        long targetIn(GroupRecord group) {
+            QueueRecord target = to == null ? null : group.queues().get(to);
+            return target == null ? 0 : target.id();
+        }
+    }
 
     /** @param refused null where it was done @param messages that go, or went */
     public record Outcome(@Nullable Refused refused, long messages) {}
@@ -73,14 +88,12 @@ public final class Redrives {
         if (refused != null) {
             return Future.succeededFuture(new Outcome(refused, 0));
         }
-        QueueRecord to = order.to() == null ? null : from.group().queues().get(order.to());
-        long toQueueId = to == null ? 0 : to.id();
         Future<Outcome> sent = order.positions().isEmpty()
-                ? begin(
+                ? begin(from, order)
+                : pick(
                         from,
-                        new RedriveCommand(
-                                from.queue().id(), toQueueId, order.most(), order.perSecond(), order.where()))
-                : pick(from, new PickMessagesCommand(from.queue().id(), false, toQueueId, order.positions()));
+                        new PickMessagesCommand(
+                                from.queue().id(), false, order.targetIn(from.group()), order.positions()));
         String where = order.to() == null ? "to where they came from" : "to " + order.to();
         return answer(from, requester, sent, "redrive", order.where().isAll() ? where : where + ", by a selector");
     }
@@ -138,33 +151,64 @@ public final class Redrives {
                 : from.invalid("queue", from.address() + " is " + kind(from.queue()) + ", not a work queue: " + remedy);
     }
 
-    private Future<Outcome> begin(Source from, RedriveCommand redrive) {
-        return progress(from).compose(last -> {
+    private Future<Outcome> begin(Source from, Order order) {
+        return new PartitionFigures(shards).all(from.parts()).compose(reports -> {
+            RedriveStatus last = PartitionSums.of(reports).details().redrive();
             if (last != null && last.running()) {
                 String busy = from.address() + " is sending messages back, " + last.moved() + " of " + last.wanted()
                         + " so far: stop that first";
                 return Future.succeededFuture(new Outcome(new Refused(Reason.CONFLICT, "", busy), 0));
             }
-            return redrive(from, redrive);
+            RedriveShares shares = new RedriveShares(
+                    order,
+                    from.parts(),
+                    reports.stream()
+                            .map(report -> report.details().stats().ready())
+                            .toList());
+            Refused refused = shares.refusal();
+            List<RedriveCommand> commands = shares.commands();
+            return refused != null
+                    ? Future.succeededFuture(new Outcome(refused, 0))
+                    : redrive(from, part -> commands.get(from.parts().indexOf(part)));
         });
     }
 
-    private Future<Outcome> redrive(Source from, RedriveCommand redrive) {
-        return shards.redrive(
-                        from.group().shard(), from.tenant().id(), from.group().id(), redrive)
-                .map(messages -> new Outcome(null, messages));
+    private Future<Outcome> redrive(Source from, Function<QueuePart, RedriveCommand> command) {
+        return PartitionCalls.each(
+                        from.parts(),
+                        part -> shards.redrive(
+                                part.group().shard(),
+                                from.tenant().id(),
+                                part.group().id(),
+                                command.apply(part)))
+                .map(counts -> new Outcome(
+                        null, counts.stream().mapToLong(Long::longValue).sum()));
     }
 
     private Future<Outcome> pick(Source from, PickMessagesCommand pick) {
-        return shards.pick(
-                        from.group().shard(), from.tenant().id(), from.group().id(), pick)
+        if (from.parts().size() > 1) {
+            return Future.succeededFuture(new Outcome(
+                    from.invalid(
+                            "positions",
+                            "each partition has its own positions: name the one that has the messages, such as "
+                                    + from.parts().get(0).address()),
+                    0));
+        }
+        return PartitionCalls.inTime(
+                        from.group(),
+                        shards.pick(
+                                from.group().shard(),
+                                from.tenant().id(),
+                                from.group().id(),
+                                pick))
                 .map(messages -> new Outcome(null, messages));
     }
 
     /** How far the queue is that sends messages back, or did so last; null where it never did. */
     public Future<@Nullable RedriveStatus> progress(Source from) {
-        return shards.stats(
-                        from.group().shard(), from.group().id(), from.queue().id())
+        return new PartitionFigures(shards)
+                .all(from.parts())
+                .map(PartitionSums::of)
                 .map(report -> report.details().redrive());
     }
 
@@ -176,7 +220,7 @@ public final class Redrives {
                 : answer(
                         from,
                         requester,
-                        redrive(from, new RedriveCommand(from.queue().id(), 0, 0, 0)),
+                        redrive(from, part -> new RedriveCommand(part.queue().id(), 0, 0, 0)),
                         "redrive",
                         "stopped");
     }
@@ -197,8 +241,7 @@ public final class Redrives {
     private Future<Outcome> answer(
             Source from, Requester requester, Future<Outcome> done, String action, String details) {
         String target = from.tenant().name() + ":" + from.address();
-        return done.timeout(ChangeRequests.CONFIRM_WAIT_MS, TimeUnit.MILLISECONDS)
-                .onSuccess(outcome -> {
+        return done.onSuccess(outcome -> {
                     if (outcome.refused() == null) {
                         changes.perform(new Note(action, target, details), requester, 1)
                                 .onFailure(failure ->

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.service;
 
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueOption;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.RoutingAccess;
@@ -44,7 +45,8 @@ public record Requester(@Nullable Principal key, String from, boolean force, Str
                 : new Refused(
                         Reason.FORBIDDEN,
                         "",
-                        "key '" + key.keyName() + "' needs the permission manage:" + group + "/" + queue + " for this");
+                        "key '" + key.keyName() + "' needs the permission manage:" + Partitions.home(group) + "/"
+                                + queue + " for this");
     }
 
     /** Why it may not change the queue that a command is about, or null; other commands are not looked at. */
@@ -76,7 +78,8 @@ public record Requester(@Nullable Principal key, String from, boolean force, Str
     }
 
     /** What to answer where a group's shard said nothing. Only the operator hears which one that is. */
-    public Refused unanswered(GroupRecord group, Throwable failure) {
+    public Refused unanswered(GroupRecord asked, Throwable failure) {
+        GroupRecord group = failure instanceof PartitionCalls.Unanswered partition ? partition.group : asked;
         return new Refused(
                 Reason.UNAVAILABLE,
                 "",

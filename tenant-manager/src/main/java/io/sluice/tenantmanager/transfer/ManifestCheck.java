@@ -2,15 +2,19 @@ package io.sluice.tenantmanager.transfer;
 
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.Names;
+import io.sluice.protocol.Partitions;
 import io.sluice.tenantmanager.control.identity.Key;
 import io.sluice.tenantmanager.control.limits.Amount;
 import io.sluice.tenantmanager.control.limits.Bounds;
 import io.sluice.tenantmanager.control.limits.LimitName;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.GroupStorage;
+import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantKeys;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.directory.CompiledPermissions;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Checks the definitions of an archive before they are logged, since every node relies on them afterwards. */
 final class ManifestCheck {
@@ -27,7 +31,12 @@ final class ManifestCheck {
                         && tenant.plan().equals(manifest.plan().name()),
                 "plan");
         require(tenant.groups().size() <= Bounds.GROUPS_PER_TENANT, "number of groups");
-        require(tenant.queueCount() <= Bounds.QUEUES_PER_TENANT, "number of queues");
+        require(
+                tenant.groups().values().stream()
+                                .mapToLong(group -> group.queues().size())
+                                .sum()
+                        <= Bounds.QUEUES_PER_TENANT,
+                "number of queues");
         require(isWithinBounds(tenant.keyTable().totals(), FormatFeature.DEVICE_KEYS.isIn(format)), "number of keys");
         tenant.limits().amounts().forEach(ManifestCheck::limit);
         manifest.plan().limits().amounts().forEach(ManifestCheck::limit);
@@ -36,6 +45,7 @@ final class ManifestCheck {
             limit(rule.limit(), rule.amount());
         });
         tenant.groups().forEach(ManifestCheck::group);
+        tenant.groups().values().forEach(group -> partitions(tenant, group, format));
         tenant.keys().forEach(ManifestCheck::key);
         manifest.trust().rules().forEach(rule -> permissions(rule.permissions()));
         List<String> listed = manifest.contents().stream()
@@ -68,7 +78,12 @@ final class ManifestCheck {
     }
 
     private static void group(String name, GroupRecord group) {
-        require(Names.isValid(name) && name.equals(group.name()) && group.form() != null, "group " + name);
+        require(
+                Partitions.problem(name) == null
+                        && Partitions.numberIn(name) != 0
+                        && name.equals(group.name())
+                        && group.form() != null,
+                "group " + name);
         group.queues()
                 .forEach((key, queue) -> require(
                         Names.isValidQueue(key)
@@ -76,6 +91,29 @@ final class ManifestCheck {
                                 && queue.options() != null
                                 && !queue.labels().containsValue(null),
                         "queue " + key));
+    }
+
+    /** A sibling without queues is valid: it held a partition of a deleted queue. */
+    private static void partitions(TenantRecord tenant, GroupRecord group, int format) {
+        String home = Partitions.home(group.name());
+        int number = Math.max(0, Partitions.numberIn(group.name()));
+        GroupRecord previous = number == 0 ? group : tenant.groups().get(Partitions.group(home, number - 1));
+        GroupRecord next = tenant.groups().get(Partitions.group(home, number + 1));
+        require(previous != null && (number == 0 || FormatFeature.PARTITIONS.isIn(format)), "group " + group.name());
+        for (QueueRecord queue : group.queues().values()) {
+            int count = queue.partitions();
+            require(
+                    number < count
+                            && hasAlike(previous, queue)
+                            && (number + 1 == count || hasAlike(next, queue))
+                            && (count == 1 || GroupStorage.of(group.shard()) == GroupStorage.DISK),
+                    "partitions of queue " + home + "/" + queue.name());
+        }
+    }
+
+    private static boolean hasAlike(@Nullable GroupRecord group, QueueRecord queue) {
+        QueueRecord other = group == null ? null : group.queues().get(queue.name());
+        return other != null && other.options().equals(queue.options());
     }
 
     private static void key(String name, Key key) {

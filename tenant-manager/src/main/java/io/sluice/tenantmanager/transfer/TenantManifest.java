@@ -98,11 +98,11 @@ record TenantManifest(
         int inMemory = tenant.groups().size() - contents.size();
         if (inMemory > 0) {
             notes.add("the archive has only the definitions of groups in memory (" + inMemory + " of "
-                    + tenant.groups().size() + ")");
+                    + tenant.homeGroups().size() + ")");
         }
         return new TransferSummary(
                 name,
-                tenant.groups().size(),
+                tenant.homeGroups().size(),
                 tenant.queueCount(),
                 contents.stream().mapToLong(GroupContent::messages).sum(),
                 contents.stream().mapToLong(GroupContent::bytes).sum(),

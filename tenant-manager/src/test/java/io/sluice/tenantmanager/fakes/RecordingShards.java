@@ -222,7 +222,7 @@ public final class RecordingShards implements DataShards {
 
     @Override
     public Future<Map<Long, Report>> stats(int shard, List<QueueId> queues) {
-        if (failing) {
+        if (failing || shard == failingShard) {
             return Future.failedFuture("shard has no leader");
         }
         QueueDetails details = new QueueDetails(

@@ -10,7 +10,8 @@ import io.sluice.queuegroups.api.CommandType;
  * follows.
  *
  * @param toQueueId 0 for the queue that each came from
- * @param most messages that go, 0 to stop
+ * @param most messages that go, 0 to stop. In a partition, 0 with a rate begins a redrive of no messages, which
+ *     replaces the progress of the last one
  * @param perSecond 0 for as fast as possible
  * @param where only messages that match go
  */

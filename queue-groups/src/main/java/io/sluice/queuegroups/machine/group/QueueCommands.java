@@ -131,7 +131,10 @@ final class QueueCommands {
     void redrive(CommandReader command) {
         RedriveCommand redrive = RedriveCommand.read(command.payload());
         WorkBacklog queue = source(command, redrive.queueId(), redrive.toQueueId());
-        if (queue != null && redrive.most() == 0) {
+        Queue found = queues.find(redrive.queueId());
+        boolean withoutShare =
+                redrive.perSecond() > 0 && found != null && found.definition().partitions() > 1;
+        if (queue != null && redrive.most() == 0 && !withoutShare) {
             queue.stopRedrive();
             answer(command, 0);
         } else if (queue != null) {

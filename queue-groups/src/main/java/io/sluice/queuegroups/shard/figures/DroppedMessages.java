@@ -2,6 +2,7 @@ package io.sluice.queuegroups.shard.figures;
 
 import io.sluice.metrics.Event.Kind;
 import io.sluice.metrics.Events;
+import io.sluice.protocol.Partitions;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.MoveStatus.Stage;
@@ -91,7 +92,7 @@ public final class DroppedMessages {
 
     private void count(ShardMachine machine, long tenantId, long groupId, long queueId, QueueCounters since) {
         TenantShardFigures tenant = figures.tenant(tenantId);
-        String queue = address(machine, groupId, queueId);
+        String queue = Partitions.plain(address(machine, groupId, queueId));
         // The counters of a local queue start again when it is made anew between two looks.
         tenant.deadLettered(Math.max(0, since.deadLettered()), Math.max(0, since.deadLettersRefused()));
         for (DropReason reason : DropReason.values()) {
@@ -146,7 +147,7 @@ public final class DroppedMessages {
     /** Clients of AMQP and MQTT cannot be told why they get less than their prefetch. */
     void lookForHoldUp(ShardMachine machine, long tenantId, long groupId, long queueId) {
         if (machine.isHeldUp(groupId, queueId)) {
-            String queue = address(machine, groupId, queueId);
+            String queue = Partitions.plain(address(machine, groupId, queueId));
             String text = "Consumers of " + queue
                     + " get nothing new: too many messages are unacked, or wait for redelivery or their key."
                     + " Ack sooner, or give the nodes more heap.";

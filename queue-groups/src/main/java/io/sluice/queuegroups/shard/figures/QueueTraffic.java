@@ -2,6 +2,7 @@ package io.sluice.queuegroups.shard.figures;
 
 import io.sluice.metrics.Meters;
 import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.Partitions;
 import io.sluice.queuegroups.api.QueueStats;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -53,7 +54,18 @@ public final class QueueTraffic {
     }
 
     /** Which queue it is. @param address as its tenant names it */
-    record Place(int shard, Supplier<String> tenant, String address) {
+    record Place(int shard, Supplier<String> tenant, String address, boolean isPartition) {
+        /** A node leads only some partitions, so each has its own series under the plain name. */
+        List<String> labels(String... more) {
+            List<String> labels = new ArrayList<>(List.of("tenant", tenant.get(), "queue", Partitions.plain(address)));
+            if (isPartition) {
+                int number = Math.max(0, Partitions.numberIn(address.substring(0, address.indexOf('/'))));
+                labels.addAll(List.of("partition", Integer.toString(number)));
+            }
+            labels.addAll(List.of(more));
+            return labels;
+        }
+
         boolean hasTenant() {
             return !tenant.get().isEmpty();
         }
@@ -154,7 +166,7 @@ public final class QueueTraffic {
         long waiting = stats.ready() + stats.delayed();
         double oldestMs = waiting + stats.unacked() == 0 ? 0 : stats.oldestAgeMs() + nowMs - flow.seenMs;
         return new Meters.Row(
-                List.of("tenant", flow.place.tenant.get(), "queue", flow.place.address),
+                flow.place.labels(),
                 List.of(
                         (double) stats.accepted(),
                         (double) stats.left(),

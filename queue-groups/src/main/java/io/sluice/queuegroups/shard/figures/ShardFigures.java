@@ -177,7 +177,8 @@ public final class ShardFigures implements ChangeVisitor {
 
     private QueueTraffic.Place place(long tenantId, long groupId, long queueId) {
         String address = DroppedMessages.address(machine(), groupId, queueId);
-        return new QueueTraffic.Place(shard, node.currentName(tenantId), address);
+        return new QueueTraffic.Place(
+                shard, node.currentName(tenantId), address, machine().isPartition(groupId, queueId));
     }
 
     @Override

@@ -39,7 +39,7 @@ final class SubscriptionLags {
                     ? 0
                     : stats.oldestAgeMs() / 1e3 + (System.nanoTime() - seenNs) / 1e9;
             return new Meters.Row(
-                    List.of("tenant", place.tenant().get(), "queue", place.address(), "subscription", stats.name()),
+                    place.labels("subscription", stats.name()),
                     List.of((double) stats.lag(), (double) stats.missed(), (double) stats.lagBytes(), oldestS));
         }
     }

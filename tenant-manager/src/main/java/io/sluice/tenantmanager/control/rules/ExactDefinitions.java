@@ -95,6 +95,8 @@ public final class ExactDefinitions {
         resets.remove(QueueOption.DEFAULT_SUBSCRIPTION.label());
         // Its default depends on the format under which the queue was made.
         resets.remove(QueueOption.ABSENT_SESSIONS.label());
+        // Their number never falls.
+        resets.remove(QueueOption.PARTITIONS.label());
         named.putAll(resets);
         Map<String, @Nullable String> labels = new TreeMap<>();
         before.labels().keySet().forEach(name -> labels.put(name, null));

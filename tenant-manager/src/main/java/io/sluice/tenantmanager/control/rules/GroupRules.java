@@ -3,6 +3,7 @@ package io.sluice.tenantmanager.control.rules;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.KeySyntax;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.tenantmanager.control.command.ControlCommand;
@@ -322,7 +323,7 @@ public final class GroupRules {
         if (tenant == null) {
             return TenantRules.noTenant(tenantName);
         }
-        GroupRecord group = tenant.groups().get(groupName);
+        GroupRecord group = tenant.group(groupName);
         if (group == null) {
             return noGroup(tenant, groupName);
         }
@@ -334,6 +335,11 @@ public final class GroupRules {
     }
 
     static Refused noGroup(TenantRecord tenant, String name) {
+        if (Partitions.numberIn(name) != Partitions.ALL
+                && tenant.groups().containsKey(Partitions.group(Partitions.home(name), 1))) {
+            return Refused.notFound("no queue of group '" + Partitions.home(name) + "' has a partition "
+                    + Partitions.numberIn(name) + ": `queue get` lists those of a queue");
+        }
         return Refused.notFound("tenant '" + tenant.name() + "' has no group '" + name + "'; PUT /v1/tenants/"
                 + tenant.name() + "/groups/" + name + " makes it");
     }

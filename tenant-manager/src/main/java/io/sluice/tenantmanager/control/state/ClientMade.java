@@ -88,7 +88,7 @@ public record ClientMade(int localQueues, long subscriptions, int mostSubscripti
     }
 
     private static Stream<QueueRecord> queues(TenantRecord tenant) {
-        return tenant.groups().values().stream().flatMap(group -> group.queues().values().stream());
+        return tenant.homeGroups().values().stream().flatMap(group -> group.queues().values().stream());
     }
 
     /** Nothing is subtracted: a subscription stays in its shard when it is taken out of the definition. */

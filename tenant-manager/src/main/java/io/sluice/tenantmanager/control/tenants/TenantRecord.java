@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A tenant with everything it has. Immutable: a change makes another.
@@ -61,6 +62,25 @@ public record TenantRecord(
             found.add(next);
         }
         return found;
+    }
+
+    /** {@code NAME~0} is the group {@code NAME} only if that has siblings, since older formats know no such address. */
+    public @Nullable GroupRecord group(String address) {
+        boolean divided = groups.containsKey(Partitions.group(Partitions.home(address), 1));
+        return groups.get(divided ? Partitions.stored(address) : address);
+    }
+
+    /** All partitions for a plain name, and one for {@code NAME~N}. Empty if no such queue is defined. */
+    public List<QueuePart> parts(String groupAddress, String queue) {
+        List<QueuePart> parts = new ArrayList<>();
+        GroupRecord next = group(groupAddress);
+        while (next != null && next.queues().containsKey(queue)) {
+            parts.add(new QueuePart(next, next.queues().get(queue)));
+            next = Partitions.numberIn(groupAddress) == Partitions.ALL
+                    ? groups.get(Partitions.group(groupAddress, parts.size()))
+                    : null;
+        }
+        return parts;
     }
 
     /** A queue with partitions counts once. */

@@ -10,6 +10,7 @@ import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.Responses;
 import io.sluice.tenantmanager.samples.Samples;
 import io.sluice.tenantmanager.samples.TenantSample;
+import io.sluice.tenantmanager.service.PartitionFigures;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -63,12 +64,14 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
                 .map(Map.Entry::getKey)
                 .limit(MOST_TOPICS)
                 .toList();
-        queues.charge(request.caller(), topics.size());
+        queues.charge(
+                request.caller(),
+                topics.stream().mapToInt(at -> at.queue().partitions()).sum());
         Map<String, List<SubscriptionStats>> found = new ConcurrentHashMap<>();
         Future<?> asked = Future.succeededFuture();
         for (QueuePath at : topics) {
-            asked = asked.compose(previous -> shards.subscriptions(
-                            at.group().shard(), at.group().id(), at.queue().id(), "", MOST_SUBSCRIPTIONS)
+            asked = asked.compose(previous -> new PartitionFigures(shards)
+                    .subscriptions(at.parts(), "", MOST_SUBSCRIPTIONS)
                     .timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                     .onSuccess(named -> found.put(at.address(), named)));
         }

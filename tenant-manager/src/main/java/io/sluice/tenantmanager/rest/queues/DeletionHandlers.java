@@ -212,11 +212,7 @@ public final class DeletionHandlers {
                                 hold))
                         .toList())
                 .map(all -> all.<ExpiryReport>list())
-                .map(reports -> new ExpiryReport(
-                        reports.stream()
-                                .flatMap(report -> report.rows().stream())
-                                .toList(),
-                        reports.stream().allMatch(ExpiryReport::complete)));
+                .map(ExpiryReport::join);
     }
 
     /** The last deletion of that name, and rather one with messages. Null if the request was refused. */

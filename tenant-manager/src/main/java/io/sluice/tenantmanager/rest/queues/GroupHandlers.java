@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.rest.queues;
 
 import io.sluice.config.ShardNumbers;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlCommand.PutQueue;
@@ -8,16 +9,19 @@ import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.GroupStorage;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.directory.KeyMaterial;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
 import io.sluice.tenantmanager.rest.request.Pages;
+import io.sluice.tenantmanager.rest.request.PartitionViews;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.QueuePath;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.RequestReader;
 import io.sluice.tenantmanager.rest.request.Views;
+import io.sluice.tenantmanager.service.PartitionFigures;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -86,7 +90,7 @@ public final class GroupHandlers {
     }
 
     public void move(Request request) {
-        String name = request.path("group");
+        String name = Partitions.stored(request.path("group"));
         int shard = request.body().getInteger("shard");
         changes.run(
                 request,
@@ -118,6 +122,13 @@ public final class GroupHandlers {
         }
         if (!at.queue().ready()) {
             request.answer(200, Views.queue(at.queue()));
+            return;
+        }
+        List<QueuePart> parts = at.parts();
+        if (parts.size() > 1) {
+            new PartitionFigures(shards)
+                    .answered(parts)
+                    .onSuccess(found -> request.answer(200, () -> PartitionViews.queue(parts, found)));
             return;
         }
         QueueRecord queue = at.queue();

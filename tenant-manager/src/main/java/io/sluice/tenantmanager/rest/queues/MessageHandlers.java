@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 /** Looks at the messages of a defined or local queue, and searches them. */
 public final class MessageHandlers {
     private static final int DEFAULT_MESSAGES = 20;
-    private static final long SHARD_TIMEOUT_MS = 10_000;
 
     private final Vertx vertx;
     private final ControlState state;
@@ -62,7 +61,7 @@ public final class MessageHandlers {
             request.refuse(
                     Problem.forbidden("keys, headers and bodies are the tenant's: search with a key that may consume"));
         } else if (defined != null) {
-            peek(request, new QueuePath(tenant, group, defined), wish);
+            peek(request, new QueuePath(tenant, group, defined, request.path("group")), wish);
         } else {
             peekLocal(request, tenant, group, wish);
         }
@@ -108,10 +107,10 @@ public final class MessageHandlers {
                             + " deliver.bytesPerSecond with it: try again in a moment"));
             return;
         }
-        shards.peek(at.group().shard(), peek)
-                .timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+        PeekWalk walk = new PeekWalk(shards, at.parts(), peek);
+        walk.read()
                 .onFailure(failure -> at.shardFailed(request, failure))
-                .compose(read -> answer(request, peek, wish, read))
+                .compose(read -> answer(request, peek, wish, walk, read))
                 .onComplete(over -> {
                     if (peek.content()) {
                         busy.remove(tenantId);
@@ -120,7 +119,7 @@ public final class MessageHandlers {
     }
 
     /** Completes once the answer is paid for and sent: answers that a client never reads would fill the memory. */
-    private Future<?> answer(Request request, Peek peek, Wish wish, PeekedMessages read) {
+    private Future<?> answer(Request request, Peek peek, Wish wish, PeekWalk walk, PeekedMessages read) {
         MessageSearch search = wish.search;
         return request.offLoop(() -> search == null ? read : search.filter(read, wish.limit))
                 .onFailure(request.ctx()::fail)
@@ -130,8 +129,8 @@ public final class MessageHandlers {
                     Future<Void> sent = request.answer(
                             200,
                             () -> search == null
-                                    ? page(peek, shown)
-                                    : page(peek, shown)
+                                    ? page(walk, shown)
+                                    : page(walk, shown)
                                             .put("examined", search.examinedCount())
                                             .put("unread", search.unreadCount())
                                             .put("waitMs", waitMs));
@@ -150,11 +149,9 @@ public final class MessageHandlers {
         return verdict instanceof Verdict.Paced paced ? TimeUnit.NANOSECONDS.toMillis(paced.waitNs()) : 0;
     }
 
-    private static JsonObject page(Peek peek, PeekedMessages peeked) {
-        // What is delayed has no position yet, and what consumers have cannot be picked.
-        boolean placed = peek.part() == Peek.Part.READY;
-        JsonObject page = new JsonObject()
-                .put("messages", Views.array(peeked.messages(), message -> MessageView.of(message, placed)));
-        return page.put("next", peeked.next() == 0 ? null : peeked.next());
+    private static JsonObject page(PeekWalk walk, PeekedMessages peeked) {
+        return new JsonObject()
+                .put("messages", Views.array(peeked.messages(), walk::view))
+                .put("next", peeked.next() == 0 ? null : peeked.next());
     }
 }

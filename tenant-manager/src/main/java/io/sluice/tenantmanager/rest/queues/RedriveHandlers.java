@@ -60,7 +60,7 @@ public final class RedriveHandlers {
     private void answer(Request request, Function<Source, Future<Outcome>> change, LongFunction<JsonObject> view) {
         QueuePath at = QueuePath.find(state, request);
         if (at != null) {
-            change.apply(new Source(at.tenant(), at.group(), at.queue())).onSuccess(outcome -> {
+            change.apply(new Source(at.tenant(), at.parts())).onSuccess(outcome -> {
                 if (outcome.refused() == null) {
                     request.answer(200, view.apply(outcome.messages()).put("queue", at.address()));
                 } else {

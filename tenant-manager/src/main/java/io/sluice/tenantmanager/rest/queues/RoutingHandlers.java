@@ -24,6 +24,7 @@ import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.QueuePath;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.service.ChangeRequests;
+import io.sluice.tenantmanager.service.PartitionPolicies;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
@@ -205,7 +206,10 @@ public final class RoutingHandlers {
             return "group '" + group.name()
                     + "' is in memory, and would lose its policies: set the options of its queues";
         }
-        return change.problem();
+        String problem = change.problem();
+        return problem == null && change instanceof RoutingChange.PutPolicy put
+                ? PartitionPolicies.problem(group, put.policy())
+                : problem;
     }
 
     /** The answer to a change that the shard has refused. */

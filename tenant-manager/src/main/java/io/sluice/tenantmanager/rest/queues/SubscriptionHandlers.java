@@ -3,6 +3,7 @@ package io.sluice.tenantmanager.rest.queues;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.StartPosition;
+import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.api.command.SeekCommand;
 import io.sluice.tenantmanager.control.command.ControlCommand;
@@ -14,16 +15,18 @@ import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.QueuePath;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.Views;
+import io.sluice.tenantmanager.service.PartitionCalls;
+import io.sluice.tenantmanager.service.PartitionFigures;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Subscriptions of a topic. They are made by consumers, or with their queue. */
 public final class SubscriptionHandlers {
-    private static final long SHARD_TIMEOUT_MS = 5_000;
+
     private static final int DEFAULT_LIMIT = 100;
 
     private final ControlState state;
@@ -43,8 +46,8 @@ public final class SubscriptionHandlers {
         }
         int limit = request.intParameter("limit", DEFAULT_LIMIT);
         String after = request.parameter("after", "");
-        shards.subscriptions(at.group().shard(), at.group().id(), at.queue().id(), after, limit + 1)
-                .timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+        new PartitionFigures(shards)
+                .subscriptions(at.parts(), after, limit + 1)
                 .onSuccess(found -> request.answer(200, page(found, limit)))
                 .onFailure(failure -> at.shardFailed(request, failure));
     }
@@ -87,17 +90,18 @@ public final class SubscriptionHandlers {
     }
 
     private void pause(Request request, QueuePath at, String name, boolean paused) {
-        shards.pauseSubscription(
-                        at.group().shard(),
-                        at.tenant().id(),
-                        at.group().id(),
-                        at.queue().id(),
-                        name,
-                        paused)
-                .timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+        PartitionCalls.each(
+                        at.parts(),
+                        part -> shards.pauseSubscription(
+                                part.group().shard(),
+                                at.tenant().id(),
+                                part.group().id(),
+                                part.queue().id(),
+                                name,
+                                paused))
                 .onFailure(failure -> at.shardFailed(request, failure))
                 .onSuccess(known -> {
-                    if (!known) {
+                    if (!known.contains(true)) {
                         request.refuse(
                                 Problem.notFound("queue " + at.address() + " has no subscription '" + name + "'"));
                         return;
@@ -127,18 +131,19 @@ public final class SubscriptionHandlers {
         String name = request.path("subscription");
         changes.checked(
                 request,
-                changes.consequences()
-                        .ofSeek(at.tenant().name(), at.group(), at.queue(), name, to, request.requester()),
+                changes.consequences().ofSeek(at.tenant().name(), at.parts(), name, to, request.requester()),
                 told -> seek(request, at, name, to, told));
     }
 
     private void seek(Request request, QueuePath at, String name, StartPosition to, UnaryOperator<JsonObject> told) {
-        shards.seek(
-                        at.group().shard(),
-                        at.tenant().id(),
-                        at.group().id(),
-                        new SeekCommand(at.queue().id(), name, to))
-                .timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+        PartitionCalls.each(
+                        at.parts(),
+                        part -> shards.seek(
+                                part.group().shard(),
+                                at.tenant().id(),
+                                part.group().id(),
+                                new SeekCommand(part.queue().id(), name, to)))
+                .map(SubscriptionHandlers::refusal)
                 .onFailure(failure -> at.shardFailed(request, failure))
                 .onSuccess(failed -> {
                     if (failed.isPresent()) {
@@ -161,6 +166,15 @@ public final class SubscriptionHandlers {
                 });
     }
 
+    /** A subscription need not be in all partitions. */
+    private static Optional<ShardEvent.Failed> refusal(List<Optional<ShardEvent.Failed>> answers) {
+        boolean known = answers.contains(Optional.empty());
+        return answers.stream()
+                .flatMap(Optional::stream)
+                .filter(failed -> !known || failed.code() != ErrorCode.NOT_FOUND)
+                .findFirst();
+    }
+
     /** Null where the request was refused. */
     private static @Nullable StartPosition target(Request request, QueuePath at) {
         if (at.queue().form() != GroupForm.STREAM) {
@@ -169,7 +183,14 @@ public final class SubscriptionHandlers {
             return null;
         }
         try {
-            return StartPosition.parse(request.body().getString("to"));
+            StartPosition to = StartPosition.parse(request.body().getString("to"));
+            if (to.kind() == StartPosition.Kind.OFFSET && at.parts().size() > 1) {
+                request.refuse(invalidTarget(
+                        "each partition has its own offsets: seek to a time, or name one partition, such as "
+                                + at.parts().get(0).address()));
+                return null;
+            }
+            return to;
         } catch (IllegalArgumentException e) {
             request.refuse(invalidTarget(String.valueOf(e.getMessage())));
             return null;

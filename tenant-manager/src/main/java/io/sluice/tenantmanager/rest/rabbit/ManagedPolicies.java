@@ -3,8 +3,6 @@ package io.sluice.tenantmanager.rest.rabbit;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.RoutingChange;
-import io.sluice.queuegroups.api.PolicyQuery;
-import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.ChangeRoutingCommand;
 import io.sluice.tenantmanager.api.RoutingAccess;
@@ -13,22 +11,21 @@ import io.sluice.tenantmanager.rest.queues.RoutingHandlers;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.Request;
+import io.sluice.tenantmanager.service.PartitionPolicies;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
 /** The policies of a vhost in RabbitMQ's JSON. Changes are checked and recorded as those of the admin API. */
 record ManagedPolicies(DataShards shards, ChangeResponder changes) {
-    private static final int AT_ONCE = 200;
 
     Future<?> list(ManagementCall call) {
-        return all(call, 0, new ArrayList<>())
+        return all(call)
                 .compose(policies -> call.request()
                         .offLoop(() -> policies.stream()
                                 .map(policy -> view(call, policy))
@@ -79,26 +76,17 @@ record ManagedPolicies(DataShards shards, ChangeResponder changes) {
     }
 
     private Future<Optional<PolicySpec>> find(ManagementCall call) {
-        return all(call, 0, new ArrayList<>())
+        return all(call)
                 .map(policies -> policies.stream()
                         .filter(policy -> policy.name().equals(call.name()))
                         .findFirst());
     }
 
-    private Future<List<PolicySpec>> all(ManagementCall call, long afterId, List<PolicySpec> found) {
+    private Future<List<PolicySpec>> all(ManagementCall call) {
         GroupRecord group = call.group();
-        if (!call.state().has(FormatFeature.POLICIES)) {
-            return Future.succeededFuture(found);
-        }
-        PolicyQuery query = new PolicyQuery(group.id(), afterId, AT_ONCE, List.of());
-        return call.await(group, shards.policies(group.shard(), query))
-                .map(RoutingPage::items)
-                .compose(items -> {
-                    items.forEach(item -> found.add(((RoutingChange.PutPolicy) item.decoded()).policy()));
-                    return items.size() < AT_ONCE
-                            ? Future.succeededFuture(found)
-                            : all(call, items.get(AT_ONCE - 1).id(), found);
-                });
+        return call.state().has(FormatFeature.POLICIES)
+                ? call.await(group, PartitionPolicies.all(shards, group))
+                : Future.succeededFuture(List.of());
     }
 
     private static PolicySpec read(ManagementCall call) {

@@ -4,12 +4,15 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.queuegroups.api.LocalsPage;
-import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.tenantmanager.api.Admission;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.rest.request.LocalQueueWalk;
+import io.sluice.tenantmanager.rest.request.Problem;
+import io.sluice.tenantmanager.service.PartitionFigures;
+import io.sluice.tenantmanager.service.PartitionSums;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -17,6 +20,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Finds defined and local queues, and asks their shards for figures and policies. */
@@ -123,18 +127,29 @@ record ManagedQueues(DataShards shards, Admission admission) {
     private Future<Stream<JsonObject>> views(ManagementCall call, List<RabbitQueue> queues) {
         GroupRecord group = queues.get(0).group();
         List<Long> ids = queues.stream().map(RabbitQueue::id).toList();
-        Future<Map<Long, QueueReports.Report>> reports = shards.stats(
-                group.shard(),
-                ids.stream().map(id -> new QueueId(group.id(), id)).toList());
+        Future<Map<Long, QueueReports.Report>> reports = new PartitionFigures(shards)
+                .known(queues.stream()
+                        .flatMap(queue -> queue.parts(call.tenant()).stream())
+                        .toList());
         Future<Map<Long, PolicySpec>> policies = call.state().has(FormatFeature.POLICIES)
                 ? shards.policiesOf(group.shard(), group.id(), ids)
                 : Future.succeededFuture(Map.of());
         return call.await(group, Future.all(reports, policies))
                 .map(both -> queues.stream()
-                        .flatMap(queue -> Stream.ofNullable(reports.result().get(queue.id()))
+                        .flatMap(queue -> sum(queue.parts(call.tenant()), reports.result()).stream()
                                 .map(report -> queue.view(
                                         call.vhostOf(group),
                                         report,
                                         policies.result().get(queue.id())))));
+    }
+
+    /** A queue that is getting more partitions must not seem to be gone. */
+    private static Optional<QueueReports.Report> sum(List<QueuePart> parts, Map<Long, QueueReports.Report> found) {
+        Optional<QueueReports.Report> sum = PartitionFigures.allOf(parts, found).map(PartitionSums::of);
+        if (sum.isEmpty() && parts.size() > 1) {
+            throw new ManagementCall.Declined(Problem.unavailable("not all partitions of queue '"
+                    + parts.get(0).queue().name() + "' answered: send the request again"));
+        }
+        return sum;
     }
 }

@@ -43,7 +43,7 @@ record ManagementCall(Request request, TenantRecord tenant, ControlState state) 
         String vhost = request.path("vhost");
         String name = RabbitServer.groupOf(vhost, tenant.name());
         GroupRecord group = name == null ? null : tenant.groups().get(name);
-        if (group == null || !group.ready()) {
+        if (group == null || !group.ready() || group.holdsPartitions()) {
             throw new Declined(Problem.notFound("there is no vhost '" + vhost + "': use %2F or TENANT%2FGROUP."
                     + " The first AMQP login makes the group of a vhost"));
         }

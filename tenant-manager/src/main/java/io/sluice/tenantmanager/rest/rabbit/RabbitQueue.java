@@ -11,8 +11,12 @@ import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.rest.request.QueuePath;
 import io.vertx.core.json.JsonObject;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -34,6 +38,13 @@ record RabbitQueue(
 
     static RabbitQueue of(GroupRecord group, LocalsPage.LocalQueueRow row) {
         return new RabbitQueue(group, row.alias().isEmpty() ? row.name() : row.alias(), null, row);
+    }
+
+    List<QueuePart> parts(TenantRecord tenant) {
+        return defined != null
+                ? tenant.parts(group.name(), defined.name())
+                : QueuePath.ofLocal(tenant, group, Objects.requireNonNull(local))
+                        .parts();
     }
 
     long id() {

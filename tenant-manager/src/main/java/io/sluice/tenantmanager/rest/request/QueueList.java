@@ -3,37 +3,33 @@ package io.sluice.tenantmanager.rest.request;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.QueueOption;
-import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports.Report;
 import io.sluice.tenantmanager.admission.AdmissionControl;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.service.PartitionFigures;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Queues with their figures: those of a tenant a page at a time, or the best matches among all tenants. */
 public final class QueueList {
     private static final int DEFAULT_LIMIT = 100;
-    private static final int AT_ONCE = 100;
+    private static final int PARTITIONS_PER_OPERATION = 10;
     private static final int MOST_COMPARED = 10_000;
     private static final Comparator<QueuePath> BY_NAME = Comparator.comparing(
                     (QueuePath place) -> place.tenant().name())
             .thenComparing(place -> place.group().name())
             .thenComparing(place -> place.queue().name());
-    private static final long SHARD_TIMEOUT_MS = 5_000;
 
     private final ControlState state;
     private final AdmissionControl admission;
@@ -56,7 +52,7 @@ public final class QueueList {
         LocalQueueWalk walk = new LocalQueueWalk(shards, wanted, limit + 1);
         if (wantsLocal(request, request.parameter("find") != null)) {
             String[] last = after.split("/", 2);
-            tenant.groups().values().stream()
+            tenant.homeGroups().values().stream()
                     .filter(group -> group.name().compareTo(last[0]) >= 0)
                     .forEach(group -> walk.add(tenant, group, group.name().equals(last[0]) ? last[1] : ""));
         }
@@ -68,7 +64,7 @@ public final class QueueList {
         withLocal(request, defined, walk).onSuccess(found -> {
             List<QueuePath> page = found.subList(0, Math.min(limit, found.size()));
             String next = found.size() > limit ? page.get(limit - 1).address() : null;
-            charge(request.caller(), page.size() - 1 + walk.operationCount());
+            charge(request.caller(), operationCount(page) - 1 + walk.operationCount());
             figures(page, walk)
                     .onSuccess(figures -> request.answer(
                             200,
@@ -88,7 +84,7 @@ public final class QueueList {
         if (wantsLocal(request, true)) {
             state.tenants().values().stream()
                     .filter(this::mayHaveLocal)
-                    .forEach(tenant -> tenant.groups().values().forEach(group -> walk.add(tenant, group, "")));
+                    .forEach(tenant -> tenant.homeGroups().values().forEach(group -> walk.add(tenant, group, "")));
         }
         List<QueuePath> defined = state.tenants().values().stream()
                 .flatMap(QueueList::defined)
@@ -149,10 +145,10 @@ public final class QueueList {
     public Future<Map<QueuePath, JsonObject>> rows(Request request, TenantRecord tenant, int mostLocal) {
         LocalQueueWalk walk = new LocalQueueWalk(shards, place -> true, mostLocal);
         if (wantsLocal(request, true) && mayHaveLocal(tenant)) {
-            tenant.groups().values().forEach(group -> walk.add(tenant, group, ""));
+            tenant.homeGroups().values().forEach(group -> walk.add(tenant, group, ""));
         }
         return withLocal(request, defined(tenant).toList(), walk).compose(found -> {
-            charge(request.caller(), found.size() - 1 + walk.operationCount());
+            charge(request.caller(), operationCount(found) - 1 + walk.operationCount());
             return figures(found, walk)
                     .compose(figures -> request.offLoop(() -> {
                         Map<QueuePath, JsonObject> rows = new TreeMap<>(BY_NAME);
@@ -167,10 +163,8 @@ public final class QueueList {
         List<QueuePath> places = defined(tenant).limit(mostCount).toList();
         return figures(places)
                 .map(figures -> places.stream()
-                        .filter(place -> GrowingBacklogs.cause(
-                                        place.queue(), figures.get(place.queue().id()))
-                                != null)
                         .map(place -> row(place, figures))
+                        .filter(row -> row.containsKey("growing"))
                         .toList());
     }
 
@@ -188,33 +182,18 @@ public final class QueueList {
                 page.stream().filter(place -> !walk.isSilent(place.group())).toList());
     }
 
-    /** Of those that their shards answer for. One that does not answer must not hide the queues of the others. */
     private Future<Map<Long, Report>> figures(List<QueuePath> page) {
-        Map<Integer, List<QueueId>> byShard = new TreeMap<>();
-        page.stream()
-                .filter(place -> place.queue().ready())
-                .forEach(place -> byShard.computeIfAbsent(place.group().shard(), shard -> new ArrayList<>())
-                        .add(new QueueId(place.group().id(), place.queue().id())));
-        Map<Long, Report> figures = new ConcurrentHashMap<>();
-        List<Future<Boolean>> asked = new ArrayList<>();
-        byShard.forEach((shard, queues) -> asked.add(ask(shard, queues, 0, figures)));
-        return asked.isEmpty()
-                ? Future.succeededFuture(figures)
-                : Future.join(asked).transform(all -> Future.succeededFuture(figures));
+        return new PartitionFigures(shards)
+                .answered(page.stream()
+                        .flatMap(place -> place.parts().stream())
+                        .filter(part -> part.queue().ready())
+                        .toList());
     }
 
-    /** A few at a time, since each question holds up the shard for a moment. */
-    private Future<Boolean> ask(int shard, List<QueueId> queues, int from, Map<Long, Report> figures) {
-        if (from >= queues.size()) {
-            return Future.succeededFuture(true);
-        }
-        int to = Math.min(queues.size(), from + AT_ONCE);
-        return shards.stats(shard, queues.subList(from, to))
-                .timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                .compose(found -> {
-                    figures.putAll(found);
-                    return ask(shard, queues, to, figures);
-                });
+    private static int operationCount(List<QueuePath> places) {
+        return places.stream()
+                .mapToInt(place -> 1 + place.queue().partitions() / PARTITIONS_PER_OPERATION)
+                .sum();
     }
 
     private static JsonObject row(QueuePath place, Map<Long, Report> figures) {
@@ -228,16 +207,19 @@ public final class QueueList {
         if (LocalQueueIds.isLocal(place.queue().id())) {
             row.put("local", true);
         }
+        row.put("status", place.queue().options().get(QueueOption.PAUSED) ? "paused" : "ready");
+        if (place.queue().partitions() > 1 && place.queue().ready()) {
+            return PartitionViews.sums(row.put("partitions", place.queue().partitions()), place.parts(), figures);
+        }
         Report stats = figures.get(place.queue().id());
         if (stats == null) {
             return row.put("status", place.queue().ready() ? "unavailable" : "pending");
         }
-        boolean paused = place.queue().options().get(QueueOption.PAUSED);
-        return Views.figures(row.put("status", paused ? "paused" : "ready"), place.queue(), stats);
+        return Views.figures(row, place.queue(), stats);
     }
 
     private static Stream<QueuePath> defined(TenantRecord tenant) {
-        return tenant.groups().values().stream()
+        return tenant.homeGroups().values().stream()
                 .flatMap(group -> group.queues().values().stream().map(queue -> new QueuePath(tenant, group, queue)));
     }
 

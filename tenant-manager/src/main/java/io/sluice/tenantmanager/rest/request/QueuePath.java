@@ -7,13 +7,26 @@ import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import java.util.Collections;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A queue with its tenant and group, as a request's path names it. */
-public record QueuePath(TenantRecord tenant, GroupRecord group, QueueRecord queue) {
+/** A queue with its tenant and group, as a request's path names it. @param groupAddress may name a partition */
+public record QueuePath(TenantRecord tenant, GroupRecord group, QueueRecord queue, String groupAddress) {
+    QueuePath(TenantRecord tenant, GroupRecord group, QueueRecord queue) {
+        this(tenant, group, queue, group.name());
+    }
+
+    /** The partitions that the path means. */
+    public List<QueuePart> parts() {
+        return queue.partitions() == 1
+                ? List.of(new QueuePart(group, queue))
+                : tenant.parts(groupAddress, queue.name());
+    }
+
     /** Answers the request itself, and returns null, where one of them does not exist. */
     public static @Nullable QueuePath find(ControlState state, Request request) {
         TenantRecord tenant = request.tenant(state);
@@ -27,7 +40,7 @@ public record QueuePath(TenantRecord tenant, GroupRecord group, QueueRecord queu
                     Problem.notFound("group '" + group.name() + "' has no queue '" + request.path("queue") + "'"));
             return null;
         }
-        return new QueuePath(tenant, group, queue);
+        return new QueuePath(tenant, group, queue, request.path("group"));
     }
 
     /** For looking at a local queue. Of its options, the record has only form and alias. */
@@ -40,7 +53,7 @@ public record QueuePath(TenantRecord tenant, GroupRecord group, QueueRecord queu
     }
 
     public static @Nullable GroupRecord group(TenantRecord tenant, Request request) {
-        GroupRecord group = tenant.groups().get(request.path("group"));
+        GroupRecord group = tenant.group(request.path("group"));
         if (group == null) {
             request.refuse(
                     Problem.notFound("tenant '" + tenant.name() + "' has no group '" + request.path("group") + "'"));
@@ -50,7 +63,7 @@ public record QueuePath(TenantRecord tenant, GroupRecord group, QueueRecord queu
 
     /** As clients name it. */
     public String address() {
-        return group.name() + "/" + queue.name();
+        return groupAddress + "/" + queue.name();
     }
 
     public void shardFailed(Request request, Throwable failure) {

@@ -9,6 +9,7 @@ import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.rest.cluster.NodeHandlers;
@@ -16,7 +17,9 @@ import io.sluice.tenantmanager.rest.request.ChangeResponder;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.RequestReader;
+import io.sluice.tenantmanager.service.ExpiryReport;
 import io.sluice.tenantmanager.service.ExpiryReports;
+import io.sluice.tenantmanager.service.PartitionCalls;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -38,7 +41,8 @@ public final class ExpiryHandlers {
     private final ChangeResponder changes;
     private final ExpiryReports reports;
 
-    private record Choice(Collection<GroupRecord> groups, long queueId) {}
+    /** @param parts of a defined queue; else empty */
+    private record Choice(Collection<GroupRecord> groups, long queueId, List<QueuePart> parts) {}
 
     public ExpiryHandlers(ControlState state, ChangeResponder changes, DataShards shards) {
         this.state = state;
@@ -93,7 +97,7 @@ public final class ExpiryHandlers {
         TenantRecord tenant = request.tenant(state);
         if (tenant != null && isPossible(request)) {
             Choice choice = choice(request, tenant);
-            reports.report(choice.groups, choice.queueId).onSuccess(report -> request.answer(200, report.toJson()));
+            report(tenant, choice, false).onSuccess(report -> request.answer(200, report.toJson()));
         }
     }
 
@@ -104,11 +108,10 @@ public final class ExpiryHandlers {
             return;
         }
         Choice choice = choice(request, tenant);
-        HoldExpiryCommand release = new HoldExpiryCommand(choice.queueId, false);
-        reports.beforeReturn(tenant.id(), choice.groups, choice.queueId, hold)
+        report(tenant, choice, hold)
                 .compose(report -> hold
                         ? Future.succeededFuture(report)
-                        : reports.set(tenant.id(), choice.groups, release).map(report))
+                        : release(tenant, choice).map(report))
                 .onFailure(failure -> unconfirmed(request, failure))
                 .onSuccess(report -> {
                     if (hold
@@ -127,19 +130,39 @@ public final class ExpiryHandlers {
                 });
     }
 
+    private Future<ExpiryReport> report(TenantRecord tenant, Choice choice, boolean hold) {
+        return choice.parts.isEmpty()
+                ? reports.beforeReturn(tenant.id(), choice.groups, choice.queueId, hold)
+                : reports.beforeReturn(tenant.id(), choice.parts, hold);
+    }
+
+    private Future<?> release(TenantRecord tenant, Choice choice) {
+        return choice.parts.isEmpty()
+                ? reports.set(tenant.id(), choice.groups, new HoldExpiryCommand(choice.queueId, false))
+                : PartitionCalls.each(
+                        choice.parts,
+                        part -> reports.set(
+                                tenant.id(),
+                                List.of(part.group()),
+                                new HoldExpiryCommand(part.queue().id(), false)));
+    }
+
     private static Choice choice(Request request, TenantRecord tenant) {
         String address = request.parameter("queue");
         if (address == null) {
-            return new Choice(tenant.groups().values(), 0);
+            return new Choice(tenant.groups().values(), 0, List.of());
         }
         String[] names = address.split("/", 2);
-        GroupRecord group = tenant.groups().get(names[0]);
+        GroupRecord group = tenant.homeGroups().get(names[0]);
         if (group == null || names.length < 2 || names[1].isEmpty()) {
             throw new RequestReader.InvalidRequest("queue", "must be GROUP/QUEUE, with a group of this tenant");
         }
         String name = MappedNames.queue(names[1]);
         QueueRecord queue = group.queues().get(name);
-        return new Choice(List.of(group), queue == null ? LocalQueueIds.of(group.id(), name) : queue.id());
+        return new Choice(
+                List.of(group),
+                queue == null ? LocalQueueIds.of(group.id(), name) : queue.id(),
+                tenant.parts(group.name(), name));
     }
 
     private boolean isPossible(Request request) {

@@ -8,12 +8,16 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
 import io.vertx.openapi.validation.ValidatorException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Answers what the routes before the handlers refused, and what broke in a handler. */
 public final class Failures implements Handler<RoutingContext> {
     private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
+    private static final Pattern PARTITION =
+            Pattern.compile("/v1/tenants/[^/]+/groups/([a-z0-9._-]+)~(0|[1-9][0-9]{0,2})(/|$)");
 
     private final int maxBodyBytes;
     private final JsonObject description;
@@ -69,7 +73,13 @@ public final class Failures implements Handler<RoutingContext> {
     }
 
     private Problem problemOf(ValidatorException violation, RoutingContext ctx) {
+        Matcher partition = PARTITION.matcher(ctx.normalizedPath());
         BodyFields fields = new BodyFields(description, ctx.request().method().name(), ctx.normalizedPath());
-        return new SchemaProblems(fields).of(violation, ctx.body().buffer());
+        Problem problem = new SchemaProblems(fields).of(violation, ctx.body().buffer());
+        return problem.field().equals("group") && partition.lookingAt()
+                ? Problem.invalid(
+                        "group",
+                        "this request cannot address one partition: name the group '" + partition.group(1) + "'")
+                : problem;
     }
 }

@@ -1,0 +1,99 @@
+package io.sluice.tenantmanager.rest.queues;
+
+import io.sluice.protocol.Partitions;
+import io.sluice.queuegroups.api.InspectedMessage;
+import io.sluice.queuegroups.api.Peek;
+import io.sluice.queuegroups.api.PeekedMessages;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
+import io.sluice.tenantmanager.service.PartitionCalls;
+import io.sluice.tenantmanager.spi.DataShards;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Fills one page of messages from one partition after another. With several, a place also holds the number of its
+ * partition, so that clients page and search as in any queue.
+ *
+ * <p><em>Confined to:</em> one thread at a time.
+ */
+final class PeekWalk {
+    private static final int ENOUGH_BYTES = 1 << 20;
+    private static final long SHARD_TIMEOUT_MS = 10_000;
+
+    private final DataShards shards;
+    private final List<QueuePart> parts;
+    private final Peek wanted;
+
+    /** Not the number of partitions, which may rise between two pages. */
+    private final int stride;
+
+    private final List<InspectedMessage> found = new ArrayList<>();
+    private long bytes;
+
+    PeekWalk(DataShards shards, List<QueuePart> parts, Peek wanted) {
+        this.shards = shards;
+        this.parts = parts;
+        this.wanted = wanted;
+        this.stride = parts.size() == 1 ? 1 : Partitions.MAX_COUNT;
+    }
+
+    Future<PeekedMessages> read() {
+        return Future.future(page -> read((int) (wanted.after() % stride), wanted.after() / stride, page));
+    }
+
+    private void read(int index, long after, Promise<PeekedMessages> page) {
+        if (index >= parts.size() || bytes >= ENOUGH_BYTES || found.size() >= wanted.most()) {
+            page.complete(new PeekedMessages(found, index < parts.size() ? index : 0));
+            return;
+        }
+        QueuePart part = parts.get(index);
+        Peek peek = new Peek(
+                wanted.tenantId(),
+                part.group().id(),
+                part.queue().id(),
+                wanted.part(),
+                after,
+                wanted.most() - found.size(),
+                wanted.content(),
+                wanted.whole());
+        PartitionCalls.named(
+                        part.group(),
+                        shards.peek(part.group().shard(), peek).timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS))
+                .onFailure(page::fail)
+                .onSuccess(read -> {
+                    for (InspectedMessage message : read.messages()) {
+                        found.add(at(message.place() * stride + index, message));
+                        bytes += message.content().remaining();
+                    }
+                    if (read.next() == 0) {
+                        read(index + 1, 0, page);
+                    } else {
+                        page.complete(new PeekedMessages(found, read.next() * stride + index));
+                    }
+                });
+    }
+
+    /** Shows a message of this walk with its position in its partition. */
+    JsonObject view(InspectedMessage message) {
+        QueuePart part = parts.get((int) (message.place() % stride));
+        // What is delayed has no position yet, and what consumers have cannot be picked.
+        JsonObject view = MessageView.of(at(message.place() / stride, message), wanted.part() == Peek.Part.READY);
+        return part.queue().partitions() == 1 ? view : view.put("partition", part.number());
+    }
+
+    private static InspectedMessage at(long place, InspectedMessage message) {
+        return new InspectedMessage(
+                place,
+                message.deliveries(),
+                message.failures(),
+                message.publishedMs(),
+                message.expiryMs(),
+                message.bytes(),
+                message.deadLetter(),
+                message.content());
+    }
+}

@@ -1,0 +1,92 @@
+package io.sluice.tenantmanager.rest.request;
+
+import io.sluice.protocol.GroupForm;
+import io.sluice.queuegroups.api.QueueReports.Report;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
+import io.sluice.tenantmanager.control.tenants.QueueRecord;
+import io.sluice.tenantmanager.service.PartitionFigures;
+import io.sluice.tenantmanager.service.PartitionSums;
+import io.vertx.core.json.JsonObject;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Shows a queue with partitions: its sums, a row for each partition, and a hot one. */
+public final class PartitionViews {
+    /** A partition is hot if it has more than so many times the mean of the others. */
+    private static final int HOT_RATIO = 3;
+
+    private static final int LEAST_HOT_PER_SECOND = 10;
+    private static final int LEAST_HOT_MESSAGES = 100;
+    private static final List<String> ROW_FIELDS = List.of(
+            "depth",
+            "unacked",
+            "consumers",
+            "bytes",
+            "oldestAgeMs",
+            "inPerSecond",
+            "outPerSecond",
+            "firstOffset",
+            "nextOffset");
+
+    private PartitionViews() {}
+
+    /** @param found by queue id, of the partitions that answered */
+    public static JsonObject queue(List<QueuePart> parts, Map<Long, Report> found) {
+        return sums(Views.queue(parts.get(0).queue()), parts, found)
+                .put(
+                        "partitionFigures",
+                        Views.array(
+                                parts, part -> row(part, found.get(part.queue().id()))));
+    }
+
+    /** Adds the sums to a view, or else marks it as incomplete. */
+    static JsonObject sums(JsonObject view, List<QueuePart> parts, Map<Long, Report> found) {
+        List<Report> reports = PartitionFigures.allOf(parts, found).orElse(null);
+        if (reports == null) {
+            return view.put("status", "incomplete");
+        }
+        QueueRecord queue = parts.get(0).queue();
+        Views.figures(view, queue, PartitionSums.of(reports));
+        // After growth, the old partitions of a stream have more messages for a long time.
+        if (queue.form() == GroupForm.WORK || queue.form() == GroupForm.TOPIC) {
+            markHot(
+                    view,
+                    reports.stream()
+                            .mapToDouble(report -> report.details().stats().ready())
+                            .toArray(),
+                    LEAST_HOT_MESSAGES,
+                    "waiting");
+        }
+        markHot(view, reports.stream().mapToDouble(Report::in).toArray(), LEAST_HOT_PER_SECOND, "new");
+        return view;
+    }
+
+    private static void markHot(JsonObject view, double[] figures, int least, String kind) {
+        int top = 0;
+        for (int i = 1; i < figures.length; i++) {
+            top = figures[i] > figures[top] ? i : top;
+        }
+        double total = Arrays.stream(figures).sum();
+        if (figures[top] >= least && figures[top] * (figures.length - 1) > HOT_RATIO * (total - figures[top])) {
+            view.put("hotPartition", top)
+                    .put(
+                            "hot",
+                            "Partition " + top + " has " + Math.round(100 * figures[top] / total) + " % of the " + kind
+                                    + " messages.");
+        }
+    }
+
+    private static JsonObject row(QueuePart part, @Nullable Report report) {
+        JsonObject row =
+                JsonObject.of("partition", part.number(), "shard", part.group().shard());
+        if (report == null) {
+            return row.put("status", part.queue().ready() ? "unavailable" : "pending");
+        }
+        JsonObject all = Views.figures(new JsonObject(), report);
+        row.put("status", report.stopped() ? "stopped" : "ready");
+        ROW_FIELDS.stream().filter(all::containsKey).forEach(field -> row.put(field, all.getValue(field)));
+        return row;
+    }
+}

@@ -1,0 +1,114 @@
+package io.sluice.tenantmanager.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.protocol.QueueAddress;
+import io.sluice.tenantmanager.api.AuthResult;
+import io.sluice.tenantmanager.api.Credential;
+import io.sluice.tenantmanager.api.QueueAdmin;
+import io.sluice.tenantmanager.api.Verdict;
+import io.sluice.tenantmanager.fakes.AdminServer;
+import io.sluice.tenantmanager.fakes.MemoryLog;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.VertxTest;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Each partition is in another fake shard, and has three ready messages and a delayed one. */
+@VertxTest
+class PartitionRoutesIT {
+    private static final String QUEUE = "/tenants/acme/groups/g/queues/q";
+
+    private AdminServer server;
+
+    @BeforeEach
+    void onboard(Vertx vertx) throws Exception {
+        server = new AdminServer(vertx, new MemoryLog());
+        server.manager.enter("n1", List.of("n1"), 4, 1, false).await(60, TimeUnit.SECONDS);
+        server.put("/tenants/acme", "{'groups':[{'name':'g','queues':[{'name':'q','partitions':3}]}]}");
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        server.close();
+    }
+
+    @Test
+    void aSilentShardGivesNoSumAndDoesNotKeepAPurgeFromTheOthers() throws Exception {
+        assertThat(server.get(QUEUE).json().getMap())
+                .containsEntry("depth", 12)
+                .containsEntry("oldestAgeMs", 50)
+                .containsEntry("consumers", 1)
+                .doesNotContainKey("hot");
+        assertThat(server.post("/tenants/acme/groups/g~1/move", "{'shard':3}").status())
+                .isEqualTo(200);
+        server.shards.failing(3);
+
+        JsonObject queue = server.get(QUEUE).json();
+        JsonObject listed =
+                server.get("/tenants/acme/queues").json().getJsonArray("queues").getJsonObject(0);
+        assertThat(List.of(queue, listed))
+                .allSatisfy(view -> assertThat(view.getMap())
+                        .containsEntry("status", "incomplete")
+                        .doesNotContainKey("depth"));
+        assertThat(queue.getJsonArray("partitionFigures"))
+                .map(row -> ((JsonObject) row).getString("status"))
+                .containsExactly("ready", "unavailable", "ready");
+        assertThat(server.post(QUEUE + "/redrive", "{}").status()).isEqualTo(503);
+        assertThat(server.shards.calls("redrive")).isEmpty();
+        assertThat(server.post(QUEUE + "/purge", null).json().getString("detail"))
+                .contains("'g~1', did not answer");
+        assertThat(server.shards.calls("purgeQueue")).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "{}|200",
+                "{'orderByKey':true}|409",
+                "{'form':'stream'}|409",
+                "{'dedupeHeader':'id','dedupeScope':'key'}|409"
+            })
+    void growthNeedsForceWhereItBreaksAGuarantee(String options, int status) throws Exception {
+        String path = QUEUE + "2";
+        server.put(path, options);
+        JsonObject preview =
+                server.patch(path + "?dryRun=true", "{'partitions':4}").json();
+        assertThat(preview.encode()).contains("75 % of the keys").doesNotContain("\"drops\":true");
+        assertThat(server.patch(path + "?keepMessages=true", "{'partitions':4}").status())
+                .isEqualTo(status);
+        assertThat(server.patch(path + "?force=true", "{'partitions':4}").status())
+                .isEqualTo(200);
+    }
+
+    @Test
+    void clientsOfSqsCountAndRedriveAllPartitions() throws Exception {
+        String secret = server.post("/tenants/acme/keys", "{'name':'app','permissions':['manage:g/*']}")
+                .json()
+                .getString("key");
+        AuthResult login = server.manager.directory().authenticate(new Credential.Key("acme", secret));
+        QueueAdmin.Caller caller = new QueueAdmin.Caller(((AuthResult.Granted) login).principal(), "");
+        QueueAdmin admin = server.manager.queueAdmin();
+        QueueAddress queue = QueueAddress.of("g/q");
+
+        assertThat(admin.count(caller, queue).await(60, TimeUnit.SECONDS))
+                .isEqualTo(new QueueAdmin.Counts(Verdict.ADMITTED, 9, 3, 6));
+        assertThat(admin.redrive(caller, queue, "", 0).await(60, TimeUnit.SECONDS))
+                .isEqualTo(Verdict.ADMITTED);
+        assertThat(server.shards.calls("redrive"))
+                .extracting(call -> call.groupId())
+                .hasSize(3)
+                .doesNotHaveDuplicates();
+        server.shards.failing(2);
+        assertThat(admin.count(caller, queue).await(60, TimeUnit.SECONDS).verdict())
+                .isInstanceOf(Verdict.Refused.class);
+    }
+}
