@@ -7,6 +7,7 @@ import io.sluice.connect.settings.ConnectorProblem;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -95,9 +96,14 @@ public final class Main implements Callable<Integer> {
         }
     }
 
-    private static ConnectorSet read(Path file) {
+    private ConnectorSet read(Path file) {
+        Map<String, String> environment = new HashMap<>(System.getenv());
+        if (compare) {
+            // A comparison connects to no node.
+            environment.putIfAbsent("SLUICE_URL", "sluice://unused:unused@127.0.0.1");
+        }
         try {
-            return ConnectorSet.parse(TextFiles.read(file), System.getenv());
+            return ConnectorSet.parse(TextFiles.read(file), environment);
         } catch (NoSuchFileException e) {
             throw new ConnectorProblem(file + ": there is no such file");
         } catch (IOException e) {

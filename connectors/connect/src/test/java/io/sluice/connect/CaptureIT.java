@@ -5,6 +5,7 @@ import static io.sluice.connect.Rig.connector;
 import static io.sluice.connect.Rig.eventually;
 import static io.sluice.connect.Rig.sql;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.client.Checkpoint;
 import io.sluice.client.ConsumerOptions;
@@ -353,6 +354,79 @@ final class CaptureIT {
         dropSlots();
         followAdvice(check(capture(ONE)));
         assertThat(check(capture(ONE))).isEmpty();
+    }
+
+    @Test
+    void aDatabaseFromBeforeTheFirstStartReplacesTheRowsOfOneTable() throws Exception {
+        sql(jdbc, ITEMS, "INSERT INTO items VALUES (1, 'a'), (2, 'b')");
+        Queue<String> seen = watch();
+        try (ConnectorSet unused = rig.start(capture(ONE))) {
+            expect(seen, "snapshot{id:1,v:a}", "snapshot{id:2,v:b}");
+        }
+        dropSlots();
+        sql(jdbc, "DROP TABLE sluice_positions", "DROP PUBLICATION sluice_capture", "DELETE FROM items WHERE id = 2");
+        try (ConnectorSet unused = rig.start(capture(ONE))) {
+            expect(seen, "truncate", "snapshot{id:1,v:a}");
+        }
+    }
+
+    @Test
+    void aDeferrableKeyOfOneTableWorksUntilTwoRowsShareIt() throws Exception {
+        sql(jdbc, ITEMS.replace("KEY", "KEY DEFERRABLE"), "INSERT INTO items VALUES (1, 'a')");
+        Queue<String> seen = watch();
+        try (ConnectorSet set = rig.start(capture(ONE))) {
+            expect(seen, "snapshot{id:1,v:a}");
+            sql(jdbc, "INSERT INTO items VALUES (5, 'b')", "UPDATE items SET id = 2 WHERE id = 5");
+            expect(seen, "insert{id:5,v:b}", "delete", "insert{id:2,v:b}");
+            sql(jdbc, "UPDATE items SET id = id + 1");
+            eventually(() -> assertThat(set.statuses().get(0).failureCount()).isGreaterThan(1));
+            followAdvice(set, "may have shared the key {\"id\":2}");
+            expect(seen, "delete", "insert{id:2,v:a}", "truncate", "snapshot{id:2,v:a}", "snapshot{id:3,v:b}");
+        }
+    }
+
+    @Test
+    void aPolicyThatShowsAllRowsNeedsNoFurtherRight() throws Exception {
+        sql(
+                jdbc,
+                ITEMS,
+                "INSERT INTO items VALUES (1, 'a')",
+                "ALTER TABLE items ENABLE ROW LEVEL SECURITY",
+                "CREATE ROLE trusted LOGIN REPLICATION PASSWORD '" + postgres.password() + "'",
+                "GRANT CREATE ON SCHEMA public TO trusted",
+                "GRANT SELECT ON items TO trusted",
+                "CREATE POLICY every ON items FOR SELECT TO trusted USING (true)",
+                "CREATE PUBLICATION sluice_capture FOR TABLE items");
+        String copy = newDatabase();
+        sql(copy, ITEMS);
+        try (ConnectorSet set = rig.start(capture(ONE).replace("user=test", "user=trusted")
+                + connector("copy", "sink", copy, ONE + ", columns: {id: $.id, v: $.v}"))) {
+            eventually(() -> assertThat(sql(copy, "TABLE items")).containsExactly("1|a"));
+            Comparisons comparisons = Comparisons.of(List.of(set), line -> {});
+            assertThat(comparisons.allAreEqual()).isTrue();
+            sql(jdbc, "CREATE POLICY few ON items AS RESTRICTIVE USING (id > 1)");
+            awaitStatus(set, "BYPASSRLS");
+            assertThatThrownBy(comparisons::allAreEqual).hasMessageContaining("BYPASSRLS");
+        }
+    }
+
+    @Test
+    void aSinkRefusesItsOwnSourceAndNamesATableThatNeverComes() throws Exception {
+        sql(jdbc, ITEMS, "INSERT INTO items VALUES (1, 'a')");
+        List<String> version = sql(jdbc, "SELECT xmin FROM items");
+        assertThatThrownBy(() -> rig.parse(capture(ALL + ", exclude: 'a, b'"))).hasMessageContaining("write a list");
+        String all = capture(ALL)
+                + connector("own", "sink", jdbc, ALL)
+                + connector("other", "sink", jdbc, "queue: g/rows, tables: [late], schema: made, create: true");
+        assertThat(rig.parse(all).check().get("own")).contains("would overwrite");
+        try (ConnectorSet set = rig.start(all)) {
+            awaitStatus(set, "own: failing: the sink would overwrite");
+            eventually(() -> assertThat(set.statuses().get(2).summary()).contains("no captured table matches 'late'"));
+            sql(jdbc, "CREATE TABLE late (id INT PRIMARY KEY)");
+            eventually(() -> sql(jdbc, "TABLE made.late"));
+            assertThat(set.statuses().get(2).warningCount()).isZero();
+        }
+        assertThat(sql(jdbc, "SELECT xmin FROM items")).isEqualTo(version);
     }
 
     @Test

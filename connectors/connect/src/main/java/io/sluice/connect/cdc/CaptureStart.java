@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
 
 /** Finds where a run begins, and refuses one that would skip changes. <em>Confined to:</em> the connector's thread. */
 record CaptureStart(Tenure tenure, SourceTables source) {
@@ -66,6 +67,13 @@ record CaptureStart(Tenure tenure, SourceTables source) {
             need = !asked && slot.start() != ReplicationSlot.LOST && isPublished()
                     ? SnapshotNeed.VALUES
                     : SnapshotNeed.ROWS;
+        } else if (!asked && !slot.exists() && new EarlierCheckpoints(tenure, source.spec()).exist()) {
+            LoggerFactory.getLogger(CaptureStart.class)
+                    .warn(
+                            "{}: it has run before, but the database has neither its position nor its slot:"
+                                    + " a snapshot replaces all rows of the copies",
+                            source.spec().name());
+            need = one ? SnapshotNeed.ROWS : need;
         }
         if (!one
                 && (asked

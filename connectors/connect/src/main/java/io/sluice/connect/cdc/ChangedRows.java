@@ -64,6 +64,10 @@ final class ChangedRows {
         return RowLayout.of(table, fields);
     }
 
+    boolean defersKey() {
+        return table.deferrable();
+    }
+
     RowLayout layout() {
         return layout;
     }

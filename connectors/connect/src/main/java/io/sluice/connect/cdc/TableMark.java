@@ -98,11 +98,16 @@ record TableMark(
                 .toList();
     }
 
+    /** Once a key is no longer deferrable, nothing would look for shared keys in its older changes. */
     private static List<?> identityOf(PgTable table) {
-        return List.of(
+        List<Object> parts = new ArrayList<>(List.of(
                 table.oid(),
                 table.membership(),
-                keyOf(table).stream().map(PgTable.Column::number).toList());
+                keyOf(table).stream().map(PgTable.Column::number).toList()));
+        if (table.deferrable()) {
+            parts.add("deferrable");
+        }
+        return parts;
     }
 
     /** By their numbers, so a dropped one leaves a gap. */

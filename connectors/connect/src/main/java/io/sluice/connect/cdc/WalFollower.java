@@ -62,6 +62,7 @@ final class WalFollower implements WalListener {
 
     private int xid;
     private long eventCount;
+    private AddedKeys addedKeys = new AddedKeys();
 
     WalFollower(Tenure tenure, SourceTables source, ChangeBatcher batcher, TableWatch watch) {
         this.tenure = tenure;
@@ -157,6 +158,7 @@ final class WalFollower implements WalListener {
     @Override
     public void begin(int id, long committedMs) {
         xid = id;
+        addedKeys = new AddedKeys();
         tenure.status().behindSince(committedMs);
     }
 
@@ -171,17 +173,34 @@ final class WalFollower implements WalListener {
 
     @Override
     public void change(Change change) throws SQLException, InterruptedException {
-        if (isDone()) {
-            return;
-        }
         ChangedRows rows = readerOf(change.table());
-        if (rows == null || isCovered(rows.layout().table())) {
+        if (isDone()) {
+            if (rows != null && rows.defersKey()) {
+                requireDistinctKeys(rows, rows.messagesOf(change));
+            }
+            return;
+        } else if (rows == null || isCovered(rows.layout().table())) {
             publish(List.of(), null);
             return;
         }
         RowLayout layout = rows.layout();
         List<@Nullable String> row = change.after();
-        publish(rows.messagesOf(change), row == null ? null : () -> adviceFor(layout, row));
+        List<Message> messages = rows.messagesOf(change);
+        requireDistinctKeys(rows, messages);
+        publish(messages, row == null ? null : () -> adviceFor(layout, row));
+    }
+
+    private void requireDistinctKeys(ChangedRows rows, List<Message> messages)
+            throws SQLException, InterruptedException {
+        if (rows.defersKey() && addedKeys.isAmbiguous(messages)) {
+            if (!batcher.isEmpty()) {
+                batcher.flush();
+            }
+            throw SourceBeat.needsSnapshot(
+                    source.spec().name(),
+                    "two rows of " + rows.layout().table() + " may have shared the key "
+                            + messages.get(0).key() + ", which a primary key that is NOT DEFERRABLE would prevent");
+        }
     }
 
     private @Nullable String adviceFor(RowLayout layout, List<@Nullable String> row) {

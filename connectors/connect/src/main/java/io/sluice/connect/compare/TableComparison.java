@@ -48,13 +48,13 @@ public final class TableComparison {
         this.out = line -> out.accept(source.schema() + "." + source.name() + ": " + line);
     }
 
-    /** From now on a new session sees one state of all tables. A policy that would hide rows is an error. */
+    /** From now on a new session sees one state of all tables. */
     public static void prepare(SqlSession session) throws SQLException {
         session.connection().setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
         session.connection().setNetworkTimeout(Runnable::run, 0);
         if (session.dialect() == SqlDialect.POSTGRESQL) {
             session.execute("SET TimeZone = UTC; SET IntervalStyle = iso_8601; SET bytea_output = hex;"
-                    + " SET extra_float_digits = 3; SET row_security = off; SELECT 1");
+                    + " SET extra_float_digits = 3; SELECT 1");
         } else if (session.dialect() == SqlDialect.MARIADB) {
             session.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
         }
@@ -142,6 +142,7 @@ public final class TableComparison {
     }
 
     private static String scope(SqlSession session, SqlTable table) throws SQLException {
+        TableRules.requireAllRows(session, table);
         return (TableRules.read(session, table).hasHeirs() ? "ONLY " : "") + table.sql();
     }
 }

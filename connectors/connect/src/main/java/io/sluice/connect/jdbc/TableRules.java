@@ -16,16 +16,26 @@ public record TableRules(boolean hidesRows, boolean hasHeirs, boolean defersKey,
             SELECT 1 FROM pg_policy WHERE polrelid = c.oid
                AND EXISTS (SELECT FROM unnest(polroles) r WHERE r = 0 OR pg_has_role(r, 'USAGE'))""";
     private static final String OF_POSTGRESQL = """
-            SELECT (row_security_active(c.oid) AND (EXISTS (%1$s AND NOT polpermissive)
-                        OR NOT EXISTS (%1$s AND polcmd = '*' AND pg_get_expr(polqual, polrelid) = 'true')))::int,
+            SELECT (%s OR %s OR %s)::int,
                    (relhassubclass AND relkind = 'r')::int,
                    (SELECT condeferrable::int FROM pg_constraint WHERE conrelid = c.oid AND contype = 'p'),
                    (SELECT min(tgname::text) FROM pg_trigger WHERE NOT tgisinternal AND tgenabled = 'O'
                        AND tgrelid IN (SELECT c.oid UNION SELECT relid FROM pg_partition_tree(c.oid)))
-              FROM pg_class c WHERE oid = ?::regclass""".formatted(POLICIES);
+              FROM pg_class c WHERE oid = ?::regclass""".formatted(hides('r'), hides('w'), hides('d'));
     private static final String OF_MARIADB = """
             SELECT 0, 0, 0, MIN(trigger_name) FROM information_schema.triggers
              WHERE event_object_schema = ? AND event_object_table = ?""";
+
+    /**
+     * A condition on {@code pg_class c}: a policy may hide rows from this user.
+     *
+     * @param command as in {@code pg_policy.polcmd}
+     */
+    public static String hides(char command) {
+        String applying = POLICIES + " AND polcmd IN ('*', '" + command + "')";
+        return "(row_security_active(c.oid) AND (EXISTS (" + applying + " AND NOT polpermissive) OR NOT EXISTS ("
+                + applying + " AND pg_get_expr(polqual, polrelid) = 'true')))";
+    }
 
     public static TableRules read(SqlSession session, SqlTable table) throws SQLException {
         if (session.dialect() == SqlDialect.POSTGRESQL
@@ -56,6 +66,15 @@ public record TableRules(boolean hidesRows, boolean hasHeirs, boolean defersKey,
                                 command)
                         .isEmpty()) {
             throw hidden(session, table, "allows no " + command);
+        }
+    }
+
+    /** Refuses a table of which a query may not show all rows. */
+    public static void requireAllRows(SqlSession session, SqlTable table) throws SQLException {
+        String query = "SELECT 1 FROM pg_class c WHERE oid = ?::regclass AND " + hides('r');
+        if (session.dialect() == SqlDialect.POSTGRESQL
+                && !session.row(query, table.sql()).isEmpty()) {
+            throw hidden(session, table, "may hide rows");
         }
     }
 

@@ -3,6 +3,7 @@ package io.sluice.connect.postgres;
 import io.sluice.connect.change.TableDescription;
 import io.sluice.connect.jdbc.SqlSession;
 import io.sluice.connect.jdbc.SqlTable;
+import io.sluice.connect.jdbc.TableRules;
 import io.sluice.connect.settings.ConnectorProblem;
 import io.sluice.connect.settings.TablePatterns;
 import java.sql.SQLException;
@@ -32,7 +33,7 @@ public record PgCatalog(List<PgTable> tables, PgTypes types) {
             SELECT c.oid, nspname AS schema, relname AS name, format('%I.%I', nspname, relname) AS sql, relkind AS kind,
               relkind = 'r' AND EXISTS (SELECT FROM pg_inherits WHERE inhparent = c.oid) AS inherited,
               has_table_privilege(c.oid, 'SELECT') AND has_schema_privilege(n.oid, 'USAGE') AS readable,
-              pg_has_role(relowner, 'USAGE') AS owned, row_security_active(c.oid) AS filtered,
+              pg_has_role(relowner, 'USAGE') AS owned, {hides} AS filtered,
               k.condeferrable IS TRUE AS deferrable,
               concat(p.xmin, ' ', (SELECT oid FROM pg_publication_rel WHERE prpubid = p.oid AND prrelid = c.oid))
                 AS membership,
@@ -70,7 +71,7 @@ public record PgCatalog(List<PgTable> tables, PgTypes types) {
                     'attachment', attachment, 'foreign', l.relkind <> 'r', 'logged', l.relpersistence = 'p',
                     'full', l.relreplident = 'f', 'owned', pg_has_role(l.relowner, 'USAGE')) ORDER BY l.oid) AS leaves
                 FROM tree JOIN pg_class l USING (oid) WHERE l.relkind <> 'p') parts
-            WHERE c.oid = ANY (?::oid[]) ORDER BY relkind DESC, nspname, relname""";
+            WHERE c.oid = ANY (?::oid[]) ORDER BY relkind DESC, nspname, relname""".replace("{hides}", TableRules.hides('r'));
 
     private record Candidate(long oid, String name) {}
 

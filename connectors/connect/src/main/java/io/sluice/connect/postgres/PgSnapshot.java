@@ -75,7 +75,7 @@ public final class PgSnapshot implements AutoCloseable {
     /** Fixes the moment. It locks the tables first, since one that is rewritten later would look empty. */
     public Visibility begin(String slot, List<PgTable> tables) throws SQLException {
         // The timeout is shorter than the wait after which PostgreSQL ends a transaction in a deadlock.
-        session.execute("SET row_security = off; SET lock_timeout = 500; SET application_name = '" + label(slot) + "'");
+        session.execute("SET lock_timeout = 500; SET application_name = '" + label(slot) + "'");
         PgQueries.setUp(session);
         session.execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY");
         session.execute(tables.stream()

@@ -10,7 +10,7 @@ import java.util.List;
  *
  * @param sql its quoted name
  * @param inherited whether it has children that are not partitions
- * @param filtered whether row-level security applies to this user
+ * @param filtered whether a policy may hide rows from this user
  * @param membership changes whenever the publication may have missed changes of the table
  * @param leaves the tables that store its rows, oldest first: itself, or its partitions
  */

@@ -32,7 +32,7 @@ public record TableChecks(SqlSession session, boolean many) {
             }
             refuse(table.key().isEmpty(), "table " + table.sql() + " has no primary key: add one");
             refuse(
-                    table.deferrable(),
+                    many && table.deferrable(),
                     "the primary key of " + table.sql() + " is deferrable, so two rows can share it"
                             + " for a while: drop it and add it again as NOT DEFERRABLE");
             refuse(

@@ -84,6 +84,11 @@ public final class ConnectorStatus implements ClientListener {
         }
     }
 
+    /** The cause of a warning is gone, and has left no difference. */
+    public synchronized void withdraw(String warning) {
+        warnings.remove(warning);
+    }
+
     public synchronized long warningCount() {
         return warnings.size();
     }

@@ -28,6 +28,11 @@ public record TablePatterns(List<Entry> included, List<Entry> excluded) {
         if (tables.isEmpty() || tables.contains("")) {
             throw settings.wrong("tables", "name tables or patterns, as in [items, sales.*]");
         }
+        for (String name : List.of("tables", "exclude")) {
+            if (settings.texts(name).stream().anyMatch(entry -> entry.contains(",") || entry.contains("\""))) {
+                throw settings.wrong(name, "write a list without SQL's quotes, as in [items, sales.Orders]");
+            }
+        }
         return new TablePatterns(
                 tables.stream().map(Entry::of).toList(),
                 settings.texts("exclude").stream().map(Entry::of).toList());

@@ -95,7 +95,7 @@ final class CopyTable {
     private SqlColumn column(String field) {
         if (table.columns().stream().noneMatch(column -> column.name().equalsIgnoreCase(field))) {
             throw new ConnectorProblem("table " + table.name() + " no longer has the column " + field
-                    + ", which the source's rows have: add it again");
+                    + ", which the source's rows have: add it again. To fill it, " + SchemaReplay.NEW_SNAPSHOT);
         }
         return table.column(field);
     }

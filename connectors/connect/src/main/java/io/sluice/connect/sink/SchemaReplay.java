@@ -41,6 +41,7 @@ final class SchemaReplay implements StreamWatch.Policy {
     }
 
     void run() throws SQLException, InterruptedException, ExecutionException {
+        ledger.warnOfUnmatched();
         List<String> incomplete = ledger.incomplete();
         if (!incomplete.isEmpty() && lastSeq > 0) {
             lastSeq = 0;

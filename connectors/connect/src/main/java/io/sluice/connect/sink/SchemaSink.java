@@ -97,6 +97,11 @@ public final class SchemaSink implements TableConnector, CopyTarget {
     }
 
     @Override
+    public void checkRoom(SqlSession database, List<ConnectorSpec> together) {
+        new OwnSource(database, spec, settings).refuseAmong(together);
+    }
+
+    @Override
     public void run(Tenure tenure) throws SQLException, InterruptedException, ExecutionException {
         new SchemaReplay(tenure, spec, settings).run();
     }

@@ -29,6 +29,7 @@ final class SchemaWriter {
     private final CopyTables copies;
     private final KeyChecks checks;
     private final RowRuns runs;
+    private final OwnSource ownSource;
 
     /** Descriptions gather until another message comes, since the tables of a cycle can only be made together. */
     private final Map<String, TableDescription> described = new LinkedHashMap<>();
@@ -42,6 +43,7 @@ final class SchemaWriter {
         this.session = tenure.database();
         this.settings = settings;
         this.ledger = ledger;
+        this.ownSource = new OwnSource(session, spec, settings);
         this.copies = new CopyTables(
                 session, settings, table -> ColumnValues.Rounding.of(settings.round(), tenure.status(), table));
         this.checks = new KeyChecks(session, copies.canSuspend());
@@ -77,6 +79,7 @@ final class SchemaWriter {
             case ChangeLayout.BEGIN_SNAPSHOT -> {
                 ledger.replacing(change.tables(), change.seq() == 1);
                 change.tables().stream().filter(ledger::takes).forEach(replaced::add);
+                ownSource.refuse(replaced);
             }
             case ChangeLayout.TABLE -> {
                 if (ledger.takes(table)) {

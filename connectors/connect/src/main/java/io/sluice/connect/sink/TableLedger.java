@@ -2,6 +2,7 @@ package io.sluice.connect.sink;
 
 import io.sluice.connect.run.Tenure;
 import io.sluice.connect.settings.ConnectorProblem;
+import io.sluice.connect.settings.TablePatterns;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -45,6 +46,21 @@ final class TableLedger {
                 .toList();
     }
 
+    /** An entry that matches nothing may be misspelled. It is no error, since its table may come later. */
+    void warnOfUnmatched() {
+        for (TablePatterns.Entry entry : settings.tables().included()) {
+            if (!skipped.isEmpty() && skipped.keySet().stream().noneMatch(entry::matches)) {
+                tenure.status().warn(unmatched(entry));
+            } else {
+                tenure.status().withdraw(unmatched(entry));
+            }
+        }
+    }
+
+    private static String unmatched(TablePatterns.Entry entry) {
+        return "no captured table matches '" + entry.text() + "': name it as in the source, or add it to the capture";
+    }
+
     /** Whether the sink applies a change of this table. If not, the table counts as skipped. */
     boolean takes(String table) {
         boolean takes = listed.computeIfAbsent(table, settings.tables()::matches);
@@ -63,6 +79,7 @@ final class TableLedger {
         tables.forEach(table -> skipped.putIfAbsent(table, false));
         tables.stream().filter(this::takes).forEach(replaced::add);
         changed = true;
+        warnOfUnmatched();
         Map<String, String> sources = new HashMap<>();
         for (String table : skipped.keySet()) {
             String rival = settings.tables().matches(table)
