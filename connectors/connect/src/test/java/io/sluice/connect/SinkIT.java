@@ -433,4 +433,11 @@ final class SinkIT {
             assertThat(wrong).isEmpty();
         }
     }
+
+    @Test
+    void refusesAStreamWithPartitions() throws Exception {
+        rig.tenant().createQueue("g/divided", "{\"form\":\"stream\",\"partitions\":2}");
+        assertThat(check(connector("copy", "sink", jdbc, "queue: g/divided, " + CREATING)))
+                .contains("has partitions");
+    }
 }

@@ -21,6 +21,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,6 +99,17 @@ final class RestoredStagesIT {
 
         fill(1);
         assertThat(read(source(), 3)).map(SluiceRecord::text).containsExactly("first", "saved", "same");
+    }
+
+    @Test
+    void theSourceRefusesThePlainNameOfPartitions(LocalCluster nodes) throws Exception {
+        nodes.node(0)
+                .admin(
+                        "PUT",
+                        "/v1/tenants/" + tenant.name() + "/groups/g/queues/log?force=true",
+                        "{\"form\":\"stream\",\"partitions\":2}");
+        client.publisher("g~1").publish("log", Message.of("x")).join();
+        assertThatThrownBy(() -> read(source(), 1)).hasMessageContaining("g~1/log");
     }
 
     private void fill(int count) {

@@ -49,7 +49,8 @@ final class PullSession {
         } else if (problem != null) {
             scope.refuse(id, ErrorCode.FORBIDDEN, problem);
         } else if (mayReceive(id)
-                && scope.hasHeap(id, bytes + (PartitionedQueue.count(scope, queue) - 1L) * SessionHeap.RECEIVE_BYTES)) {
+                && scope.hasHeap(
+                        id, bytes + (PartitionedQueue.count(scope, queue) - 1L) * SessionHeap.PARTITION_PULL_BYTES)) {
             HeapCharge heap = scope.heap.clients.part(bytes);
             PendingReceive pending = new PendingReceive(scope, receipts, queue, id, () -> {
                 waiting.remove(id);

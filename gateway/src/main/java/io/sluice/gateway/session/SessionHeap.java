@@ -16,13 +16,14 @@ import io.sluice.protocol.SubscriptionSpec;
 final class SessionHeap {
     static final int PRODUCER_BYTES = 1_600;
     static final int PRESENCE_BYTES = 300;
+    static final int PARTITION_PULL_BYTES = 480;
     /** An entry of a map by name, without the name's characters. */
     static final int NAME_BYTES = 110;
 
     private static final int SESSION_BYTES = 4_500;
     private static final int CONSUMER_BYTES = 1_550;
     private static final int PARTITION_BYTES = 1_750;
-    static final int RECEIVE_BYTES = 680;
+    private static final int RECEIVE_BYTES = 680;
     /** About 200 deliveries, which a connection may have on a full node too. */
     private static final int LEAST_UNACKED_BYTES = 16 * 1024;
 

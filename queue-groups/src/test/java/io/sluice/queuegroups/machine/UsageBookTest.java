@@ -2,7 +2,9 @@ package io.sluice.queuegroups.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.UsagePage;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
@@ -10,6 +12,7 @@ import io.sluice.queuegroups.api.command.DeleteGroupCommand;
 import io.sluice.queuegroups.api.command.ForgetUsageCommand;
 import io.sluice.queuegroups.api.command.PurgeQueueCommand;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
+import io.sluice.queuegroups.api.command.ReceiveCommand;
 import io.sluice.queuegroups.machine.context.UsageBook;
 import io.sluice.queuegroups.machine.state.StateCapture;
 import java.util.ArrayList;
@@ -124,5 +127,22 @@ class UsageBookTest {
                 .doesNotHaveDuplicates();
         assertThat(rows(h, UsagePage.Query.storedBytes(99, 5))).isEmpty();
         assertThat(rows(h, UsagePage.Query.counts(99, 0, Long.MAX_VALUE))).isEmpty();
+    }
+
+    @Test
+    void aRecalledDeliveryCountsOnceAlsoAfterARestart() {
+        h.apply(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
+        h.queue(QUEUE, QueueOptions.DEFAULT.with(Map.of("partitions", 2)));
+        h.apply(Harness.publish(77, h.openProducer(77), 1, false, QUEUE, Harness.plain(1, 2))
+                .placed());
+        for (int most : new int[] {10, 0}) {
+            h.apply(new ReceiveCommand(List.of(new ReceiveCommand.Request(5, QUEUE, "", most, 1_000, 0, 1_000)))
+                    .from(Harness.TENANT, Harness.GROUP, new Origin(1, 1, 0).pack(), 4));
+        }
+        h.restart();
+        clients.subscribe(QUEUE, 10).ack(2);
+        assertThat(rows(h, ALL))
+                .singleElement()
+                .matches(row -> row.counts().delivered() == 2 && row.counts().acked() == 1);
     }
 }

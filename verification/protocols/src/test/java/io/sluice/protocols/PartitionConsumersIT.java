@@ -50,6 +50,7 @@ class PartitionConsumersIT {
     @BeforeEach
     void connect(Account given) throws Exception {
         account = given;
+        account.admin("PUT", "", "{\"plan\":\"standard\"}");
         account.admin("PUT", "/groups/amqp", "{\"queues\":[{\"name\":\"results\"}]}");
         client = account.connect();
     }
@@ -72,10 +73,14 @@ class PartitionConsumersIT {
     }
 
     private static void assertAllInOrder(Callable<String> next) throws Exception {
-        int[] counts = new int[KEYS];
-        for (int i = 0; i < COUNT; i++) {
+        assertInOrder(KEYS, COUNT, next);
+    }
+
+    private static void assertInOrder(int keys, int count, Callable<String> next) throws Exception {
+        int[] counts = new int[keys];
+        for (int i = 0; i < count; i++) {
             int number = Integer.parseInt(next.call());
-            assertThat(number / KEYS).isEqualTo(counts[number % KEYS]++);
+            assertThat(number / keys).isEqualTo(counts[number % keys]++);
         }
     }
 
@@ -265,5 +270,27 @@ class PartitionConsumersIT {
                 return got.body();
             });
         }
+    }
+
+    @Test
+    void workersThatReturnMessagesKeepEachKeyInOrder() throws Exception {
+        define("work", 12);
+        int keys = 50;
+        int count = 100 * keys;
+        for (int prefetch : new int[] {1, 20, 500}) {
+            client.consumer(QUEUE, ConsumerOptions.DEFAULT.withPrefetch(prefetch, 0), each -> {
+                if (each.deliveryCount() == 1 && text(each.body()).hashCode() % 97 == 0) {
+                    each.nack(true, 0);
+                } else {
+                    arrivals.add(text(each.body()));
+                    each.ack();
+                }
+            });
+        }
+        Publisher publisher = client.publisher("amqp");
+        for (int i = 0; i < count; i++) {
+            var unused = publisher.publish("q", Message.of("" + i).withKey("k" + i % keys));
+        }
+        assertInOrder(keys, count, arrivals::take);
     }
 }

@@ -179,6 +179,20 @@ class CrossShardTransactionIT {
         assertBilled(2);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void scriptsCommitInThePartitionOfTheirAck(ClientScript.Language language) throws Exception {
+        language.assumeInstalled();
+        node.define(billing.tenant(), ORDERS, new JsonObject().put("partitions", 3));
+        for (var order : client.receiver("orders~0/created").receive(2, 60_000)) {
+            client.publisher("orders~2")
+                    .publish("created", Message.of(order.body()))
+                    .join();
+            order.receipt().ack().join();
+        }
+        scriptsCommitFromTheirHandlers(language);
+    }
+
     @Test
     void commandLineCommitsInTheGroupOfItsAcks() throws Exception {
         String acks = client.receiver(ORDERS).receive(2, 60_000).stream()
