@@ -9,6 +9,10 @@ imagePullSecrets: []
 # 1, or 3 and more. Decided at the first installation: docs/operations/cluster.md says how a cluster gets another node.
 replicas: 3
 
+# The label that names a zone. Pods are spread by it, and a node takes node.zone from this label of its pod. Kubernetes
+# copies it there from 1.35 on; before that, an admission policy must. Empty for no zones.
+zoneLabel: topology.kubernetes.io/zone
+
 # The heap of a node. Memory in resources: about twice as much. A node gets one event loop for every two CPUs of
 # its limit, or else of its request.
 heap: 1g

@@ -1,5 +1,6 @@
 {{- $name := include "sluice.name" . }}
 {{- $signOn := .Values.signOn | default dict }}
+{{- $zoneLabel := ternary .Values.zoneLabel "" (gt (int .Values.replicas) 1) }}
 {{- if eq (int .Values.replicas) 2 }}
 {{- fail "replicas: two nodes can't go on without each other; give 1, or 3 and more" }}
 {{- end }}
@@ -38,6 +39,13 @@ spec:
         seccompProfile:
           type: RuntimeDefault
       topologySpreadConstraints:
+        {{- if and $zoneLabel (ne $zoneLabel "kubernetes.io/hostname") }}
+        - maxSkew: 1
+          topologyKey: {{ $zoneLabel }}
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {{- include "sluice.selector" . | nindent 14 }}
+        {{- end }}
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
@@ -61,6 +69,12 @@ spec:
               value: {{ include "sluice.value" .Values.heap | quote }}
             - name: SLUICE_NODE_ID
               value: $(POD_NAME)
+            {{- if and $zoneLabel (not (hasKey (.Values.settings | default dict) "SLUICE_NODE_ZONE")) }}
+            - name: SLUICE_NODE_ZONE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.labels['{{ $zoneLabel }}']
+            {{- end }}
             - name: SLUICE_GATEWAY_ADVERTISED_HOST
               value: $(POD_NAME).{{ $name }}-nodes.{{ .Release.Namespace }}.svc
             - name: SLUICE_ADMIN_HOST

@@ -140,7 +140,7 @@ final class NodeStarter {
                 new TenantManagerEnvironment(logs, vertx, shards, cluster, meters, tokens, keys, heap()), token);
         reports.members(() -> tenants.clusterMap().members().size());
         reports.own().holds(() -> List.of(controlStatus(tenants.controlLog())));
-        ClusterMap map = entry.enterCluster(vertx, tenants, cluster, data);
+        ClusterMap map = entry.enterCluster(vertx, tenants, cluster, data, logs);
         TenantLink link = link(tenants, meters);
         ShardFollower placed = new ShardFollower(data.path(), config.node().id(), logs);
         placed.follow(map);
@@ -299,11 +299,11 @@ final class NodeStarter {
         return groups;
     }
 
-    /** No client needs a shard that is forming. */
+    /** No client needs a shard that is forming, nor a replica that comes or goes. */
     private static boolean haveLeaders(QueueGroups groups, ClusterMap map) {
-        String forming = ClusterMap.log(map.usableShards());
+
         return groups.shards().stream()
-                .allMatch(shard -> !shard.leader().isEmpty() || shard.name().equals(forming));
+                .allMatch(shard -> !shard.leader().isEmpty() || map.unsettled().contains(shard.name()));
     }
 
     private void requireShards(QueueGroups groups, TenantManager tenants, LastReports reports) {

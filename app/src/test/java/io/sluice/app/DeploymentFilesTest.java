@@ -53,6 +53,16 @@ class DeploymentFilesTest {
     }
 
     @Test
+    void theChartPassesTheZoneOfAPodOn() throws Exception {
+        assertThat(render("{}"))
+                .contains(
+                        "SLUICE_NODE_ZONE",
+                        "metadata.labels['topology.kubernetes.io/zone']",
+                        "topologyKey: topology.kubernetes.io/zone");
+        assertThat(render("zoneLabel: ''")).doesNotContain("SLUICE_NODE_ZONE", "kubernetes.io/zone");
+    }
+
+    @Test
     void aJobMakesTheSecretsThatTheValuesDoNotName() throws Exception {
         assertThat(render("{}")).contains("kind: Job", "- sluice-cluster=cluster.secret", "- sluice-admin=token");
         assertThat(render("clusterSecretName: a"))

@@ -42,6 +42,12 @@ public record SluiceConfig(
             @Setting(value = "n1", pattern = "[a-z0-9][a-z0-9._-]{0,63}", doc = "name of the node in its cluster")
             String id,
 
+            @Setting(
+                    value = "",
+                    pattern = "[A-Za-z0-9._-]{0,63}",
+                    doc = "zone or rack of the node; once all nodes name one, each log is spread over the zones")
+            String zone,
+
             @Setting(value = "data", flag = "data", doc = "folder of everything the node keeps")
             Path data,
 

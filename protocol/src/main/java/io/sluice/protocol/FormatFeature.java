@@ -49,6 +49,8 @@ public enum FormatFeature {
     LARGE_SELECTORS(4),
     START_AT_LAST(4),
     PARTITIONS(4),
+    /** Zones, logged plans for replicas, and the rebalance of groups. */
+    PLANNED_REPLICAS(4),
     /** An operator's rule outlives its group, queue or key. */
     DORMANT_LIMIT_RULES(4),
     POLICIES(4),

@@ -18,6 +18,7 @@ import io.sluice.tenantmanager.api.QueueAdmin;
 import io.sluice.tenantmanager.api.StorageKeys;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.backup.Backups;
+import io.sluice.tenantmanager.balance.ReplicaUpkeep;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.NodeCommand;
@@ -86,6 +87,7 @@ public final class TenantManager implements AutoCloseable {
     private final VersionList versions;
     private final HeapList heap;
     private final Backups backups;
+    private final ReplicaUpkeep replicas;
     private final Access access;
     private final TenantTransfers transfers;
     private final long providersTimer;
@@ -112,6 +114,7 @@ public final class TenantManager implements AutoCloseable {
         this.heap = new HeapList(lists, parts.cluster().self(), parts.heap(), control.directory());
         heap.serve(parts.meters());
         this.transfers = new TenantTransfers(control, parts, heap);
+        this.replicas = new ReplicaUpkeep(parts.vertx(), control, parts.cluster());
         this.backups = new Backups(parts, control.state());
         control.directory().onRevokedKey(this::revokedKeyUsed);
         control.directory().onChange(admission::changed);
@@ -355,6 +358,7 @@ public final class TenantManager implements AutoCloseable {
         usage.close();
         lists.close();
         backups.close();
+        replicas.close();
         control.close();
     }
 }

@@ -1800,6 +1800,45 @@ paths:
           $ref: "#/components/responses/NodesChanged"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/cluster/rebalance:
+    get:
+      operationId: getRebalance
+      x-permission: operator
+      summary: What is left of a rebalance
+      responses:
+        "200":
+          $ref: "#/components/responses/RebalanceProgress"
+        default:
+          $ref: "#/components/responses/Problem"
+    post:
+      operationId: rebalance
+      x-permission: operator
+      x-role: admin
+      summary: Spread replicas and leaders over the nodes, and groups over the shards
+      parameters:
+        - $ref: "#/components/parameters/DryRun"
+        - name: splitTenants
+          in: query
+          description: Allow groups of a tenant that share a shard to be separated.
+          schema:
+            type: boolean
+      responses:
+        "200":
+          $ref: "#/components/responses/RebalancePlan"
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: stopRebalance
+      x-permission: operator
+      x-role: admin
+      summary: Start no further move of a group
+      parameters:
+        - $ref: "#/components/parameters/DryRun"
+      responses:
+        "200":
+          $ref: "#/components/responses/RoleAnswer"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/cluster/roles:
     post:
       operationId: setShardRole
@@ -3091,6 +3130,18 @@ components:
             anyOf:
               - $ref: "#/components/schemas/PlacementChanged"
               - $ref: "#/components/schemas/Preview"
+    RebalancePlan:
+      description: What moves, or with `dryRun` what would move.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/RebalancePlan"
+    RebalanceProgress:
+      description: What is left.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/RebalanceProgress"
     RoleAnswer:
       description: "What changed, or with `dryRun` what would change."
       content:
@@ -6118,6 +6169,7 @@ components:
             - tenant-held-back
             - backlog-grows
             - expiry-held
+            - zone-risk
             - fine
         severity:
           type: string
@@ -6236,6 +6288,9 @@ components:
           type: array
           items:
             type: string
+        zoneRisk:
+          description: Why the loss of a zone might stop a log, with the remedy; or empty.
+          type: string
         leaving:
           description: The node that is being removed, or empty.
           type: string
@@ -6253,6 +6308,9 @@ components:
           type: string
         alive:
           type: boolean
+        zone:
+          description: Its `node.zone`, or empty. Only in `/v1/cluster`.
+          type: string
         ailments:
           description: Why the node judges itself unhealthy, the worst first. Empty if it is healthy or does not answer.
           type: array
@@ -6312,6 +6370,78 @@ components:
         lagEntries:
           type: integer
           description: Entries that the replica is behind.
+    RebalanceProgress:
+      type: object
+      required: [running, changing, groupsLeft, leadersLeft, stalled]
+      properties:
+        running:
+          description: Whether replicas or groups have yet to move.
+          type: boolean
+        changing:
+          description: Names of the logs that are being moved to other nodes.
+          type: array
+          items:
+            type: string
+        groupsLeft:
+          type: integer
+        leadersLeft:
+          description: Shards that their preferred node does not lead yet.
+          type: integer
+        stalled:
+          description: The moves that were given up, with the causes.
+          type: array
+          items:
+            type: string
+    RebalancePlan:
+      allOf:
+        - type: object
+          required: [dryRun, replicas, groups, notes]
+          properties:
+            dryRun:
+              type: boolean
+            replicas:
+              type: array
+              items:
+                type: object
+                required: [log, from, to]
+                properties:
+                  log:
+                    type: string
+                  from:
+                    description: The nodes that vote now.
+                    type: array
+                    items:
+                      type: string
+                  to:
+                    description: Those that will. The first one is to lead a data shard.
+                    type: array
+                    items:
+                      type: string
+            groups:
+              type: array
+              items:
+                type: object
+                required: [tenant, group, from, to, storedBytes, reason]
+                properties:
+                  tenant:
+                    type: string
+                  group:
+                    type: string
+                  from:
+                    type: integer
+                  to:
+                    type: integer
+                  storedBytes:
+                    type: integer
+                  reason:
+                    type: string
+                    enum: [partitions, busy, full]
+            notes:
+              description: What the plan leaves out, and why.
+              type: array
+              items:
+                type: string
+        - $ref: "#/components/schemas/Changes"
     NodesChanged:
       allOf:
         - type: object

@@ -73,6 +73,7 @@ public final class ClusterEntry {
                 clock,
                 logs,
                 config.log().reserveBytes());
+        reports.own().liesIn(config.node().zone());
         reports.own().fits(config.mostShards(Runtime.getRuntime().maxMemory()));
         return reports;
     }
@@ -86,14 +87,20 @@ public final class ClusterEntry {
         return parts.add("rate limits", TenantManager.leasedTokens(buckets, meters));
     }
 
-    public ClusterMap enterCluster(Vertx vertx, TenantManager tenants, ClusterOverview cluster, DataFolder data)
+    public ClusterMap enterCluster(
+            Vertx vertx, TenantManager tenants, ClusterOverview cluster, DataFolder data, LogNode logs)
             throws IOException, StartRefused {
         tenants.allowVersion(config.node().id(), data);
         cluster.follow(tenants::clusterMap);
         if (!membership.isAlone()) {
             Grid.directory(vertx).numbered(number -> tenants.clusterMap().id(number));
         }
-        StartTime.await(clock, config.node().id(), membership.controlMembers().voters());
+        // The first voters may all be in a zone that is lost.
+        List<String> voters = logs.voters(ClusterMap.CONTROL);
+        StartTime.await(
+                clock,
+                config.node().id(),
+                voters.isEmpty() ? membership.controlMembers().voters() : voters);
         ClusterMap map =
                 membership.enter(tenants, config.log().shards(), config.log().replicas(), lost.secret());
         // A hold comes too late for a node that joins with an empty folder.
@@ -126,6 +133,8 @@ public final class ClusterEntry {
     /** A learner is told of no election, so it goes by what the leader's node says of itself. */
     private BooleanSupplier controlLeaderHeard(TenantManager tenants, ClusterOverview cluster) {
         ReplicatedLog log = tenants.controlLog();
-        return membership.votesInControl() ? () -> !log.leader().isEmpty() : cluster::hearsControlLeader;
+        return () -> tenants.clusterMap().controlVoters().contains(membership.self())
+                ? !log.leader().isEmpty()
+                : cluster.hearsControlLeader();
     }
 }

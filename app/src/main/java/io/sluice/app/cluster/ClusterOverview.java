@@ -83,6 +83,12 @@ public final class ClusterOverview implements ClusterView {
         return report != null && reports.last().isAlive(node) ? report.load() : null;
     }
 
+    @Override
+    public @Nullable String zone(String node) {
+        NodeReport report = reports.last().of(node);
+        return report == null ? null : report.zone();
+    }
+
     /** A node that never reported is taken to be like this one. */
     @Override
     public int mostShards(String node) {

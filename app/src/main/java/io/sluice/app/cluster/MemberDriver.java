@@ -36,6 +36,7 @@ public final class MemberDriver implements AutoCloseable {
     private final ShardFollower shards;
     private final long timer;
     private ClusterMap followed = ClusterMap.EMPTY;
+    private List<String> stepped = List.of();
     private boolean following;
     private boolean stepping;
 
@@ -55,6 +56,9 @@ public final class MemberDriver implements AutoCloseable {
         if (!following && !map.equals(followed)) {
             follow(map);
         }
+        if (!stepping) {
+            forgetSettled(map);
+        }
         if (!stepping && !map.unsettled().isEmpty()) {
             stepping = true;
             // Consensus waits for its own locks and queues: not on an event loop.
@@ -67,6 +71,17 @@ public final class MemberDriver implements AutoCloseable {
                     .onComplete(done -> stepping = false)
                     .onFailure(bug -> LOG.error("a step towards {} failed, and will be tried again", map, bug));
         }
+    }
+
+    /** A follower that leads later must not admit nodes by a change that is over. */
+    private void forgetSettled(ClusterMap map) {
+        for (String log : stepped) {
+            LogMembership membership = logs.membership(log);
+            if (membership != null && !map.unsettled().contains(log)) {
+                membership.expect(NOBODY);
+            }
+        }
+        stepped = map.unsettled();
     }
 
     private void follow(ClusterMap map) {
@@ -101,7 +116,9 @@ public final class MemberDriver implements AutoCloseable {
         membership.expect(new LogMembers(voters, learners));
         try {
             LogConfiguration now = await(membership.configuration());
-            MemberRule.Step step = MemberRule.next(now, voters, learners, self, membership.answering());
+            MemberRule.Step step = map.layout() == null
+                    ? MemberRule.next(now, voters, learners, self, membership.answering())
+                    : MemberRule.nextExactly(now, voters, learners, self, membership.answering());
             if (step.kind() == MemberRule.Kind.SETTLED) {
                 membership.expect(NOBODY);
                 tenants.settle(log, map)
@@ -119,6 +136,12 @@ public final class MemberDriver implements AutoCloseable {
         return switch (step.kind()) {
             case PROMOTE -> membership.promote(new LogMember(step.node(), now.newestIncarnation(step.node())));
             case HAND_OVER -> membership.transferLeadership(step.node());
+            // In two changes: JRaft stops replicating to a voter that is taken out, even if it stays as a learner.
+            case DEMOTE ->
+                membership
+                        .remove(step.node())
+                        .thenCompose(removed ->
+                                membership.addLearner(new LogMember(step.node(), now.newestIncarnation(step.node()))));
             case REMOVE -> membership.remove(step.node());
             default -> throw new IllegalArgumentException(step.kind() + " is nothing to do");
         };

@@ -21,6 +21,8 @@ final class MemberRule {
         PROMOTE,
         /** This node goes and leads: another one must first. */
         HAND_OVER,
+        /** A voter goes on without its vote. */
+        DEMOTE,
         REMOVE
     }
 
@@ -53,6 +55,19 @@ final class MemberRule {
                 .findFirst()
                 .map(gone -> gone.equals(self) ? handOver(voters, answering) : new Step(Kind.REMOVE, gone))
                 .orElse(Step.SETTLED);
+    }
+
+    /** As {@link #next}, but in the end it takes the votes of learners, which could give one zone a majority. */
+    static Step nextExactly(
+            LogConfiguration now, List<String> voters, List<String> learners, String self, List<String> answering) {
+        Step step = next(now, voters, learners, self, answering);
+        return step.kind() != Kind.SETTLED
+                ? step
+                : learners.stream()
+                        .filter(now::hasVoter)
+                        .findFirst()
+                        .map(node -> node.equals(self) ? handOver(voters, answering) : new Step(Kind.DEMOTE, node))
+                        .orElse(step);
     }
 
     /** Never to a node that is down: the log takes no entries during each attempt. */

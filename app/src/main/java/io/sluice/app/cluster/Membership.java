@@ -53,10 +53,6 @@ public record Membership(String self, List<String> nodes) {
         }
     }
 
-    boolean votesInControl() {
-        return controlMembers().voters().contains(self);
-    }
-
     /**
      * Makes this node a member of the cluster. Blocks until a majority agrees, however long that takes: before that the
      * node has nothing else to do.

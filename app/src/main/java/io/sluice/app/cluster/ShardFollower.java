@@ -7,7 +7,7 @@ import io.sluice.tenantmanager.api.ClusterMap;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -42,10 +42,10 @@ public final class ShardFollower {
     }
 
     /** Shards whose holders change. A shard that is forming is not among them: all its holders vote from the start. */
-    private static Set<Integer> changing(ClusterMap map) {
+    private static Map<Integer, List<String>> changing(ClusterMap map) {
         return IntStream.range(0, map.usableShards())
                 .filter(shard -> map.unsettled().contains(ClusterMap.log(shard)))
                 .boxed()
-                .collect(Collectors.toSet());
+                .collect(Collectors.toMap(shard -> shard, map::formerHolders));
     }
 }

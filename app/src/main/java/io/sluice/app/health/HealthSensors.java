@@ -41,7 +41,9 @@ public final class HealthSensors {
     }
 
     private Observation.Log log(String name, List<String> voters) {
-        if (voters.contains(self)) {
+        boolean mayBeJoining =
+                logs.leader(name).isEmpty() && tenants.clusterMap().unsettled().contains(name);
+        if (voters.contains(self) && !mayBeJoining) {
             return new Observation.Log(name, voters, logs.leader(name));
         }
         // Without a vote a node is told of no election, so it goes by what the leader says of itself.

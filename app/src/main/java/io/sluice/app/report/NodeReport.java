@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param vitals null while it starts, and from releases before format 4
  * @param tcp where clients reach it, as the other addresses empty while it takes none
  * @param format0 where binary clients of format 0 reach it; also empty if it serves none
+ * @param zone empty if it names none
  */
 public record NodeReport(
         String node,
@@ -35,7 +36,8 @@ public record NodeReport(
         int mostShards,
         @Nullable Load load,
         List<Replica> replicas,
-        @Nullable Vitals vitals) {
+        @Nullable Vitals vitals,
+        String zone) {
     public NodeReport {
         replicas = List.copyOf(replicas);
     }
@@ -136,7 +138,10 @@ public record NodeReport(
         if (vitals != null) {
             json.put("vitals", vitals.toJson());
         }
-        // Without vitals and that port, the report is exactly that of format 1.
+        if (!zone.isEmpty()) {
+            json.put("zone", zone);
+        }
+        // Without vitals, a zone and that port, the report is exactly that of format 1.
         return format0.isEmpty() ? json : json.put("format0", format0);
     }
 
@@ -155,7 +160,8 @@ public record NodeReport(
                 json.getInteger("mostShards", 0),
                 loadOf(json.getJsonObject("load")),
                 array.stream().map(JsonObject.class::cast).map(Replica::of).toList(),
-                json.containsKey("vitals") ? Vitals.of(json.getJsonObject("vitals")) : null);
+                json.containsKey("vitals") ? Vitals.of(json.getJsonObject("vitals")) : null,
+                json.getString("zone", ""));
     }
 
     private static JsonObject loadToJson(Load load) {

@@ -28,6 +28,7 @@ public final class OwnReport {
     private volatile boolean draining;
     private volatile boolean gridAnswers = true;
     private volatile int mostShards;
+    private volatile String zone = "";
 
     /** @param reserveBytes free disk below which this node says that it is short of it */
     OwnReport(String self, ClusterClock clock, LogNode logs, LedMembers members, long reserveBytes) {
@@ -49,6 +50,10 @@ public final class OwnReport {
 
     public void judged(@Nullable Vitals now) {
         vitals = now;
+    }
+
+    public void liesIn(String name) {
+        zone = name;
     }
 
     public void fits(int shardCount) {
@@ -98,7 +103,8 @@ public final class OwnReport {
                 mostShards,
                 load == null ? null : load.read(),
                 all,
-                vitals);
+                vitals,
+                zone);
     }
 
     private NodeReport.Replica replica(ShardStatus status) {

@@ -59,4 +59,16 @@ class MemberRuleTest {
                         members(ALL, List.of()), List.of("n2", "n3", "n4"), List.of(), "n1", List.of("n1", "n3", "n4")))
                 .isEqualTo(new Step(Kind.HAND_OVER, "n3"));
     }
+
+    @Test
+    void aSurplusVoteIsTakenLastAndNeverFromTheLeader() {
+        LogConfiguration now = members(ALL, List.of());
+        List<String> voters = List.of("n2", "n3", "n4");
+        assertThat(MemberRule.nextExactly(members(ALL.subList(0, 3), List.of("n4")), voters, List.of("n1"), "n2", ALL))
+                .isEqualTo(new Step(Kind.PROMOTE, "n4"));
+        assertThat(MemberRule.nextExactly(now, voters, List.of("n1"), "n2", ALL))
+                .isEqualTo(new Step(Kind.DEMOTE, "n1"));
+        assertThat(MemberRule.nextExactly(now, voters, List.of("n1"), "n1", ALL))
+                .isEqualTo(new Step(Kind.HAND_OVER, "n2"));
+    }
 }

@@ -21,8 +21,8 @@ class GoldenReportTest {
         var replica = new NodeReport.Replica("shard-0", "m", "n2", true, 8, 9, 10, List.of("v"), List.of("l"));
         var clock = new NodeReport.Clock(1, 2);
         Load load = new Load(5, 6, 7.5, Map.of("loop", 0.5));
-        var report =
-                new NodeReport("n1", clock, "t", "h", "w", format0, 3, true, false, 4, load, List.of(replica), null);
+        var report = new NodeReport(
+                "n1", clock, "t", "h", "w", format0, 3, true, false, 4, load, List.of(replica), null, "");
 
         assertThat(new JsonObject(report.toJson().encode())).isEqualTo(golden);
         assertThat(NodeReport.of(golden)).isEqualTo(report);

@@ -45,7 +45,20 @@ class LoadMeterTest {
         meters.timer("shard.busy", "", "shard", "1").record(SECOND_NS);
         nowNs += 4 * SECOND_NS;
         NodeReport report = new NodeReport(
-                "n1", new NodeReport.Clock(1, 1), "", "", "", "h:1", -1, false, true, 2, load.read(), List.of(), null);
+                "n1",
+                new NodeReport.Clock(1, 1),
+                "",
+                "",
+                "",
+                "h:1",
+                -1,
+                false,
+                true,
+                2,
+                load.read(),
+                List.of(),
+                null,
+                "");
         assertThat(NodeReport.of(new JsonObject(report.toJson().encode()))).isEqualTo(report);
         assertThat(NodeReport.of(new JsonObject().putNull("load")).load()).isNull();
     }

@@ -15,7 +15,8 @@ import picocli.CommandLine.Parameters;
 /** The nodes and what was done to them. */
 @Command(
         name = "node",
-        description = "Show and add nodes and shards; show the audit log.",
+        description = "Show, add and rebalance nodes and shards; show the audit log.",
+        subcommands = RebalanceCommand.class,
         mixinStandardHelpOptions = true)
 public final class ClusterNodeCommand extends CommandGroup {
     private static final int POLLS = 120;

@@ -76,7 +76,7 @@ final class GroupFormation {
             if (isAlone()) {
                 return file.write(Stage.MEMBER, ReplicaFile.FIRST_INCARNATION);
             }
-            Map<String, @Nullable Answer> answers = askVoters();
+            Map<String, @Nullable Answer> answers = ask(members.voters());
             Replica next = step(replica, answers);
             if (next.equals(replica)) {
                 pause(round, answers);
@@ -102,6 +102,8 @@ final class GroupFormation {
                     : replica;
         }
         if (holder != null) {
+            // One of the first learners may lead by now.
+            answers.putAll(ask(members.learners()));
             return file.write(Stage.JOINING, newIncarnation(holder, answers));
         }
         boolean partOfForming =
@@ -162,11 +164,9 @@ final class GroupFormation {
         return members.voters().contains(self);
     }
 
-    private Map<String, @Nullable Answer> askVoters() throws IOException {
+    private Map<String, @Nullable Answer> ask(List<String> nodes) throws IOException {
         Map<String, CompletableFuture<Answer>> asked = new LinkedHashMap<>();
-        members.voters().stream()
-                .filter(voter -> !voter.equals(self))
-                .forEach(voter -> asked.put(voter, peers.apply(voter)));
+        nodes.stream().filter(node -> !node.equals(self)).forEach(node -> asked.put(node, peers.apply(node)));
         Map<String, @Nullable Answer> answers = new LinkedHashMap<>();
         for (Map.Entry<String, CompletableFuture<Answer>> entry : asked.entrySet()) {
             answers.put(entry.getKey(), await(entry.getValue()));

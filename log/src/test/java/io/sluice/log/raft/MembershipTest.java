@@ -142,4 +142,35 @@ final class MembershipTest {
         assertThat(refusal(follower.addLearner(new LogMember("n4", 7)))).isEqualTo(Reason.NOT_LEADER);
         assertThat(refusal(follower.transferLeadership("n1"))).isEqualTo(Reason.NOT_LEADER);
     }
+
+    @Test
+    void aReplicaThatStartedAsALearnerStandsForElectionOnceItVotes() throws Exception {
+        List<String> first = List.of("n1", "n2", "n3");
+        first.forEach(id -> nodes.log(id).membership().expect(new LogMembers(first, List.of("n4"))));
+        nodes.start("n4", false).get(30, SECONDS);
+        LoopbackNodes.await("n4 follows", () -> nodes.applied("n4").contains("first"));
+        nodes.append("as learner");
+        LoopbackNodes.await("n4 knows its role", () -> nodes.applied("n4").contains("as learner"));
+        nodes.stop("n4");
+        nodes.start("n4", false).get(30, SECONDS);
+        nodes.append("restarted");
+        LoopbackNodes.await("n4 follows again", () -> nodes.applied("n4").contains("restarted"));
+        Elections.outlast(() -> membership()
+                .promote(nodes.log("n4").membership().self())
+                .toCompletableFuture()
+                .get(60, SECONDS));
+        nodes.append("as voter");
+        LoopbackNodes.await("n4 has all", () -> nodes.applied("n4").contains("as voter"));
+
+        String leader = nodes.leader();
+        first.forEach(id -> nodes.machine(id).mayLead = false);
+        // A leader that is stopped would name a successor. One that loses its majority does not.
+        String[] followers = first.stream().filter(id -> !id.equals(leader)).toArray(String[]::new);
+        List.of(followers).forEach(nodes::stop);
+        LoopbackNodes.await("the leader steps down", () -> !nodes.log(leader).isLeader());
+        nodes.stillStarting.addAll(first);
+        nodes.startAll(followers);
+
+        assertThat(nodes.leader()).isEqualTo("n4");
+    }
 }

@@ -12,6 +12,11 @@ public record UsagePage(long source, List<Row> rows, boolean more, Query next) {
     /** Hours are counted from 1970, in UTC. */
     public static final long HOUR_MS = 3_600_000;
 
+    /** The id of the row that the local queues of a group share. */
+    public static long localRowId(long groupId) {
+        return Long.MAX_VALUE - groupId;
+    }
+
     public static UsagePage empty(Query query) {
         return new UsagePage(1, List.of(), false, query);
     }

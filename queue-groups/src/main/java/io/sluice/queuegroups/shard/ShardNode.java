@@ -122,7 +122,7 @@ public final class ShardNode implements QueueGroups {
         if (shard == env.placement().shardCount()) {
             return Future.succeededFuture();
         }
-        if (!env.placement().of(shard).contains(env.node().id())) {
+        if (!env.placement().needs(shard, env.node().id())) {
             return withdraw(shard).compose(done -> deploy(shard + 1));
         }
         if (shards.containsKey(shard)) {
@@ -189,7 +189,11 @@ public final class ShardNode implements QueueGroups {
             return leadersElsewhere.getOrDefault(shard, env.node().id());
         }
         ReplicatedLog log = shards.get(shard);
-        if (log == null || !env.placement().of(shard).contains(env.node().id())) {
+        // A replica that comes or goes may not know the leader.
+        if (log == null
+                || (!log.isLeader()
+                        && !env.placement().of(shard).contains(env.node().id()))
+                || (env.placement().isChanging(shard) && log.leader().isEmpty())) {
             String first = env.placement().of(shard).get(0);
             return leadersElsewhere.getOrDefault(shard, first);
         }

@@ -3,7 +3,10 @@ package io.sluice.tenantmanager.api;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which nodes the cluster has, and which of them hold which data shard: decided when the cluster is formed and when a
@@ -22,6 +25,7 @@ import java.util.List;
  * @param leaving id of the node that is being removed, or empty
  * @param removed ids of nodes that were removed
  * @param forming whether the last shard was added and has had no leader yet; then it alone is unsettled
+ * @param layout null until the first plan for replicas is logged
  */
 public record ClusterMap(
         int version,
@@ -31,8 +35,10 @@ public record ClusterMap(
         List<String> unsettled,
         String leaving,
         List<String> removed,
-        boolean forming) {
-    public static final ClusterMap EMPTY = new ClusterMap(0, 0, List.of(), List.of(), List.of(), "", List.of(), false);
+        boolean forming,
+        @Nullable Layout layout) {
+    public static final ClusterMap EMPTY =
+            new ClusterMap(0, 0, List.of(), List.of(), List.of(), "", List.of(), false, null);
     /** Name of the control shard's log. */
     public static final String CONTROL = "control";
 
@@ -56,6 +62,58 @@ public record ClusterMap(
      * @param secretIds of the cluster's secret that it had then, as {@link ClusterKeys#ids}; empty where not known
      */
     public record Member(String id, int number, String host, int raftPort, int version, List<String> secretIds) {}
+
+    /**
+     * What the last plan for replicas has decided beside the holders.
+     *
+     * @param round number of plans so far
+     * @param voters of the control shard
+     * @param former the holders of each data shard before that plan
+     * @param due whether another plan is to follow
+     */
+    public record Layout(long round, Zones zones, List<String> voters, List<List<String>> former, boolean due) {}
+
+    public Zones zones() {
+        return layout == null ? Zones.NONE : layout.zones();
+    }
+
+    public boolean isPlanDue() {
+        return layout != null && layout.due();
+    }
+
+    /** The unsettled logs; between two plans, the control shard. */
+    public List<String> changing() {
+        return unsettled.isEmpty() && isPlanDue() ? List.of(CONTROL) : unsettled;
+    }
+
+    /** The holders of a data shard before its change began. Empty if no plan has recorded them. */
+    public List<String> formerHolders(int shard) {
+        return layout == null || shard >= layout.former().size()
+                ? List.of()
+                : layout.former().get(shard);
+    }
+
+    /** The nodes that are to vote in each log, by its name; the control shard first. */
+    public Map<String, List<String>> votersByLog() {
+        Map<String, List<String>> all = new LinkedHashMap<>();
+        all.put(CONTROL, controlVoters());
+        for (int shard = 0; shard < replicas.size(); shard++) {
+            all.put(log(shard), replicas.get(shard));
+        }
+        return all;
+    }
+
+    /** After a plan. A shard whose holders only change their order stays settled. */
+    public ClusterMap planned(List<List<String>> holders, List<String> voters, Zones zones, boolean due) {
+        List<String> changed = new ArrayList<>(members.size() > FEW_VOTERS ? List.of(CONTROL) : List.of());
+        for (int shard = 0; shard < holders.size(); shard++) {
+            if (!holders.get(shard).containsAll(replicas.get(shard))) {
+                changed.add(log(shard));
+            }
+        }
+        Layout next = new Layout(layout == null ? 1 : layout.round() + 1, zones, voters, replicas, due);
+        return new ClusterMap(version, lastNumber, members, holders, changed, leaving, removed, false, next);
+    }
 
     /** Name of a data shard's log. */
     public static String log(int shard) {
@@ -82,10 +140,10 @@ public record ClusterMap(
 
     /**
      * Names the change that is under way, unlike any other: each node that comes raises the highest number, and one
-     * that leaves leaves once under its number.
+     * that leaves leaves once under its number. Plans are counted.
      */
     public String change() {
-        return lastNumber + " " + leaving;
+        return lastNumber + " " + leaving + (layout == null ? "" : " " + layout.round());
     }
 
     public boolean isFormed() {
@@ -103,7 +161,7 @@ public record ClusterMap(
 
     /** Which nodes vote in the control shard; the others follow it without a vote. */
     public List<String> controlVoters() {
-        return controlVoters(staying());
+        return layout == null ? controlVoters(staying()) : layout.voters();
     }
 
     /** An odd number: more would only make each change of the control shard slower. @param nodes sorted ids */
@@ -125,7 +183,8 @@ public record ClusterMap(
             }
             placed.add(holders);
         }
-        ClusterMap map = new ClusterMap(version, lastNumber, members, placed, unsettled, leaving, removed, forming);
+        ClusterMap map =
+                new ClusterMap(version, lastNumber, members, placed, unsettled, leaving, removed, forming, layout);
         for (String node : nodes) {
             map = map.with(node);
         }
@@ -149,7 +208,8 @@ public record ClusterMap(
         more.add(new Member(id, lastNumber + 1, host, raftPort, 0, List.of()));
         List<String> stillRemoved =
                 removed.stream().filter(gone -> !gone.equals(id)).toList();
-        return new ClusterMap(version, lastNumber + 1, more, replicas, unsettled, leaving, stillRemoved, forming);
+        return new ClusterMap(
+                version, lastNumber + 1, more, replicas, unsettled, leaving, stillRemoved, forming, layout);
     }
 
     /** That member started with a release that reads format versions up to {@code newest}, and with that secret. */
@@ -159,7 +219,7 @@ public record ClusterMap(
                         ? new Member(id, member.number(), member.host(), member.raftPort(), newest, secretIds)
                         : member)
                 .toList();
-        return new ClusterMap(version, lastNumber, known, replicas, unsettled, leaving, removed, forming);
+        return new ClusterMap(version, lastNumber, known, replicas, unsettled, leaving, removed, forming, layout);
     }
 
     /** The secret that all nodes had is lost: none of them is held to it any more. */
@@ -180,7 +240,7 @@ public record ClusterMap(
                 changing.add(log(shard));
             }
         }
-        return new ClusterMap(version, lastNumber, members, holders, changing, leavingNode, removed, false);
+        return new ClusterMap(version, lastNumber, members, holders, changing, leavingNode, removed, false, layout);
     }
 
     /** Number of data shards that take groups: all but one that is forming. */
@@ -194,13 +254,17 @@ public record ClusterMap(
     }
 
     /**
-     * The holders of one more shard: the nodes that hold the fewest. The first one leads the fewest, and is to lead it.
+     * The holders of one more shard: the nodes that hold the fewest, in different zones. The first one leads the
+     * fewest, and is to lead it.
      */
     public List<String> nextHolders() {
         List<String> leaders = replicas.stream().map(holders -> holders.get(0)).toList();
-        return staying().stream()
-                .sorted(Comparator.comparingLong(this::heldBy))
-                .limit(replicas.stream().mapToInt(List::size).max().orElse(0))
+        int count = replicas.stream().mapToInt(List::size).max().orElse(0);
+        List<String> named =
+                staying().stream().filter(zones().byNode()::containsKey).toList();
+        List<String> emptiestFirst = (named.size() < count ? staying() : named)
+                .stream().sorted(Comparator.comparingLong(this::heldBy)).toList();
+        return zones().choose(emptiestFirst, count).stream()
                 .sorted(Comparator.comparingInt(node -> Collections.frequency(leaders, node)))
                 .toList();
     }
@@ -214,26 +278,27 @@ public record ClusterMap(
     public ClusterMap withShard(List<String> holders) {
         List<List<String>> more = new ArrayList<>(replicas);
         more.add(holders);
-        return new ClusterMap(version, lastNumber, members, more, List.of(log(replicas.size())), "", removed, true);
+        return new ClusterMap(
+                version, lastNumber, members, more, List.of(log(replicas.size())), "", removed, true, layout);
     }
 
     /** With the same holders of a shard in another order. The first one is to lead it. */
     public ClusterMap reordered(int shard, List<String> holders) {
         List<List<String>> all = new ArrayList<>(replicas);
         all.set(shard, holders);
-        return new ClusterMap(version, lastNumber, members, all, unsettled, leaving, removed, forming);
+        return new ClusterMap(version, lastNumber, members, all, unsettled, leaving, removed, forming, layout);
     }
 
     /** That log is held as it should be; with the last one, a node that leaves is gone. */
     public ClusterMap settled(String log) {
         List<String> left = unsettled.stream().filter(name -> !name.equals(log)).toList();
         if (!left.isEmpty() || leaving.isEmpty()) {
-            return new ClusterMap(version, lastNumber, members, replicas, left, leaving, removed, false);
+            return new ClusterMap(version, lastNumber, members, replicas, left, leaving, removed, false, layout);
         }
         List<Member> rest =
                 members.stream().filter(member -> !member.id().equals(leaving)).toList();
         List<String> gone = new ArrayList<>(removed);
         gone.add(leaving);
-        return new ClusterMap(version, lastNumber, rest, replicas, left, "", gone, false);
+        return new ClusterMap(version, lastNumber, rest, replicas, left, "", gone, false, layout);
     }
 }

@@ -29,6 +29,7 @@ import io.sluice.tenantmanager.control.rules.MoveRules;
 import io.sluice.tenantmanager.control.rules.NodeRules;
 import io.sluice.tenantmanager.control.rules.OffboardingRules;
 import io.sluice.tenantmanager.control.rules.PlacementSteps;
+import io.sluice.tenantmanager.control.rules.RebalanceRules;
 import io.sluice.tenantmanager.control.rules.RoleRules;
 import io.sluice.tenantmanager.control.rules.TenantRules;
 import io.sluice.tenantmanager.control.state.ClientMade;
@@ -211,6 +212,10 @@ public final class ControlMachine {
             return NodeRules.addShard(pending, add);
         } else if (command instanceof NodeCommand.SettleLog settle) {
             return NodeRules.settle(pending, settle);
+        } else if (command instanceof NodeCommand.PlaceReplicas place) {
+            return NodeRules.place(pending, place.plan());
+        } else if (command instanceof PlacementCommand.Rebalance rebalance) {
+            return RebalanceRules.begin(pending, rebalance);
         } else if (command instanceof PlacementCommand.PlaceTenant place) {
             return RoleRules.place(pending, place);
         } else if (command instanceof PlacementCommand.SetShardRole set) {

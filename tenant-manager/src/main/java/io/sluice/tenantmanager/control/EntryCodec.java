@@ -76,6 +76,8 @@ public final class EntryCodec {
         REMOVE_NODE(NodeCommand.RemoveNode.class),
         ADD_SHARD(NodeCommand.AddShard.class),
         SETTLE_LOG(NodeCommand.SettleLog.class),
+        PLACE_REPLICAS(NodeCommand.PlaceReplicas.class),
+        REBALANCE(PlacementCommand.Rebalance.class),
         RESTORE(Restore.class),
         PLACE_TENANT(PlacementCommand.PlaceTenant.class),
         SET_SHARD_ROLE(PlacementCommand.SetShardRole.class),

@@ -24,7 +24,15 @@ public final class MembershipReset {
             ControlCommand.Note note) {
         ClusterMap before = state.cluster();
         ClusterMap map = new ClusterMap(
-                        before.version(), before.lastNumber(), List.of(), List.of(), List.of(), "", List.of(), false)
+                        before.version(),
+                        before.lastNumber(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        "",
+                        List.of(),
+                        false,
+                        null)
                 .formed(nodes, before.replicas().size(), replicaCount);
         for (String node : nodes) {
             map = map.started(node, 0, secretIds);

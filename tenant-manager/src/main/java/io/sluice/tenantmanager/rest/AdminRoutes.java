@@ -16,6 +16,7 @@ import io.sluice.tenantmanager.rest.cluster.EncryptionHandlers;
 import io.sluice.tenantmanager.rest.cluster.NodeHandlers;
 import io.sluice.tenantmanager.rest.cluster.OperatorHandlers;
 import io.sluice.tenantmanager.rest.cluster.PlacementHandlers;
+import io.sluice.tenantmanager.rest.cluster.RebalanceHandlers;
 import io.sluice.tenantmanager.rest.cluster.VersionHandlers;
 import io.sluice.tenantmanager.rest.identity.IdentityHandlers;
 import io.sluice.tenantmanager.rest.identity.KeyHandlers;
@@ -124,6 +125,7 @@ public final class AdminRoutes {
 
         NodeHandlers nodes = new NodeHandlers(control.state(), changes, cluster);
         addOperator(handlers, operator, nodes, new PlacementHandlers(control.state(), changes, nodes));
+        new RebalanceHandlers(control.state(), changes, cluster, shards).addTo(handlers);
         VersionHandlers versions = new VersionHandlers(control.state(), changes, figures.versions());
         handlers.put("getVersion", versions::show);
         handlers.put("raiseVersion", versions::raise);

@@ -26,6 +26,11 @@ public interface ClusterView {
         return null;
     }
 
+    /** The zone that a node named last: empty for none, null if the node was never heard. */
+    default @Nullable String zone(String node) {
+        return null;
+    }
+
     /** How many data shards fit the heap of a node. */
     default int mostShards(String node) {
         return LogSettings.MAX_SHARDS;

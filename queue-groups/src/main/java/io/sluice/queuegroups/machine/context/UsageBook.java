@@ -90,7 +90,7 @@ public final class UsageBook {
 
     /** The id of a queue's row. */
     public static long idOf(long groupId, QueueDefinition queue) {
-        return LocalQueueIds.isLocal(queue.queueId()) ? Long.MAX_VALUE - groupId : queue.queueId();
+        return LocalQueueIds.isLocal(queue.queueId()) ? UsagePage.localRowId(groupId) : queue.queueId();
     }
 
     /** The name of a queue's row. */

@@ -1,7 +1,10 @@
 package io.sluice.tenantmanager.control.command;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.tenantmanager.api.ClusterMap;
+import io.sluice.tenantmanager.control.placement.ReplicaPlan;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Everything that changes which nodes and shards the cluster has. */
 public sealed interface NodeCommand extends ControlCommand {
@@ -37,7 +40,21 @@ public sealed interface NodeCommand extends ControlCommand {
     }
 
     /** A node joins the cluster. @param host where the other nodes reach it @param raftPort likewise */
-    record AddNode(String node, String host, int raftPort) implements NodeCommand {
+    record AddNode(
+            String node,
+            String host,
+            int raftPort,
+            @Nullable ReplicaPlan plan) implements NodeCommand {
+        /** Without a plan, the machine chooses the holders. */
+        public AddNode(String node, String host, int raftPort) {
+            this(node, host, raftPort, null);
+        }
+
+        @Override
+        public int since() {
+            return plan == null ? NodeCommand.super.since() : FormatFeature.PLANNED_REPLICAS.since();
+        }
+
         @Override
         public String action() {
             return "add node";
@@ -63,7 +80,17 @@ public sealed interface NodeCommand extends ControlCommand {
     }
 
     /** A node leaves the cluster for good. */
-    record RemoveNode(String node) implements NodeCommand {
+    record RemoveNode(String node, @Nullable ReplicaPlan plan) implements NodeCommand {
+        /** Without a plan, the machine chooses the holders. */
+        public RemoveNode(String node) {
+            this(node, null);
+        }
+
+        @Override
+        public int since() {
+            return plan == null ? NodeCommand.super.since() : FormatFeature.PLANNED_REPLICAS.since();
+        }
+
         @Override
         public String action() {
             return "remove node";
@@ -89,6 +116,24 @@ public sealed interface NodeCommand extends ControlCommand {
         @Override
         public String target() {
             return log;
+        }
+    }
+
+    /** Replicas and leaders move between the nodes that there are. */
+    record PlaceReplicas(ReplicaPlan plan) implements NodeCommand {
+        @Override
+        public int since() {
+            return FormatFeature.PLANNED_REPLICAS.since();
+        }
+
+        @Override
+        public String action() {
+            return "place replicas";
+        }
+
+        @Override
+        public String target() {
+            return "cluster";
         }
     }
 }

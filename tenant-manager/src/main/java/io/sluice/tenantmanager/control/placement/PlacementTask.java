@@ -3,6 +3,7 @@ package io.sluice.tenantmanager.control.placement;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The groups of one tenant that move to other shards, one at a time. Immutable.
@@ -10,8 +11,14 @@ import java.util.TreeMap;
  * @param targets the shard for each group that has not arrived, by name
  * @param failureCount moves in a row that were called off
  * @param failure why the last of them was, or empty
+ * @param rebalance true if it is a part of a rebalance, else null
  */
-public record PlacementTask(SortedMap<String, Integer> targets, long sinceMs, int failureCount, String failure) {
+public record PlacementTask(
+        SortedMap<String, Integer> targets,
+        long sinceMs,
+        int failureCount,
+        String failure,
+        @Nullable Boolean rebalance) {
 
     /** Each attempt may copy the whole group, so a lasting obstacle must end them. */
     public static final int MOST_FAILURES = 5;
@@ -21,11 +28,20 @@ public record PlacementTask(SortedMap<String, Integer> targets, long sinceMs, in
     }
 
     public static PlacementTask of(SortedMap<String, Integer> targets, long sinceMs) {
-        return new PlacementTask(targets, sinceMs, 0, "");
+        return new PlacementTask(targets, sinceMs, 0, "", null);
+    }
+
+    public boolean rebalances() {
+        return rebalance != null;
+    }
+
+    /** After some groups have arrived. */
+    public PlacementTask reducedTo(SortedMap<String, Integer> left) {
+        return new PlacementTask(left, sinceMs, 0, "", rebalance);
     }
 
     public PlacementTask failed(String why) {
-        return new PlacementTask(targets, sinceMs, failureCount + 1, why);
+        return new PlacementTask(targets, sinceMs, failureCount + 1, why, rebalance);
     }
 
     /** Whether it waits for the operator to repeat the request. */
@@ -42,6 +58,7 @@ public record PlacementTask(SortedMap<String, Integer> targets, long sinceMs, in
     public String describe() {
         String left = "place group " + targets.firstKey() + " in shard " + nextShard()
                 + (targets.size() == 1 ? "" : ", then " + (targets.size() - 1) + " more");
-        return isStalled() ? left + "; stalled (" + failure + "): remove the cause and set the placement again" : left;
+        String remedy = rebalances() ? "rebalance again" : "set the placement again";
+        return isStalled() ? left + "; stalled (" + failure + "): remove the cause and " + remedy : left;
     }
 }

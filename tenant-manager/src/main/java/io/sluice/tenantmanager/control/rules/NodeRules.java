@@ -2,10 +2,12 @@ package io.sluice.tenantmanager.control.rules;
 
 import io.sluice.config.LogSettings;
 import io.sluice.tenantmanager.api.ClusterMap;
+import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Change;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.NodeCommand;
 import io.sluice.tenantmanager.control.placement.Placements;
+import io.sluice.tenantmanager.control.placement.ReplicaPlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -14,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * How nodes are added to the cluster and removed from it, and how shards are added: here it is decided who shall hold
  * what; the leaders of the logs bring it about and say so.
+ *
+ * <p>Commands without a {@link ReplicaPlan} are in stored logs, so the choice of holders for them must never change.
  */
 public final class NodeRules {
     private static final int FEWEST = 3;
@@ -40,12 +44,14 @@ public final class NodeRules {
                     "two nodes are less available than one: start three from a backup of this one, with"
                             + " `sluice restore --nodes` (docs/operations/data.md)");
         }
-        Refused busy = busy(before);
+        Refused busy = refuseChange(pending, add.plan());
         if (busy != null) {
             return busy;
         }
         ClusterMap with = before.with(add.node(), add.host(), add.raftPort());
-        pending.cluster = with.placed(spread(with, add.node(), pending.placements), "");
+        pending.cluster = add.plan() != null
+                ? add.plan().applyTo(with)
+                : with.placed(spread(with, add.node(), pending.placements), "");
         pending.created = true;
         pending.changes.add(Change.create("node " + add.node()));
         addMoves(pending, before);
@@ -67,7 +73,7 @@ public final class NodeRules {
                             + " nodes left, and no majority once one of them is away: add a node first"
                             + " (POST /v1/cluster/nodes)");
         }
-        Refused busy = busy(before);
+        Refused busy = refuseChange(pending, remove.plan());
         if (busy != null) {
             return busy;
         }
@@ -75,7 +81,9 @@ public final class NodeRules {
         if (named != null) {
             return named;
         }
-        pending.cluster = before.placed(without(before, remove.node()), remove.node());
+        pending.cluster = remove.plan() != null
+                ? remove.plan().applyTo(before.placed(before.replicas(), remove.node()))
+                : before.placed(without(before, remove.node()), remove.node());
         pending.changes.add(Change.delete("node " + remove.node()));
         addMoves(pending, before);
         return null;
@@ -123,6 +131,42 @@ public final class NodeRules {
             pending.changes.add(Change.update("members of " + settle.log(), "", "as placed"));
         }
         return null;
+    }
+
+    public static @Nullable Refused place(ChangeSet pending, ReplicaPlan plan) {
+        Refused refused = refuseChange(pending, plan);
+        if (refused != null) {
+            return refused;
+        }
+        ClusterMap before = pending.state().cluster();
+        pending.cluster = plan.applyTo(before);
+        if (!plan.voters().equals(before.controlVoters())) {
+            pending.changes.add(Change.update(
+                    "voters of control",
+                    before.controlVoters().toString(),
+                    plan.voters().toString()));
+        }
+        addMoves(pending, before);
+        for (String node : before.staying()) {
+            if (!plan.zones().of(node).equals(before.zones().of(node))) {
+                pending.changes.add(Change.update(
+                        "zone of " + node, before.zones().of(node), plan.zones().of(node)));
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable Refused refuseChange(ChangeSet pending, @Nullable ReplicaPlan plan) {
+        ClusterMap map = pending.state().cluster();
+        boolean current =
+                plan == null ? map.layout() == null : plan.basis().equals(ReplicaPlan.basisOf(map, pending.placements));
+        Refused busy = busy(map);
+        return busy != null || current ? busy : outdated();
+    }
+
+    static Refused outdated() {
+        return new Refused(
+                ControlResult.Reason.UNAVAILABLE, "", "the cluster has changed meanwhile: send the request again");
     }
 
     private static @Nullable Refused busy(ClusterMap map) {

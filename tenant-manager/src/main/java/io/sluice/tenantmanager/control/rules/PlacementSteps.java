@@ -7,6 +7,7 @@ import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.GroupStorage;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -15,6 +16,9 @@ import java.util.stream.Collectors;
 
 /** Advances each {@link PlacementTask} after an entry of the control log, so a new leader has nothing to recover. */
 public final class PlacementSteps {
+
+    /** A rebalance starts no move while so many tenants move, since copies compete with clients for the disks. */
+    private static final int MOST_MOVING_TENANTS = 2;
 
     private PlacementSteps() {}
 
@@ -26,11 +30,12 @@ public final class PlacementSteps {
         Set<String> moving = state.tasks().values().stream()
                 .filter(ShardTask::moves)
                 .map(ShardTask::tenant)
-                .collect(Collectors.toSet());
-        state.placements().tasks().forEach((name, task) -> advance(state, name, task, moving.contains(name)));
+                .collect(Collectors.toCollection(HashSet::new));
+        state.placements().tasks().forEach((name, task) -> advance(state, name, task, moving));
     }
 
-    private static void advance(ControlState state, String name, PlacementTask before, boolean moving) {
+    private static void advance(ControlState state, String name, PlacementTask before, Set<String> movingTenants) {
+        boolean moving = movingTenants.contains(name);
         TenantRecord tenant = state.tenant(name);
         SortedMap<String, Integer> left = new TreeMap<>(before.targets());
         before.targets().forEach((groupName, shard) -> {
@@ -41,19 +46,21 @@ public final class PlacementSteps {
         });
         PlacementTask task = before;
         if (left.size() < before.targets().size()) {
-            task = PlacementTask.of(left, before.sinceMs());
+            task = before.reducedTo(left);
             state.placements(state.placements().with(name, task));
         }
-        if (tenant != null && !moving && !left.isEmpty() && !task.isStalled()) {
-            start(state, tenant, Objects.requireNonNull(tenant.groups().get(left.firstKey())), task.nextShard());
+        boolean waits = task.rebalances()
+                && (movingTenants.size() >= MOST_MOVING_TENANTS
+                        || !state.cluster().changing().isEmpty());
+        if (tenant == null || moving || waits || left.isEmpty() || task.isStalled()) {
+            return;
         }
-    }
-
-    private static void start(ControlState state, TenantRecord tenant, GroupRecord group, int shard) {
-        if (group.ready() && shard < state.cluster().usableShards()) {
+        GroupRecord group = Objects.requireNonNull(tenant.groups().get(left.firstKey()));
+        if (group.ready() && task.nextShard() < state.cluster().usableShards()) {
             ChangeSet step = ChangeSet.afterEntry(state);
-            step.moveGroup(tenant, group, GroupStorage.of(group.shard()).in(shard));
+            step.moveGroup(tenant, group, GroupStorage.of(group.shard()).in(task.nextShard()));
             step.commit();
+            movingTenants.add(name);
         }
     }
 

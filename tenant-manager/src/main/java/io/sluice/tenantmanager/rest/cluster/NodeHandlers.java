@@ -1,8 +1,12 @@
 package io.sluice.tenantmanager.rest.cluster;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.tenantmanager.api.ClusterMap;
+import io.sluice.tenantmanager.balance.NodeSurvey;
+import io.sluice.tenantmanager.balance.ReplicaPlanner;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.NodeCommand;
+import io.sluice.tenantmanager.control.placement.ReplicaPlan;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
 import io.sluice.tenantmanager.rest.request.Problem;
@@ -12,9 +16,11 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Nodes that come and go, and new shards; answered once it is decided: {@code GET /v1/cluster} tells when everything is
@@ -33,8 +39,12 @@ public final class NodeHandlers {
 
     public void add(Request request) {
         JsonObject body = request.body();
-        ControlCommand command =
-                new NodeCommand.AddNode(body.getString("id"), body.getString("host"), body.getInteger("raftPort"));
+        String node = body.getString("id");
+        ControlCommand command = new NodeCommand.AddNode(
+                node,
+                body.getString("host"),
+                body.getInteger("raftPort"),
+                plan(planner -> planner.adding(node, cluster.mostShards(node))));
         changes.run(request, command, done -> view());
     }
 
@@ -46,7 +56,15 @@ public final class NodeHandlers {
                     log + " would lose its majority: of its other replicas too few answer. Start those nodes first"));
             return;
         }
-        changes.run(request, new NodeCommand.RemoveNode(node), done -> view());
+        changes.run(request, new NodeCommand.RemoveNode(node, plan(planner -> planner.removing(node))), done -> view());
+    }
+
+    /** Null while some node could not read a plan, and for a node alone, which neither grows nor shrinks. */
+    private @Nullable ReplicaPlan plan(Function<ReplicaPlanner, ReplicaPlan> change) {
+        return state.has(FormatFeature.PLANNED_REPLICAS)
+                        && state.cluster().members().size() > 1
+                ? change.apply(new NodeSurvey(state, cluster).planner())
+                : null;
     }
 
     public void addShard(Request request) {
@@ -80,7 +98,7 @@ public final class NodeHandlers {
 
     private JsonObject view() {
         return new JsonObject()
-                .put("changing", new JsonArray(state.cluster().unsettled()))
+                .put("changing", new JsonArray(state.cluster().changing()))
                 .put("see", "/v1/cluster");
     }
 

@@ -1,6 +1,8 @@
 package io.sluice.tenantmanager.rest.cluster;
 
 import io.sluice.tenantmanager.api.ClusterMap;
+import io.sluice.tenantmanager.api.Zones;
+import io.sluice.tenantmanager.balance.NodeSurvey;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.limits.Plan;
 import io.sluice.tenantmanager.control.placement.PlacementTask;
@@ -81,12 +83,23 @@ public final class OperatorHandlers {
     }
 
     public void cluster(Request request) {
+        NodeSurvey survey = new NodeSurvey(state, cluster);
+        Zones zones = survey.zones();
         request.answer(
                 200,
                 new JsonObject()
-                        .put("nodes", Views.array(cluster.nodes(), this::nodeWithLoad))
+                        .put(
+                                "nodes",
+                                Views.array(
+                                        cluster.nodes(),
+                                        node -> nodeWithLoad(node).put("zone", zones.of(node.id()))))
                         .put("shards", Views.array(cluster.shards(), this::shardWithLoad))
-                        .put("changing", new JsonArray(state.cluster().unsettled()))
+                        .put("changing", new JsonArray(state.cluster().changing()))
+                        .put(
+                                "zoneRisk",
+                                survey.finding()
+                                        .map(found -> found.title() + ". " + found.detail())
+                                        .orElse(""))
                         .put("leaving", state.cluster().leaving()));
     }
 

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.rest.monitoring;
 
+import io.sluice.tenantmanager.balance.NodeSurvey;
 import io.sluice.tenantmanager.control.limits.LimitName;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -89,12 +90,18 @@ public final class NowHandlers {
         return new JsonObject()
                 .put("time", Views.time(cluster.nowMs()))
                 .put("node", cluster.self())
-                .put("finding", finding(backlogs.orGrowing(samples.finding(tenants), tenants)))
+                .put("finding", finding(orZoneRisk(backlogs.orGrowing(samples.finding(tenants), tenants))))
                 .put("nodes", Views.array(cluster.nodes(), OperatorHandlers::node))
                 .put("shards", Views.array(cluster.shards(), OperatorHandlers::shard))
                 .put("total", total(tenants))
                 .put("tenants", rows)
                 .put("tenantCount", state.tenants().size());
+    }
+
+    private Finding orZoneRisk(Finding found) {
+        return found.kind() == Finding.Kind.FINE
+                ? new NodeSurvey(state, cluster).finding().orElse(found)
+                : found;
     }
 
     public void tenant(Request request) {

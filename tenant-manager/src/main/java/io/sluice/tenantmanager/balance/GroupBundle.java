@@ -1,0 +1,66 @@
+package io.sluice.tenantmanager.balance;
+
+import io.sluice.config.ShardNumbers;
+import io.sluice.protocol.Partitions;
+import io.sluice.protocol.QueueOption;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueueRecord;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.usage.GroupLoad;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * Groups of one tenant in one shard that move together.
+ *
+ * @param spreads one name for each set of bundles that should lie in different shards, and includes this one
+ * @param movable false while something else places the tenant's groups
+ */
+record GroupBundle(
+        String tenant, List<GroupRecord> groups, int shard, GroupLoad load, Set<String> spreads, boolean movable) {
+    /** @param split whether each group moves alone, which siblings always do */
+    static List<GroupBundle> of(
+            TenantRecord tenant, Function<GroupRecord, GroupLoad> loads, boolean split, boolean movable) {
+        Map<String, List<GroupRecord>> together = new LinkedHashMap<>();
+        for (GroupRecord group : tenant.groups().values()) {
+            String key = split || group.holdsPartitions() ? group.name() : "shard " + ShardNumbers.home(group.shard());
+            together.computeIfAbsent(key, any -> new ArrayList<>()).add(group);
+        }
+        return together.values().stream()
+                .map(groups -> new GroupBundle(
+                        tenant.name(),
+                        groups,
+                        ShardNumbers.home(groups.get(0).shard()),
+                        groups.stream().map(loads).reduce(GroupLoad.NONE, GroupLoad::plus),
+                        spreads(tenant.name(), groups, split),
+                        movable && groups.stream().allMatch(GroupRecord::ready)))
+                .toList();
+    }
+
+    /** A group's queues with equally many partitions lie in the same siblings, so they share a name. */
+    private static Set<String> spreads(String tenant, List<GroupRecord> groups, boolean split) {
+        Set<String> names = new HashSet<>();
+        for (GroupRecord group : groups) {
+            for (QueueRecord queue : group.queues().values()) {
+                long count = queue.options().get(QueueOption.PARTITIONS);
+                if (count > 1) {
+                    names.add(tenant + "/" + Partitions.home(group.name()) + "/" + count);
+                }
+            }
+            if (!split && !group.holdsPartitions()) {
+                // Groups that an operator has separated stay apart.
+                names.add(tenant);
+            }
+        }
+        return names;
+    }
+
+    boolean isSibling() {
+        return groups.get(0).holdsPartitions();
+    }
+}

@@ -1,0 +1,146 @@
+package io.sluice.tenantmanager.balance;
+
+import io.sluice.protocol.FormatFeature;
+import io.sluice.tenantmanager.api.ClusterMap;
+import io.sluice.tenantmanager.api.Zones;
+import io.sluice.tenantmanager.control.placement.ReplicaPlan;
+import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.samples.Finding;
+import io.sluice.tenantmanager.spi.ClusterView;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The control state together with what the nodes report. Safe for any thread. */
+public record NodeSurvey(ControlState state, ClusterView cluster) {
+    private static final int NAMES_SHOWN = 5;
+
+    /** As the nodes name them now. A node that was not heard keeps the zone that is on record. */
+    public Zones zones() {
+        ClusterMap map = state.cluster();
+        Map<String, String> named = new HashMap<>();
+        map.members()
+                .forEach(member -> named.put(
+                        member.id(),
+                        Objects.requireNonNullElse(
+                                cluster.zone(member.id()), map.zones().of(member.id()))));
+        named.values().removeIf(String::isEmpty);
+        return new Zones(named);
+    }
+
+    /** Zones begin to count when all nodes name one. Before that, replicas would move again after each restart. */
+    public ReplicaPlanner planner() {
+        ClusterMap map = state.cluster();
+        Map<String, Integer> room = new HashMap<>();
+        cluster.nodes().stream()
+                .filter(node -> node.alive() && !node.diskShort())
+                .forEach(node -> room.put(node.id(), cluster.mostShards(node.id())));
+        Zones zones = zones();
+        boolean count = !map.zones().isEmpty() || zones.covers(map.staying());
+        return new ReplicaPlanner(map, state.placements(), count ? zones : Zones.NONE, room);
+    }
+
+    /** Why replicas should not move now, or empty. A log must be formed by its first holders before others take it. */
+    public String obstacle() {
+        Stream<String> unstarted = state.cluster().members().stream()
+                .filter(member -> member.version() == 0)
+                .map(ClusterMap.Member::id);
+        Stream<String> starting = cluster.nodes().stream()
+                .filter(node -> node.alive() && node.tcp().isEmpty())
+                .map(ClusterView.Node::id);
+        return Stream.concat(unstarted, starting)
+                .map(node -> "node " + node + " does not serve yet")
+                .findFirst()
+                .or(() -> cluster.shards().stream()
+                        .filter(shard -> shard.leader().isEmpty())
+                        .map(shard -> shard.name() + " has no leader")
+                        .findFirst())
+                .orElse("");
+    }
+
+    /** For each shard, its part of half the free disk of its fullest holder. */
+    public long roomBytes(ClusterMap map, int shard) {
+        return cluster.nodes().stream()
+                .filter(node ->
+                        node.freeDiskBytes() >= 0 && map.replicas().get(shard).contains(node.id()))
+                .mapToLong(node -> node.diskShort() ? -1 : node.freeDiskBytes() / 2 / map.heldBy(node.id()))
+                .min()
+                .orElse(Long.MAX_VALUE / 2);
+    }
+
+    /** Present if nodes name zones, and the cluster might not outlast the loss of one. */
+    public Optional<Finding> finding() {
+        ClusterMap map = state.cluster();
+        Zones zones = zones();
+        if (zones.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> unnamed =
+                map.staying().stream().filter(node -> zones.of(node).isEmpty()).toList();
+        if (!unnamed.isEmpty()) {
+            return finding(
+                    "Not all nodes name a zone",
+                    "Start " + some(unnamed) + " with node.zone. Until then, the loss of a zone may stop logs.");
+        }
+        Map<String, List<String>> voters = map.votersByLog();
+        return voters.values().stream()
+                .map(zones::critical)
+                .filter(zone -> !zone.isEmpty())
+                .findFirst()
+                .flatMap(zone -> {
+                    List<String> logs = voters.entrySet().stream()
+                            .filter(log -> zones.critical(log.getValue()).equals(zone))
+                            .map(Map.Entry::getKey)
+                            .toList();
+                    return finding("The loss of zone " + zone + " would stop " + some(logs), remedy(zones));
+                });
+    }
+
+    private String remedy(Zones zones) {
+        if (Set.copyOf(zones.byNode().values()).size() < 3) {
+            return "A majority outlasts any zone only with three zones. Add nodes in another one.";
+        }
+        return state.has(FormatFeature.PLANNED_REPLICAS)
+                ? "Replicas move by themselves, unless a placement names their nodes. Give the other zones enough running nodes with free heap and disk."
+                : "Replicas move once all nodes are upgraded and the format version is raised.";
+    }
+
+    private static Optional<Finding> finding(String title, String detail) {
+        return Optional.of(new Finding(Finding.Kind.ZONE_RISK, title, detail, "", "", ""));
+    }
+
+    private static String some(List<String> names) {
+        int shown = Math.min(names.size(), NAMES_SHOWN);
+        return String.join(", ", names.subList(0, shown))
+                + (shown < names.size() ? " and " + (names.size() - shown) + " more" : "");
+    }
+
+    /** The plan that needs no operator: a further round, new zones, or a log that need not depend on one zone. */
+    public Optional<ReplicaPlan> duePlan() {
+        ReplicaPlanner planner = planner();
+        ClusterMap map = planner.map();
+        if (!state.has(FormatFeature.PLANNED_REPLICAS)
+                || map.members().size() == 1
+                || !map.unsettled().isEmpty()) {
+            return Optional.empty();
+        }
+        boolean due = map.isPlanDue()
+                || map.staying().stream()
+                        .anyMatch(node ->
+                                !map.zones().of(node).equals(planner.zones().of(node)));
+        if (!due && (criticalCount(map) == 0 || criticalCount(planner.outcome()) >= criticalCount(map))) {
+            return Optional.empty();
+        }
+        return obstacle().isEmpty() ? Optional.of(planner.next()) : Optional.empty();
+    }
+
+    private static long criticalCount(ClusterMap map) {
+        return map.votersByLog().values().stream()
+                .filter(voters -> !map.zones().critical(voters).isEmpty())
+                .count();
+    }
+}

@@ -1,0 +1,83 @@
+package io.sluice.tenantmanager.balance;
+
+import io.sluice.tenantmanager.api.ClusterMap;
+import io.sluice.tenantmanager.api.Zones;
+import io.sluice.tenantmanager.control.placement.Placements;
+import io.sluice.tenantmanager.control.placement.ReplicaPlan;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Plans which nodes hold and lead the logs: first different zones, then equal numbers of replicas, then of leaders.
+ * Pure.
+ *
+ * @param room how many shards fit each node that can take a replica now
+ */
+public record ReplicaPlanner(ClusterMap map, Placements placements, Zones zones, Map<String, Integer> room) {
+    private static final int FEW_VOTERS = 3;
+
+    /** The next round for the nodes as they are. */
+    public ReplicaPlan next() {
+        return plan(map, false);
+    }
+
+    /** In a cluster with zones, the node gets its share in a later round, when its zone is known. */
+    public ReplicaPlan adding(String node, int mostShards) {
+        Map<String, Integer> with = new HashMap<>(room);
+        with.put(node, mostShards);
+        return new ReplicaPlanner(map, placements, zones, with).plan(map.with(node), !zones.isEmpty());
+    }
+
+    public ReplicaPlan removing(String node) {
+        return plan(map.placed(map.replicas(), node), false);
+    }
+
+    /** The cluster after all rounds. */
+    public ClusterMap outcome() {
+        ClusterMap now = map;
+        for (ReplicaPlan round = round(now); round.changes(now); round = round(now)) {
+            now = round.applyTo(now);
+        }
+        return now;
+    }
+
+    private ReplicaPlan plan(ClusterMap from, boolean awaitsZone) {
+        ReplicaPlan first = round(from);
+        ClusterMap then = first.applyTo(from);
+        boolean more = awaitsZone || round(then).changes(then);
+        return new ReplicaPlan(first.basis(), first.holders(), first.voters(), zones, more);
+    }
+
+    private ReplicaPlan round(ClusterMap from) {
+        Map<String, Integer> takers = new TreeMap<>(room);
+        takers.keySet().retainAll(from.staying());
+        takers.keySet().removeIf(node -> !zones.isEmpty() && zones.of(node).isEmpty());
+        List<List<String>> holders = new ReplicaRound(from, placements, zones, takers).run();
+        return new ReplicaPlan(
+                ReplicaPlan.basisOf(map, placements), holders, voters(from, takers.keySet()), zones, false);
+    }
+
+    /** Voters keep their votes where the zones allow. Three are better than five that depend on one zone. */
+    private List<String> voters(ClusterMap from, Set<String> takers) {
+        List<String> present = from.layout() == null ? map.controlVoters() : from.controlVoters();
+        List<String> ranked = from.staying().stream()
+                .sorted(Comparator.comparing((String node) -> !present.contains(node))
+                        .thenComparing(node -> !takers.contains(node)))
+                .toList();
+        long able = ranked.stream()
+                .filter(node -> present.contains(node) || takers.contains(node))
+                .count();
+        List<String> candidates =
+                ranked.stream().limit(Math.max(able, FEW_VOTERS)).toList();
+        List<String> many =
+                zones.choose(candidates, ClusterMap.controlVoters(candidates).size());
+        List<String> few = zones.choose(candidates, FEW_VOTERS);
+        boolean fewAreSafer =
+                !zones.critical(many).isEmpty() && zones.critical(few).isEmpty();
+        return (fewAreSafer ? few : many).stream().sorted().toList();
+    }
+}

@@ -1,0 +1,51 @@
+package io.sluice.tenantmanager.balance;
+
+import io.sluice.tenantmanager.control.command.NodeCommand;
+import io.sluice.tenantmanager.control.state.AuditRecord;
+import io.sluice.tenantmanager.service.ControlService;
+import io.sluice.tenantmanager.spi.ClusterView;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs the plans for replicas that are due, while this node leads the control shard. Safe for any thread. */
+public final class ReplicaUpkeep implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaUpkeep.class);
+    private static final long EVERY_MS = 1_000;
+
+    private final Vertx vertx;
+    private final ControlService control;
+    private final NodeSurvey survey;
+    private final long timer;
+    /** Confined to the timer's context. */
+    private boolean planning;
+
+    public ReplicaUpkeep(Vertx vertx, ControlService control, ClusterView cluster) {
+        this.vertx = vertx;
+        this.control = control;
+        this.survey = new NodeSurvey(control.state(), cluster);
+        this.timer = vertx.setPeriodic(EVERY_MS, tick -> look());
+    }
+
+    private void look() {
+        if (planning
+                || !control.log().isLeader()
+                || control.state().cluster().members().size() <= 1) {
+            return;
+        }
+        planning = true;
+        vertx.executeBlocking(survey::duePlan, false)
+                .compose(due -> due.map(
+                                plan -> control.propose(new NodeCommand.PlaceReplicas(plan), AuditRecord.NODES, ""))
+                        .orElseGet(Future::succeededFuture))
+                .onComplete(done -> planning = false)
+                .onFailure(
+                        failure -> LOG.warn("replicas were not placed, which is tried again: {}", failure.toString()));
+    }
+
+    @Override
+    public void close() {
+        vertx.cancelTimer(timer);
+    }
+}
