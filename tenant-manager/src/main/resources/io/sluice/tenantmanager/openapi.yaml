@@ -1251,6 +1251,7 @@ paths:
         - $ref: "#/components/parameters/Queue"
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/KeepMs"
         - $ref: "#/components/parameters/Purge"
       responses:
         "200":

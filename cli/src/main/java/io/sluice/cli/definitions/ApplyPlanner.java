@@ -88,7 +88,7 @@ final class ApplyPlanner {
     private void putTenant(Document tenant, boolean exists) {
         String name = tenant.name();
         JsonNode before = exists ? TenantPartsPlanner.fetch(api, name) : AdminApi.JSON.missingNode();
-        ObjectNode wanted = tenant.body();
+        ObjectNode wanted = GivenNames.resolve(tenant.body(), before);
         if (before.equals(wanted)) {
             return;
         }
@@ -119,7 +119,7 @@ final class ApplyPlanner {
 
     private void putDefinition(Document tenant, JsonNode before) {
         String name = tenant.name();
-        ObjectNode body = definition(tenant);
+        ObjectNode body = GivenNames.resolve(definition(tenant), before);
         List<JsonNode> signingKeys = takeNewSigningKeys(body, before);
         boolean rulesWait = removeRulesOf(signingKeys, body);
         String path = requests.guarded(AdminApi.path("tenants", name) + (byKey ? "/definition" : "?exact=true"));
@@ -131,7 +131,7 @@ final class ApplyPlanner {
             steps.add(new Step("tenant", name, preview, () -> api.put(forced, AdminApi.parse(json))));
         }
         if (!signingKeys.isEmpty()) {
-            ObjectNode unsigned = definition(tenant);
+            ObjectNode unsigned = GivenNames.resolve(definition(tenant), before);
             takeNewSigningKeys(unsigned, before)
                     .forEach(key -> unsigned.withArray("keys").add(((ObjectNode) key).<ObjectNode>without("signing")));
             preview(path, unsigned, before);
@@ -144,7 +144,7 @@ final class ApplyPlanner {
                     () -> api.post(AdminApi.path("tenants", name, "keys"), key)));
         }
         if (rulesWait) {
-            ObjectNode whole = definition(tenant);
+            ObjectNode whole = GivenNames.resolve(definition(tenant), before);
             steps.add(new Step(
                     "tenant", name, change("create", "limit rules of signing keys"), () -> api.put(path, whole)));
         }

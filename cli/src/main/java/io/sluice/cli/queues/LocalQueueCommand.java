@@ -5,6 +5,7 @@ import io.sluice.cli.access.AdminApi;
 import io.sluice.cli.access.AdminOptions;
 import io.sluice.cli.options.CommandGroup;
 import io.sluice.cli.options.DropOptions;
+import io.sluice.cli.options.GraceOptions;
 import io.sluice.cli.options.TenantItem;
 import io.sluice.cli.terminal.CliException;
 import io.sluice.cli.terminal.TableColumn;
@@ -48,6 +49,7 @@ public final class LocalQueueCommand extends CommandGroup {
     void delete(
             @Mixin AdminOptions admin,
             @Mixin DropOptions drop,
+            @Mixin GraceOptions grace,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = "[TENANT] GROUP/QUEUE", hideParamSyntax = true)
                     List<String> words) {
         TenantItem item = admin.item(words);
@@ -57,13 +59,13 @@ public final class LocalQueueCommand extends CommandGroup {
         }
         admin.done(
                 admin.api()
-                        .delete(drop.addTo(AdminApi.path(
+                        .delete(drop.addTo(grace.addTo(AdminApi.path(
                                 "tenants",
                                 item.tenant(),
                                 "groups",
                                 parts[0],
                                 "local-queues",
-                                MappedNames.queue(parts[1])))),
+                                MappedNames.queue(parts[1]))))),
                 "deleted " + item);
     }
 }

@@ -244,10 +244,11 @@ class UndeleteIT {
             channel.queueBind("a@host", "amq.direct", "m");
             publish(channel);
             assertThat(run("queue purge amqp/a@host --yes")).contains("the purge drops 1 message");
+            assertThat(run("local-queue delete amqp/a@host --keep 1d")).contains("cannot be kept");
             publish(channel);
 
             assertThat(run("local-queue delete amqp/a@host --dry-run")).contains("1 message; way back");
-            assertThat(run("queue delete amqp/a@host --yes")).contains("1 message; way back");
+            assertThat(run("queue delete amqp/a@host --keep 1d --yes")).contains("1 message; way back");
             publish(channel);
             assertThat(run("queue undelete amqp/a@host")).contains("messages: 1");
 
@@ -263,19 +264,19 @@ class UndeleteIT {
     void aPruneSparesTheBindingsOfAClientsQueueAndTheirExchanges() throws Exception {
         try (Connection connection = connect()) {
             Channel channel = connection.createChannel();
-            channel.queueDeclare("mail", true, false, false, Map.of());
+            channel.queueDeclare("a@host", true, false, false, Map.of());
             channel.exchangeDeclare("events", "topic", true);
             channel.exchangeDeclare("unused", "topic", true);
-            channel.queueBind("mail", "events", "#");
+            channel.queueBind("a@host", "events", "#");
         }
         Path file = Files.writeString(
                 dir.resolve("shop.yaml"),
                 "tenant: " + shop.name()
-                        + "\ngroups: [{name: amqp, queues: [{name: mail}], exchanges: [], bindings: []}]");
+                        + "\ngroups: [{name: amqp, queues: [{name: a@host}], exchanges: [], bindings: []}]");
 
         assertThat(run("apply --prune --confine --dry-run -f " + file))
                 .contains("exchange amqp/unused")
-                .doesNotContain("events");
+                .doesNotContain("events", "a_host");
     }
 
     @Test

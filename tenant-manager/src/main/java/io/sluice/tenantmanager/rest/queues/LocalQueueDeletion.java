@@ -45,14 +45,23 @@ public record LocalQueueDeletion(
         if (request.isTrue("purge")
                 || !control.state().has(FormatFeature.KEPT_QUEUES)
                 || !KeepingRules.canKeep(control.state(), group)) {
-            forGood.accept(request);
+            withoutGrace(request);
             return;
         }
         worthKeeping(group, request.path("queue"))
                 .onFailure(
                         failure -> request.refuse(Problem.of(request.requester().unanswered(group, failure))))
                 .onSuccess(found -> found.ifPresentOrElse(
-                        queue -> keep(request, tenant, group, queue), () -> forGood.accept(request)));
+                        queue -> keep(request, tenant, group, queue), () -> withoutGrace(request)));
+    }
+
+    private void withoutGrace(Request request) {
+        if (request.parameter("keepMs") == null) {
+            forGood.accept(request);
+        } else {
+            request.refuse(Problem.of(ControlResult.Refused.conflict(
+                    "keepMs", "this local queue cannot be kept: without keepMs or --keep, it is deleted for good")));
+        }
     }
 
     /** A client declares an empty queue again, and nobody else may read an exclusive one. */
@@ -77,13 +86,17 @@ public record LocalQueueDeletion(
                 ControlCommand.PutQueue.Mode.CREATE);
         KeptContents contents = new KeptContents(queue.messages(), queue.bytes(), queue.heapBytes());
         var retire = new KeepingCommand.RetireItem(
-                tenant.name(), group.name(), queue.name(), Offboarding.DEFAULT_KEEP_MS, contents);
+                tenant.name(),
+                group.name(),
+                queue.name(),
+                request.longParameter("keepMs", Offboarding.DEFAULT_KEEP_MS),
+                contents);
         obstacle(request, tenant, define, contents)
                 .onFailure(request.ctx()::fail)
                 .onSuccess(obstacle -> {
                     if (obstacle.isPresent()) {
                         request.warn("it cannot be undeleted: " + obstacle.get());
-                        forGood.accept(request);
+                        withoutGrace(request);
                     } else {
                         changes.checked(
                                 request,
