@@ -37,9 +37,10 @@ class LauncherTest {
         assertThat(program.toFile().setExecutable(true)).isTrue();
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", shellLine).directory(dir.toFile());
         builder.environment().put("JAVA_HOME", dir.resolve("java").toString());
+        // Not a pipe: the launcher may end before anything is written to it.
+        builder.redirectInput(
+                Files.writeString(dir.resolve("input"), "from the terminal").toFile());
         Process process = builder.redirectErrorStream(true).start();
-        process.getOutputStream().write("from the terminal".getBytes(StandardCharsets.UTF_8));
-        process.getOutputStream().close();
         String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         process.waitFor();
         return out;

@@ -204,11 +204,11 @@ record DeletionQuestions(Surveys surveys) {
                 }));
     }
 
-    /** Unacked messages lie before the subscription's offset, and only the shard knows which offset a time has. */
+    /** Only the shard knows which offset a time has. */
     private static long mostSkipped(SubscriptionStats found, StartPosition to) {
         return switch (to.kind()) {
             case EARLIEST -> 0;
-            case OFFSET -> Math.max(0, Math.min(found.lag(), to.value() - found.offset())) + found.unacked();
+            case OFFSET -> Math.max(0, Math.min(found.lag() + found.unacked(), to.value() - found.offset()));
             case DEFAULT, LATEST, LAST, TIME -> found.lag() + found.unacked();
         };
     }

@@ -243,6 +243,7 @@ class SelfServiceIT {
         browser.agree();
         browser.go("tenant/" + shop.name() + "/history");
         browser.sees("undelete group");
+        browser.sees("erase deleted");
         browser.fitsAPhone("history");
         browser.click("Delete tenant");
         assertThat(browser.first("dialog .bad").getText()).contains("3 messages");

@@ -8,9 +8,11 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.protocol.MappedNames;
+import io.sluice.protocol.Message;
 import io.sluice.testkit.Tenant;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -129,6 +131,22 @@ class ClientNamesIT {
             assertThat(step.getLong("waitMs")).isPositive();
             assertThat(messages(shop, "a@b", "text=Needle").getInteger("status"))
                     .isEqualTo(429);
+        }
+    }
+
+    @Test
+    void namesAndSearchedTextsMayLookLikeJsonOrEscapes(Tenant shop) throws Exception {
+        List<String> texts = List.of("19.99", "-1", "\"id\":7", "50%", "a\\b", "{}");
+        shop.createQueue("amqp/1.10");
+        try (var client = shop.connect()) {
+            client.publisher("amqp")
+                    .publish("1.10", Message.of(String.join(" ", texts)))
+                    .join();
+        }
+
+        for (String text : texts) {
+            JsonObject step = messages(shop, "1.10", "text=" + URLEncoder.encode(text, StandardCharsets.UTF_8));
+            assertThat(step.getJsonArray("messages")).as(step.encode()).hasSize(1);
         }
     }
 
