@@ -1,5 +1,7 @@
 package io.sluice.tenantmanager.control.state;
 
+import java.util.List;
+
 /**
  * One change, or one refused attempt.
  *
@@ -18,10 +20,15 @@ public record AuditRecord(
     /** The value of {@code who} for changes that the nodes make by themselves. */
     public static final String NODES = "sluice";
 
+    /** Actions whose target is a tenant, though their names do not say so. */
+    private static final List<String> ON_TENANTS = List.of("erase deleted", "hold expiry", "release expiry");
+
     /** Whether it is about that tenant or something of it. A plan or a node may have the same name. */
     public boolean isAbout(String tenant) {
         return target.startsWith(tenant)
-                && (target.equals(tenant) ? action.endsWith(" tenant") : target.charAt(tenant.length()) == ':');
+                && (target.equals(tenant)
+                        ? action.endsWith(" tenant") || ON_TENANTS.contains(action)
+                        : target.charAt(tenant.length()) == ':');
     }
 
     public boolean byKey() {
