@@ -42,13 +42,15 @@ final class Destination {
 
     /** A redelivery has a higher count. A second copy begins at 1 again. */
     void arrived(Delivery delivery) {
-        String body = delivery.body();
+        arrived(delivery.body(), delivery.frame().deliveryCount()); }
+
+void arrived(String body, int deliveryCount) {
         if (!allowed.contains(body)) {
             world.violation(name + " must not get " + body);
         }
         if (!deliveryCounts
                 .computeIfAbsent(body, first -> new HashSet<>())
-                .add(delivery.frame().deliveryCount())) {
+                .add(deliveryCount)) {
             world.violation(name + " got a second copy of " + body);
         }
         due.remove(body);

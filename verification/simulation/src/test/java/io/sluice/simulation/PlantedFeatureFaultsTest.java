@@ -1,5 +1,9 @@
 package io.sluice.simulation;
 
+import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.frame.OpenProducer;
+import java.util.HashMap;
+import io.sluice.protocol.MessageFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocol.Message;
@@ -90,16 +94,38 @@ class PlantedFeatureFaultsTest {
     }
 
     @Test
-    void outboxThatForwardsNothing() {
-        cluster.bus.altered = body ->
-                body instanceof ShardAsk.Define define && define.command().type() == CommandType.FORWARD
-                        ? List.of()
-                        : List.of(body);
+    void outboxThatForwardsNothing() {dropForwards();
         sees(TransactionWorkload::new, "the queue of bills never got");
     }
 
     @Test
-    void exchangeThatKeepsABinding() {
+void partitionZeroThatForwardsNothing() {
+dropForwards();
+sees(in -> new PartitionWorkload(in, GroupForm.STATE), "state 'shared' never processed", "state 'pulled' never processed");
+}
+
+@Test
+void gatewayThatPutsAllKeysIntoOnePartition() {
+misread(OpenProducer.class, frame -> new OpenProducer(frame.requestId(), false, "wide-topic~1", frame.producerName()));
+sees(in -> new PartitionWorkload(in, GroupForm.TOPIC), "from the wrong partition 1");
+}
+
+@Test
+void partitionThatLetsAMessageBeOvertaken() {
+Map<Long, Publish> sent = new HashMap<>();
+misread(Publish.class, frame -> {
+if (!MessageFormat.key(frame.messages(), 0).startsWith("forwarded")) { return frame; }
+// The first ten are lost, and stored in the place of the third ten.
+long sequence = frame.firstSequence();
+sent.put(sequence, frame);
+Publish other = sent.getOrDefault(sequence - 20, frame);
+return sequence <= 10 ? SimProducer.to("topic", Message.of("0").withKey("other")).frame(frame.handle(), sequence)
+: new Publish(frame.handle(), 0, sequence, other.sections(), other.messages());
+});
+sees(in -> new PartitionWorkload(in, GroupForm.TOPIC), "is out of order", "second copy");
+}
+
+@Test void exchangeThatKeepsABinding() {
         misread(
                 ChangeRouting.class,
                 frame -> frame.change() instanceof RoutingChange.Unbind unbind
@@ -145,7 +171,13 @@ class PlantedFeatureFaultsTest {
         return new Subscribe(frame.requestId(), frame.prefetchCount(), 0, frame.queue(), spec);
     }
 
-    private void replace(long sequence, Message message) {
+private void dropForwards() {
+        cluster.bus.altered = body ->
+                body instanceof ShardAsk.Define define && define.command().type() == CommandType.FORWARD
+                        ? List.of()
+                        : List.of(body);}
+
+private void replace(long sequence, Message message) {
         misread(
                 Publish.class,
                 frame -> frame.firstSequence() == sequence

@@ -1,5 +1,7 @@
 package io.sluice.simulation;
 
+import io.sluice.protocol.frame.Received;
+import io.sluice.protocol.frame.ReceiptsSettled;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.frame.Claimed;
@@ -86,7 +88,7 @@ final class SimClient implements Socket.Receiver {
         return ++lastRequest;
     }
 
-    /** A request about routing or presences. If the connection ends first, the answer is a failure. */
+    /** A request with one answer. If the connection ends first, the answer is a failure. */
     void request(Function<Integer, Frame> frame, Consumer<Frame> answered) {
         requests.put(nextRequest(), answered);
         send(frame.apply(lastRequest));
@@ -199,7 +201,9 @@ final class SimClient implements Socket.Receiver {
     private static int requestId(Frame frame) {
         return switch (frame.type()) {
             case ERROR -> ((Failure) frame).requestId();
-            case CLAIMED -> ((Claimed) frame).requestId();
+            case RECEIVED -> ((Received) frame).requestId();
+case RECEIPTS_SETTLED -> ((ReceiptsSettled) frame).requestId();
+case CLAIMED -> ((Claimed) frame).requestId();
             case DECLARED -> ((Declared) frame).requestId();
             case PRESENCE_CHANGED -> ((PresenceChanged) frame).requestId();
             case ROUTING_CHANGED -> ((RoutingChanged) frame).requestId();

@@ -105,7 +105,7 @@ final class SimControl {
         define(group, group.otherShard, List.of(cleanUp.forGroup(group.tenantId, group.id)), () -> {});
     }
 
-    private void announce(SimGroup group) {
+    void announce(SimGroup group) {
         cluster.nodes().forEach(node -> world.after(world.drawNs(100, ANNOUNCE_MICROS), () -> node.learn(group)));
     }
 

@@ -1,5 +1,6 @@
 package io.sluice.simulation;
 
+import io.sluice.queuegroups.api.QueueId;
 import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.queuegroups.api.GroupBlueprint;
@@ -118,7 +119,9 @@ final class SimDirectory implements Directory {
         }
 
         @Override
-        public List<GroupBlueprint> groupsIn(int shard) {
+public QueueId partition(long tenantId, QueueId first, int partition) { return tenant(tenantId).partition(first, partition); }
+
+@Override public List<GroupBlueprint> groupsIn(int shard) {
             return groups.values().stream()
                     .filter(group -> group.shard == shard)
                     .map(Known::blueprint)

@@ -31,6 +31,9 @@ final class SimGroup {
     /** The shard that it is leaving, until another one has adopted it; else -1. */
     int leaves = -1;
 
+/** The partitions that clients may use; 0 for all that are defined. */
+long readyPartitions;
+
     SimGroup(String tenant, long id, String name, int shard) {
         this.tenant = tenant;
         this.tenantId = Cluster.TENANTS.indexOf(tenant) + 1L;
@@ -70,7 +73,9 @@ final class SimGroup {
     GroupView view() {
         Map<String, QueueView> views = new LinkedHashMap<>();
         queues.forEach(
-                (queue, defined) -> views.put(queue, new QueueView(defined.queueId(), defined.options(), Map.of())));
+                (queue, defined) -> {
+QueueOptions shown = readyPartitions == 0 ? defined.options() : defined.options().with(QueueOption.PARTITIONS, readyPartitions);
+views.put(queue, new QueueView(defined.queueId(), shown, Map.of()));});
         return new GroupView(id, name, GroupForm.WORK, shard, views);
     }
 }

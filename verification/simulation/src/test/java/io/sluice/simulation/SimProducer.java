@@ -30,7 +30,8 @@ final class SimProducer implements SimClient.Use {
             EnumSet.of(ErrorCode.UNAVAILABLE, ErrorCode.OUT_OF_SEQUENCE, ErrorCode.UNKNOWN_PRODUCER);
 
     private final Cluster cluster;
-    private final String name;
+    private final String group;
+private final String name;
     private final SimClient client;
     private final TreeMap<Long, Open> open = new TreeMap<>();
     private long lastSequence;
@@ -44,7 +45,9 @@ final class SimProducer implements SimClient.Use {
 
     private record Open(Framing framing, Runnable confirmed, Consumer<ErrorCode> rejected) {}
 
-    SimProducer(SimClient client, String name) {
+    SimProducer(SimClient client, String name) { this(client, client.group.name, name); }
+
+SimProducer(SimClient client, String group, String name) { this.group = group;
         this.cluster = client.cluster;
         this.name = name;
         this.client = client;
@@ -110,7 +113,7 @@ final class SimProducer implements SimClient.Use {
     @Override
     public void connected() {
         opening = client.nextRequest();
-        client.send(new OpenProducer(opening, false, client.group.name, name));
+        client.send(new OpenProducer(opening, false, group, name));
     }
 
     @Override
