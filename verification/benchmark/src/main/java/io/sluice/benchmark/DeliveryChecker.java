@@ -15,7 +15,16 @@ public final class DeliveryChecker {
     private long doubled;
     private long redelivered;
     private long outOfOrder;
-    private long highest = -1;
+    private final long[] highest;
+
+    public DeliveryChecker() {
+        this(1);
+    }
+
+    /** @param keyCount messages take so many keys in turn, and only those of one key are in order; 0 for no order */
+    DeliveryChecker(int keyCount) {
+        highest = new long[keyCount];
+    }
 
     public void onDelivery(long number, int deliveryCount) {
         int bit = Math.toIntExact(number);
@@ -29,10 +38,13 @@ public final class DeliveryChecker {
         }
         seen.set(bit);
         received++;
-        if (number < highest && deliveryCount == 1) {
-            outOfOrder++;
+        if (highest.length > 0) {
+            int key = bit % highest.length;
+            if (number < highest[key] && deliveryCount == 1) {
+                outOfOrder++;
+            }
+            highest[key] = Math.max(highest[key], number);
         }
-        highest = Math.max(highest, number);
     }
 
     /** Different messages received. */

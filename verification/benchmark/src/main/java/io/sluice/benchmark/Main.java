@@ -19,6 +19,7 @@ import picocli.CommandLine.Spec;
             EncryptionBench.class,
             BacklogBench.class,
             LongStreamBench.class,
+            PartitionsBench.class,
             TenantsBench.class,
             CrashBench.class,
             FailoverBench.class,

@@ -14,10 +14,18 @@ import org.HdrHistogram.Histogram;
 final class MeasuringConsumer implements BatchHandler {
     private static final long HIGHEST_NS = 600_000_000_000L;
 
-    private final DeliveryChecker checker = new DeliveryChecker();
+    private final DeliveryChecker checker;
     private final Histogram latency = new Histogram(HIGHEST_NS, 2);
     private final AtomicLong received = new AtomicLong();
     private volatile boolean recording = true;
+
+    MeasuringConsumer() {
+        this(new DeliveryChecker());
+    }
+
+    MeasuringConsumer(DeliveryChecker checker) {
+        this.checker = checker;
+    }
 
     @Override
     public void onDeliveries(DeliveryBatch batch) {

@@ -16,18 +16,34 @@ final class Pair implements AutoCloseable {
     private final Publisher publisher;
     private final Consumer consumer;
     private final Sender sender;
-    private final MeasuringConsumer receiver = new MeasuringConsumer();
+    private final MeasuringConsumer receiver;
+
+    /**
+     * What is sent.
+     *
+     * @param keyCount messages take so many keys in turn
+     * @param partitioned whether only the messages of one key keep their order
+     */
+    record Messages(int sizeBytes, int keyCount, boolean partitioned) {
+        Messages(int sizeBytes) {
+            this(sizeBytes, 0, false);
+        }
+    }
 
     Pair(Bed bed, String tenant, String key, String queue, int sizeBytes) {
         this(bed, tenant, key, queue, sizeBytes, PublisherOptions.DEFAULT.withCallbacksOnEventLoop(true));
     }
 
     Pair(Bed bed, String tenant, String key, String queue, int sizeBytes, PublisherOptions options) {
+        this(bed, tenant, key, queue, new Messages(sizeBytes), options);
+    }
+
+    Pair(Bed bed, String tenant, String key, String queue, Messages messages, PublisherOptions options) {
         this(
                 bed.producing(tenant, key),
                 bed.consuming(tenant, key),
                 queue,
-                sizeBytes,
+                messages,
                 ConsumerOptions.DEFAULT.withPrefetch(10_000, 8 << 20),
                 options);
     }
@@ -38,7 +54,7 @@ final class Pair implements AutoCloseable {
                 server.sharedClient(tenant, key),
                 server.sharedClient(tenant, key),
                 queue,
-                sizeBytes,
+                new Messages(sizeBytes),
                 ConsumerOptions.DEFAULT.withPrefetch(10_000, 8 << 20),
                 PublisherOptions.DEFAULT.withWindow(WINDOW_OF_MANY, 8 << 20).withCallbacksOnEventLoop(true));
     }
@@ -47,14 +63,15 @@ final class Pair implements AutoCloseable {
             SluiceClient producing,
             SluiceClient consuming,
             String queue,
-            int sizeBytes,
+            Messages messages,
             ConsumerOptions consumption,
             PublisherOptions options) {
         this.producing = producing;
         this.consuming = consuming;
+        receiver = new MeasuringConsumer(new DeliveryChecker(messages.partitioned ? messages.keyCount : 1));
         consumer = consuming.batchConsumer("bench/" + queue, consumption.withCallbacksOnEventLoop(true), receiver);
         publisher = producing.publisher("bench", options);
-        sender = new Sender(publisher, queue, sizeBytes);
+        sender = new Sender(publisher, queue, messages.sizeBytes, messages.keyCount);
     }
 
     Sender sender() {

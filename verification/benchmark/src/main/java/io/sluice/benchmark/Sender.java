@@ -3,9 +3,12 @@ package io.sluice.benchmark;
 import io.sluice.client.PublishCallback;
 import io.sluice.client.PublishRejectedException;
 import io.sluice.client.Publisher;
+import io.sluice.protocol.Message;
 import java.util.BitSet;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +22,7 @@ final class Sender {
     private final Publisher publisher;
     private final String queue;
     private final int sizeBytes;
+    private final List<String> keys;
     private final BitSet confirmedNumbers = new BitSet();
     private final Histogram confirmLatency = new Histogram(HIGHEST_NS, 2);
     private final AtomicLong outcomes = new AtomicLong();
@@ -27,6 +31,12 @@ final class Sender {
     private long next;
 
     Sender(Publisher publisher, String queue, int sizeBytes) {
+        this(publisher, queue, sizeBytes, 0);
+    }
+
+    /** @param keyCount messages take so many keys in turn */
+    Sender(Publisher publisher, String queue, int sizeBytes, int keyCount) {
+        this.keys = IntStream.range(0, keyCount).mapToObj(key -> "k" + key).toList();
         this.publisher = publisher;
         this.queue = queue;
         this.sizeBytes = sizeBytes;
@@ -67,7 +77,11 @@ final class Sender {
     /** Publishes one message that should have been sent at this time. */
     void send(long intendedNs) {
         long number = next++;
-        publisher.publish(queue, Numbered.message(sizeBytes, number, intendedNs), new Outcome(number, intendedNs));
+        Message message = Numbered.message(sizeBytes, number, intendedNs);
+        publisher.publish(
+                queue,
+                keys.isEmpty() ? message : message.withKey(keys.get((int) (number % keys.size()))),
+                new Outcome(number, intendedNs));
     }
 
     private final class Outcome implements PublishCallback {

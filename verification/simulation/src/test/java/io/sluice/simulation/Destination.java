@@ -42,15 +42,14 @@ final class Destination {
 
     /** A redelivery has a higher count. A second copy begins at 1 again. */
     void arrived(Delivery delivery) {
-        arrived(delivery.body(), delivery.frame().deliveryCount()); }
+        arrived(delivery.body(), delivery.frame().deliveryCount());
+    }
 
-void arrived(String body, int deliveryCount) {
+    void arrived(String body, int deliveryCount) {
         if (!allowed.contains(body)) {
             world.violation(name + " must not get " + body);
         }
-        if (!deliveryCounts
-                .computeIfAbsent(body, first -> new HashSet<>())
-                .add(deliveryCount)) {
+        if (!deliveryCounts.computeIfAbsent(body, first -> new HashSet<>()).add(deliveryCount)) {
             world.violation(name + " got a second copy of " + body);
         }
         due.remove(body);

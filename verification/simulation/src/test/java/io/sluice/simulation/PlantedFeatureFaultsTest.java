@@ -1,12 +1,10 @@
 package io.sluice.simulation;
 
-import io.sluice.protocol.GroupForm;
-import io.sluice.protocol.frame.OpenProducer;
-import java.util.HashMap;
-import io.sluice.protocol.MessageFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.Message;
+import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.Ack;
@@ -16,6 +14,7 @@ import io.sluice.protocol.frame.Claim;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.Heartbeat;
 import io.sluice.protocol.frame.Nack;
+import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.SendReply;
 import io.sluice.protocol.frame.Subscribe;
@@ -25,6 +24,7 @@ import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.bus.ShardAsk;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -94,38 +94,48 @@ class PlantedFeatureFaultsTest {
     }
 
     @Test
-    void outboxThatForwardsNothing() {dropForwards();
+    void outboxThatForwardsNothing() {
+        dropForwards();
         sees(TransactionWorkload::new, "the queue of bills never got");
     }
 
     @Test
-void partitionZeroThatForwardsNothing() {
-dropForwards();
-sees(in -> new PartitionWorkload(in, GroupForm.STATE), "state 'shared' never processed", "state 'pulled' never processed");
-}
+    void partitionZeroThatForwardsNothing() {
+        dropForwards();
+        sees(
+                in -> new PartitionWorkload(in, GroupForm.STATE),
+                "state 'shared' never processed",
+                "state 'pulled' never processed");
+    }
 
-@Test
-void gatewayThatPutsAllKeysIntoOnePartition() {
-misread(OpenProducer.class, frame -> new OpenProducer(frame.requestId(), false, "wide-topic~1", frame.producerName()));
-sees(in -> new PartitionWorkload(in, GroupForm.TOPIC), "from the wrong partition 1");
-}
+    @Test
+    void gatewayThatPutsAllKeysIntoOnePartition() {
+        misread(
+                OpenProducer.class,
+                frame -> new OpenProducer(frame.requestId(), false, "wide-topic~1", frame.producerName()));
+        sees(in -> new PartitionWorkload(in, GroupForm.TOPIC), "from the wrong partition 1");
+    }
 
-@Test
-void partitionThatLetsAMessageBeOvertaken() {
-Map<Long, Publish> sent = new HashMap<>();
-misread(Publish.class, frame -> {
-if (!MessageFormat.key(frame.messages(), 0).startsWith("forwarded")) { return frame; }
-// The first ten are lost, and stored in the place of the third ten.
-long sequence = frame.firstSequence();
-sent.put(sequence, frame);
-Publish other = sent.getOrDefault(sequence - 20, frame);
-return sequence <= 10 ? SimProducer.to("topic", Message.of("0").withKey("other")).frame(frame.handle(), sequence)
-: new Publish(frame.handle(), 0, sequence, other.sections(), other.messages());
-});
-sees(in -> new PartitionWorkload(in, GroupForm.TOPIC), "is out of order", "second copy");
-}
+    @Test
+    void partitionThatLetsAMessageBeOvertaken() {
+        Map<Long, Publish> sent = new HashMap<>();
+        misread(Publish.class, frame -> {
+            if (!MessageFormat.key(frame.messages(), 0).startsWith("forwarded")) {
+                return frame;
+            }
+            // The first ten are lost, and stored in the place of the third ten.
+            long sequence = frame.firstSequence();
+            sent.put(sequence, frame);
+            Publish other = sent.getOrDefault(sequence - 20, frame);
+            return sequence <= 10
+                    ? SimProducer.to("topic", Message.of("0").withKey("other")).frame(frame.handle(), sequence)
+                    : new Publish(frame.handle(), 0, sequence, other.sections(), other.messages());
+        });
+        sees(in -> new PartitionWorkload(in, GroupForm.TOPIC), "is out of order", "second copy");
+    }
 
-@Test void exchangeThatKeepsABinding() {
+    @Test
+    void exchangeThatKeepsABinding() {
         misread(
                 ChangeRouting.class,
                 frame -> frame.change() instanceof RoutingChange.Unbind unbind
@@ -171,13 +181,14 @@ sees(in -> new PartitionWorkload(in, GroupForm.TOPIC), "is out of order", "secon
         return new Subscribe(frame.requestId(), frame.prefetchCount(), 0, frame.queue(), spec);
     }
 
-private void dropForwards() {
+    private void dropForwards() {
         cluster.bus.altered = body ->
                 body instanceof ShardAsk.Define define && define.command().type() == CommandType.FORWARD
                         ? List.of()
-                        : List.of(body);}
+                        : List.of(body);
+    }
 
-private void replace(long sequence, Message message) {
+    private void replace(long sequence, Message message) {
         misread(
                 Publish.class,
                 frame -> frame.firstSequence() == sequence

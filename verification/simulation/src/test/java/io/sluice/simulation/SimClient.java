@@ -1,7 +1,5 @@
 package io.sluice.simulation;
 
-import io.sluice.protocol.frame.Received;
-import io.sluice.protocol.frame.ReceiptsSettled;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.frame.Claimed;
@@ -14,6 +12,8 @@ import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.GoAway;
 import io.sluice.protocol.frame.Heartbeat;
 import io.sluice.protocol.frame.PresenceChanged;
+import io.sluice.protocol.frame.ReceiptsSettled;
+import io.sluice.protocol.frame.Received;
 import io.sluice.protocol.frame.RoutingChanged;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -202,8 +202,8 @@ final class SimClient implements Socket.Receiver {
         return switch (frame.type()) {
             case ERROR -> ((Failure) frame).requestId();
             case RECEIVED -> ((Received) frame).requestId();
-case RECEIPTS_SETTLED -> ((ReceiptsSettled) frame).requestId();
-case CLAIMED -> ((Claimed) frame).requestId();
+            case RECEIPTS_SETTLED -> ((ReceiptsSettled) frame).requestId();
+            case CLAIMED -> ((Claimed) frame).requestId();
             case DECLARED -> ((Declared) frame).requestId();
             case PRESENCE_CHANGED -> ((PresenceChanged) frame).requestId();
             case ROUTING_CHANGED -> ((RoutingChanged) frame).requestId();

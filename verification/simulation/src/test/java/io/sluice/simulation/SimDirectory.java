@@ -1,9 +1,9 @@
 package io.sluice.simulation;
 
-import io.sluice.queuegroups.api.QueueId;
 import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.queuegroups.api.GroupBlueprint;
+import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.TenantLookup;
 import io.sluice.tenantmanager.api.AuthResult;
 import io.sluice.tenantmanager.api.Credential;
@@ -119,9 +119,12 @@ final class SimDirectory implements Directory {
         }
 
         @Override
-public QueueId partition(long tenantId, QueueId first, int partition) { return tenant(tenantId).partition(first, partition); }
+        public QueueId partition(long tenantId, QueueId first, int partition) {
+            return tenant(tenantId).partition(first, partition);
+        }
 
-@Override public List<GroupBlueprint> groupsIn(int shard) {
+        @Override
+        public List<GroupBlueprint> groupsIn(int shard) {
             return groups.values().stream()
                     .filter(group -> group.shard == shard)
                     .map(Known::blueprint)

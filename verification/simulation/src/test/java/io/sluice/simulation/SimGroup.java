@@ -31,8 +31,8 @@ final class SimGroup {
     /** The shard that it is leaving, until another one has adopted it; else -1. */
     int leaves = -1;
 
-/** The partitions that clients may use; 0 for all that are defined. */
-long readyPartitions;
+    /** The partitions that clients may use; 0 for all that are defined. */
+    long readyPartitions;
 
     SimGroup(String tenant, long id, String name, int shard) {
         this.tenant = tenant;
@@ -72,10 +72,12 @@ long readyPartitions;
 
     GroupView view() {
         Map<String, QueueView> views = new LinkedHashMap<>();
-        queues.forEach(
-                (queue, defined) -> {
-QueueOptions shown = readyPartitions == 0 ? defined.options() : defined.options().with(QueueOption.PARTITIONS, readyPartitions);
-views.put(queue, new QueueView(defined.queueId(), shown, Map.of()));});
+        queues.forEach((queue, defined) -> {
+            QueueOptions shown = readyPartitions == 0
+                    ? defined.options()
+                    : defined.options().with(QueueOption.PARTITIONS, readyPartitions);
+            views.put(queue, new QueueView(defined.queueId(), shown, Map.of()));
+        });
         return new GroupView(id, name, GroupForm.WORK, shard, views);
     }
 }

@@ -31,7 +31,7 @@ final class SimProducer implements SimClient.Use {
 
     private final Cluster cluster;
     private final String group;
-private final String name;
+    private final String name;
     private final SimClient client;
     private final TreeMap<Long, Open> open = new TreeMap<>();
     private long lastSequence;
@@ -45,9 +45,12 @@ private final String name;
 
     private record Open(Framing framing, Runnable confirmed, Consumer<ErrorCode> rejected) {}
 
-    SimProducer(SimClient client, String name) { this(client, client.group.name, name); }
+    SimProducer(SimClient client, String name) {
+        this(client, client.group.name, name);
+    }
 
-SimProducer(SimClient client, String group, String name) { this.group = group;
+    SimProducer(SimClient client, String group, String name) {
+        this.group = group;
         this.cluster = client.cluster;
         this.name = name;
         this.client = client;

@@ -34,6 +34,8 @@ class ChaosIT {
     private static final List<ChaosFault> FAULTS = List.of(
             ChaosFault.CUT_CLIENTS,
             ChaosFault.REST,
+            ChaosFault.ADD_PARTITION,
+            ChaosFault.MOVE_PARTITIONS,
             ChaosFault.CUT_LEADER,
             ChaosFault.POWER_CUT,
             ChaosFault.LITTLE_MEMORY,
@@ -60,6 +62,7 @@ class ChaosIT {
                 .containsKeys("java-producer", "json-producer", "json-consumer", "small-tenant", "backlog")
                 .containsKeys("http", "sqs", "amqp-0-9-1", "amqp-1-0", "mqtt")
                 .containsKeys("work", "topic", "stream", "state", "transient")
+                .containsKeys("partitions-direct", "partitions-forwarded", "partitions-pushed", "partitions-pulled")
                 .doesNotContainValue(0L);
         assertThat(report.table())
                 .contains("rest", "power-cut", "little-memory", "kill-majority")

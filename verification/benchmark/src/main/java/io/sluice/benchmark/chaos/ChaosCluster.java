@@ -2,13 +2,11 @@ package io.sluice.benchmark.chaos;
 
 import io.sluice.benchmark.chaos.Custody.Grace;
 import io.sluice.benchmark.chaos.disk.DiskOrder;
-import io.sluice.benchmark.chaos.disk.FaultyFiles;
+import io.sluice.benchmark.chaos.disk.FaultyDisks;
 import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalCluster.Place;
 import io.sluice.local.LocalNodeSpec;
-import java.io.File;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,11 +45,10 @@ final class ChaosCluster implements AutoCloseable {
         this.folder = data(options);
         options.faults().stream().filter(means::allow).forEach(possible::add);
         String classPath = System.getProperty("sluice.node.classpath", System.getProperty("java.class.path"));
-        LocalNodeSpec node = new LocalNodeSpec(
-                classPath + File.pathSeparator + ownClasses(), options.heap(), folder, List.of(), List.of());
+        LocalNodeSpec node =
+                FaultyDisks.under(new LocalNodeSpec(classPath, options.heap(), folder, List.of(), List.of()));
         LocalCluster.Spec spec = new LocalCluster.Spec(node, options.nodes(), 0)
                 .withJvmFlags(options.jvmFlags())
-                .withJvmFlags(List.of("-Dsluice.fileLayer=" + FaultyFiles.class.getName()))
                 .withFlags(List.of("--amqp-port", "0", "--mqtt-port", "0"))
                 .withFlags(List.of("--log-segment-bytes", "16MB", "--log-tail-cache-bytes", TAIL_CACHE_BYTES + "B"))
                 .withFlags(List.of("--log-snapshot-log-bytes", "48MB", "--log-reserve-bytes", DISK_RESERVE_BYTES + "B"))
@@ -63,16 +60,6 @@ final class ChaosCluster implements AutoCloseable {
         }
         this.spare = places.remove(options.nodes());
         this.cluster = LocalCluster.start(spec.withPlaces(places), READY);
-    }
-
-    /** Where this code is, which a node needs for its disk. */
-    private static String ownClasses() {
-        return Path.of(URI.create(ChaosCluster.class
-                        .getProtectionDomain()
-                        .getCodeSource()
-                        .getLocation()
-                        .toString()))
-                .toString();
     }
 
     private Place place(int node) throws IOException {

@@ -47,6 +47,12 @@ public enum ChaosFault {
     CUT_IN,
     /** Queue groups go to another shard and back while they are used. */
     MOVE_GROUP,
+    /** Partition 0 and another one go to another shard and back. */
+    MOVE_PARTITIONS,
+    /** As {@link #KILL_IN_MOVE}, for any partition. */
+    KILL_IN_PARTITION_MOVE,
+    /** A work queue and a stream get one more partition. */
+    ADD_PARTITION,
     /** A tenant gets a dedicated shard, and gives it back. */
     PLACE_TENANT,
     /** SIGKILL of a node, which comes back without its folder. */
@@ -157,6 +163,6 @@ public enum ChaosFault {
 
     /** Mild ones, which go together with any other. */
     static List<ChaosFault> companions() {
-        return List.of(CUT_CLIENTS, REST, MOVE_GROUP);
+        return List.of(CUT_CLIENTS, REST, MOVE_GROUP, ADD_PARTITION);
     }
 }

@@ -151,7 +151,10 @@ public final class ChaosRun {
         return new Thread(
                 () -> {
                     // A group cannot leave the dedicated shard of its tenant.
-                    if (comes && (main != ChaosFault.PLACE_TENANT || fault != ChaosFault.MOVE_GROUP)) {
+                    boolean placed = main == ChaosFault.PLACE_TENANT && fault == ChaosFault.MOVE_GROUP;
+                    // The slower of two growths would try to lower the count.
+                    boolean growsTwice = main == ChaosFault.ADD_PARTITION && fault == main;
+                    if (comes && !placed && !growsTwice) {
                         accompany(companions, fault, delayMs);
                     }
                 },

@@ -3,6 +3,7 @@ package io.sluice.benchmark.chaos;
 import io.sluice.benchmark.chaos.disk.DiskOrder;
 import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
+import io.sluice.protocol.Partitions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -58,7 +59,8 @@ final class Faults {
             case KILL_LEADER -> killed(leader("shard-" + random.nextInt(2)));
             case KILL_CONTROL -> killed(leader("control"));
             case KILL_IN_TURN -> killedInTurn();
-            case KILL_IN_MOVE -> killedInMove();
+            case KILL_IN_MOVE -> killedInMove(anyTenant(), anyGroup());
+            case KILL_IN_PARTITION_MOVE -> killedInMove(PartitionTraffic.TENANT, anyPartition(0));
             case STOP_NODE -> stopped(anyNode());
             case ROLLING -> rolling();
             case FREEZE_NODE -> frozen(anyNode());
@@ -72,7 +74,11 @@ final class Faults {
             case CUT_LEADER -> leaderCut("shard-" + random.nextInt(2));
             case CUT_OUT -> cut(anyNode(), true, false);
             case CUT_IN -> cut(anyNode(), false, true);
-            case MOVE_GROUP -> moved();
+            case MOVE_GROUP -> moved(anyTenant(), anyGroup());
+            case MOVE_PARTITIONS ->
+                moved(PartitionTraffic.TENANT, PartitionTraffic.GROUP) + "; "
+                        + moved(PartitionTraffic.TENANT, anyPartition(1));
+            case ADD_PARTITION -> "to " + PartitionTraffic.grow(admin);
             case PLACE_TENANT -> placed();
             case REPLACE_NODE -> replaced(anyNode());
             case GROW -> grown();
@@ -284,13 +290,15 @@ final class Faults {
         return Workload.TENANTS.get(random.nextInt(Workload.TENANTS.size()));
     }
 
+    private String anyPartition(int first) {
+        return Partitions.group(PartitionTraffic.GROUP, random.nextInt(first, PartitionTraffic.FIRST_COUNT));
+    }
+
     private String anyGroup() {
         return List.of(Admin.PLAIN, Admin.KEYED, Admin.TOPIC).get(random.nextInt(3));
     }
 
-    private String killedInMove() throws IOException, InterruptedException {
-        String tenant = anyTenant();
-        String group = anyGroup();
+    private String killedInMove(String tenant, String group) throws IOException, InterruptedException {
         int from = admin.shard(tenant, group);
         boolean old = random.nextBoolean();
         int victim = leader("shard-" + (old ? from : 1 - from));
@@ -303,9 +311,7 @@ final class Faults {
         return told + ", which led the " + (old ? "old" : "new") + " shard of " + group + " of " + tenant;
     }
 
-    private String moved() throws IOException, InterruptedException {
-        String tenant = anyTenant();
-        String group = anyGroup();
+    private String moved(String tenant, String group) throws IOException, InterruptedException {
         int from = admin.shard(tenant, group);
         admin.move(tenant, group, 1 - from);
         Thread.sleep(random.nextInt(2_000));

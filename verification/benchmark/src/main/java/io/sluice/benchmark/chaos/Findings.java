@@ -89,7 +89,10 @@ final class Findings {
         judge.journal().publishTimesUs(places(lost)).values().forEach(timeUs -> {
             counts.merge(incidentAt(incidents, timeUs), 1L, Long::sum);
         });
-        counts.merge(incidentAt(incidents, lost.get(0).timeUs()), judge.count(Kind.LOST) - lost.size(), Long::sum);
+        counts.merge(
+                incidentAt(incidents, lost.get(0).timeUs()),
+                judge.count(Kind.LOST) - places(lost).size(),
+                Long::sum);
         return counts;
     }
 

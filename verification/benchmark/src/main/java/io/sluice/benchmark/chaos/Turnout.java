@@ -34,7 +34,12 @@ final class Turnout {
         TOPIC,
         STREAM,
         STATE,
-        TRANSIENT;
+        TRANSIENT,
+        // Publishers and consumers of queues with partitions.
+        PARTITIONS_DIRECT,
+        PARTITIONS_FORWARDED,
+        PARTITIONS_PUSHED,
+        PARTITIONS_PULLED;
 
         String label() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');

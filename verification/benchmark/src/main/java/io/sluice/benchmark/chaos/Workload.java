@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * Two tenants with a plain queue, one by key and a topic each; for every queue a producer through each node and one
  * that speaks JSON, and two consumers of it, or of each subscription, that come and go. Consumers of plain queues
  * publish results with some of their acks. By choice a backlog that waits until the end, and many small tenants.
- * It also runs the traffic of state queues, of transactions and of the other protocols.
+ * It also runs the traffic of state queues, of transactions, of partitions and of the other protocols.
  */
 final class Workload implements AutoCloseable {
     static final List<String> TENANTS = List.of("red", "blue");
@@ -36,6 +36,7 @@ final class Workload implements AutoCloseable {
     private final List<StateTraffic> states = new ArrayList<>();
     private final List<PipelineTraffic> pipelines = new ArrayList<>();
     private final List<ProtocolTraffic> protocols = new ArrayList<>();
+    private final List<PartitionTraffic> partitioned = new ArrayList<>();
     private final Thread unrest = new Thread(this::unsettle, "chaos-unrest");
     private final SplittableRandom random;
     private volatile boolean calm;
@@ -80,6 +81,7 @@ final class Workload implements AutoCloseable {
             producers.add(new Feeder(stage, producing, where, Turnout.Role.SMALL_TENANT, 1));
             take(where);
         }
+        partitioned.add(new PartitionTraffic(stage, admin, producing));
         unrest.start();
         producers.forEach(producer -> feeding.add(new Thread(producer, "chaos-producer")));
         feeding.forEach(Thread::start);
@@ -152,6 +154,7 @@ final class Workload implements AutoCloseable {
     void drain() throws InterruptedException {
         producers.forEach(ChaosProducer::stop);
         protocols.forEach(ProtocolTraffic::stop);
+        partitioned.forEach(PartitionTraffic::stop);
         for (Thread thread : feeding) {
             thread.join();
         }
@@ -174,6 +177,9 @@ final class Workload implements AutoCloseable {
         }
         for (ProtocolTraffic protocol : protocols) {
             protocol.drain(DRAIN_MS);
+        }
+        for (PartitionTraffic traffic : partitioned) {
+            traffic.drain(DRAIN_MS);
         }
         stage.judge().judgeEnd();
     }
@@ -209,6 +215,7 @@ final class Workload implements AutoCloseable {
         }
         takers.forEach(taker -> taker.die(false));
         states.forEach(StateTraffic::close);
+        partitioned.forEach(PartitionTraffic::close);
         pipelines.forEach(PipelineTraffic::close);
         for (ProtocolTraffic protocol : protocols) {
             protocol.close();

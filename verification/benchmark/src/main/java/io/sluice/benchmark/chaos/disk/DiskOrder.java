@@ -18,6 +18,9 @@ public final class DiskOrder {
 
     /** A force takes this long. */
     public static final String SLOW = "slow ";
+    /** All logs of the node together write so many bytes a second. */
+    public static final String RATE = "rate ";
+
     /** A force fails. */
     public static final String FAIL = "fail";
     /** The power is cut: the node is gone, and so is what was not forced. */

@@ -1,6 +1,7 @@
 package io.sluice.benchmark.chaos.disk;
 
 import io.sluice.log.spi.FileLayer;
+import io.sluice.log.spi.FileLayer.LogFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -23,6 +25,9 @@ import java.util.concurrent.locks.LockSupport;
 public final class FaultyFiles implements FileLayer {
     private static final int KILLED = 137;
     private static final int LOOK_MS = 50;
+
+    /** A capped disk makes up for so much idle time, so that the real disk's forces do not lower its rate. */
+    private static final long BURST_NS = 20_000_000;
     /** Half of the reserve that chaos gives its nodes. */
     private static final long LOW_BYTES = 32 << 20;
 
@@ -30,6 +35,9 @@ public final class FaultyFiles implements FileLayer {
     private final DiskOrder order = DiskOrder.ofThisNode();
     private final Map<Path, Faulty> open = new ConcurrentHashMap<>();
     private volatile String current = "";
+
+    /** When a disk with a capped rate has written all that it was given. */
+    private final AtomicLong busyUntilNs = new AtomicLong(System.nanoTime());
 
     /** Starts to watch for orders, which may come while nothing is written. */
     public FaultyFiles() {
@@ -95,6 +103,7 @@ public final class FaultyFiles implements FileLayer {
 
         @Override
         public synchronized void write(ByteBuffer source, long offsetBytes) throws IOException {
+            pace(source.remaining());
             ByteBuffer before = ByteBuffer.allocate(source.remaining());
             int known = file.read(before, offsetBytes);
             // Behind the file's end there was nothing, which reads as zeros.
@@ -130,6 +139,16 @@ public final class FaultyFiles implements FileLayer {
         public void close() throws IOException {
             open.remove(path, this);
             file.close();
+        }
+    }
+
+    private void pace(int bytes) throws IOException {
+        String wanted = current;
+        if (wanted.startsWith(DiskOrder.RATE)) {
+            long costNs = bytes * 1_000_000_000L / Long.parseLong(wanted.substring(DiskOrder.RATE.length()));
+            long nowNs = System.nanoTime();
+            long doneNs = busyUntilNs.updateAndGet(untilNs -> Math.max(untilNs, nowNs - BURST_NS) + costNs);
+            pause((int) Math.max(0, (doneNs - nowNs) / 1_000_000));
         }
     }
 

@@ -1,0 +1,204 @@
+package io.sluice.benchmark;
+
+import io.sluice.benchmark.chaos.disk.DiskOrder;
+import io.sluice.benchmark.chaos.disk.FaultyDisks;
+import io.sluice.client.PublisherOptions;
+import io.sluice.local.LocalCluster;
+import io.sluice.local.LocalNode;
+import io.sluice.local.LocalNodeSpec;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** What partitions gain where disks bound the rate, and what they cost where nothing does. */
+@Command(
+        name = "partitions",
+        description = "One queue on three nodes with capped disks against one, and the CPU that partitions cost.",
+        mixinStandardHelpOptions = true)
+final class PartitionsBench implements Callable<Integer> {
+    private static final int SIZE_BYTES = 256;
+    private static final int NODES = 3;
+    private static final PublisherOptions USUAL = PublisherOptions.DEFAULT.withCallbacksOnEventLoop(true);
+
+    /** The usual window would take a capped disk many seconds. */
+    private static final PublisherOptions NARROW = USUAL.withWindow(2_048, 1 << 20);
+
+    @Mixin
+    private Options options;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Option(names = "--partitions", defaultValue = "12", description = "of the queue (default: ${DEFAULT-VALUE})")
+    private int partitions;
+
+    @Option(
+            names = "--keys",
+            defaultValue = "10000",
+            description = "that the messages take in turn; 0 for none (default: ${DEFAULT-VALUE})")
+    private int keyCount;
+
+    @Option(
+            names = "--disk-rate",
+            defaultValue = "2000000",
+            description = "bytes a second that the logs of a capped node write (default: ${DEFAULT-VALUE})")
+    private long diskBytesPerSecond;
+
+    @Option(
+            names = "--warmup-seconds",
+            defaultValue = "20",
+            description = "for each side of a comparison (default: ${DEFAULT-VALUE})")
+    private int warmupSeconds;
+
+    @Option(names = "--only", description = "one of the two comparisons: disks or cpu")
+    private String only = "";
+
+    @Option(
+            names = "--before",
+            paramLabel = "CLASSPATH",
+            description = "instead, compare a queue without partitions with the node of another build")
+    private String before = "";
+
+    /** One of two that are compared. */
+    private record Side(String name, Cluster cluster, Pair pair) implements AutoCloseable {
+        @Override
+        public void close() {
+            pair.close();
+        }
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        if (!List.of("", "disks", "cpu").contains(only)) {
+            throw new ParameterException(spec.commandLine(), "--only takes disks or cpu, not '" + only + "'");
+        }
+        if (partitions < 2 || keyCount < 0 || diskBytesPerSecond < 1) {
+            throw new ParameterException(
+                    spec.commandLine(), "--partitions must be at least 2, --keys at least 0, --disk-rate at least 1");
+        }
+        if (!before.isEmpty()) {
+            compareBuilds();
+            return 0;
+        }
+        if (!only.equals("cpu")) {
+            compareClusters();
+        }
+        if (!only.equals("disks")) {
+            compareQueues();
+        }
+        return 0;
+    }
+
+    private void compareClusters() throws Exception {
+        Path file = folder("disk-order");
+        DiskOrder order = new DiskOrder(file);
+        try (Cluster one = capped(1, file);
+                Cluster three = capped(NODES, file);
+                Side base = open("1 node", one, partitions, NARROW);
+                Side other = open(NODES + " nodes", three, partitions, NARROW)) {
+            order.give(DiskOrder.RATE + diskBytesPerSecond);
+            compare(partitions + " partitions, disks of " + diskBytesPerSecond / 1e6 + " MB/s", base, other);
+        } finally {
+            order.withdraw();
+        }
+    }
+
+    private void compareQueues() throws Exception {
+        try (Cluster node = start(node("one"));
+                Side base = open("1 partition", node, 1, USUAL);
+                Side other = open(partitions + " partitions", node, partitions, USUAL)) {
+            compare("one node", base, other);
+        }
+    }
+
+    private void compareBuilds() throws Exception {
+        try (Cluster old = start(node("before", before));
+                Cluster own = start(node("now"));
+                Side base = open("before", old, 1, USUAL);
+                Side other = open("this build", own, 1, USUAL)) {
+            compare("no partitions", base, other);
+        }
+    }
+
+    private Path folder(String name) {
+        return options.folder()
+                .toAbsolutePath()
+                .resolve(name + "-" + ProcessHandle.current().pid());
+    }
+
+    private LocalNodeSpec node(String name) {
+        return node(name, Cluster.spec(options, 1).node().classPath());
+    }
+
+    private LocalNodeSpec node(String name, String classPath) {
+        return new LocalNodeSpec(classPath, options.heap(), folder(name), options.jvmFlags(), options.nodeFlags());
+    }
+
+    private static Cluster start(LocalNodeSpec node) throws IOException {
+        return Cluster.start(new LocalCluster.Spec(node, 1, 0));
+    }
+
+    private Cluster capped(int nodeCount, Path orderFile) throws IOException {
+        LocalCluster.Place place = new LocalCluster.Place(
+                LocalCluster.Place.LOOPBACK.host(), List.of("env", DiskOrder.VARIABLE + "=" + orderFile));
+        return Cluster.start(new LocalCluster.Spec(FaultyDisks.under(node("capped" + nodeCount)), nodeCount, 0)
+                .withFlags(List.of("--log-shards", "" + NODES, "--log-replicas", "1"))
+                .withPlaces(Collections.nCopies(nodeCount, place)));
+    }
+
+    private Side open(String name, Cluster cluster, int count, PublisherOptions publishing) throws IOException {
+        String tenant = "bench" + count;
+        String key = cluster.onboard(tenant, List.of(), new JsonObject());
+        JsonObject queue = count == 1 ? new JsonObject() : JsonObject.of("partitions", count);
+        // Through each node, so that all of them know the queue before the clients come.
+        for (LocalNode node : cluster.nodes().nodes()) {
+            node.admin("PUT", "/v1/tenants/" + tenant + "/groups/bench/queues/q", queue.encode());
+        }
+        Pair.Messages messages = new Pair.Messages(SIZE_BYTES, keyCount, count > 1);
+        return new Side(name, cluster, new Pair(cluster, tenant, key, "q", messages, publishing));
+    }
+
+    private void compare(String title, Side base, Side other) throws Exception {
+        // In turns too, since each side makes the compiler discard code that it made for the other.
+        Medians warmup = new Medians("warm-up");
+        for (Side side : List.of(base, other, base, other)) {
+            measure(side, warmupSeconds * 500L, warmup);
+        }
+        Medians medians = new Medians(title + ", " + SIZE_BYTES + " B, " + keyCount + " keys");
+        for (int run = 0; run < options.runs(); run++) {
+            for (Side side : run % 2 == 0 ? List.of(base, other) : List.of(other, base)) {
+                measure(side, options.seconds() * 1_000L, medians);
+            }
+            for (String figure : List.of("messages, ", "server CPU a message, ")) {
+                double ratio = medians.last(figure + other.name) / medians.last(figure + base.name);
+                medians.add(figure + other.name + " ÷ " + base.name, ratio, Medians::plain);
+            }
+        }
+        base.pair.check();
+        other.pair.check();
+        Report.print(medians, "lost 0, doubled 0, out of order within a key 0");
+    }
+
+    private static void measure(Side side, long ms, Medians medians) throws InterruptedException {
+        long earlier = side.pair.receiver().received();
+        long cpuNs = side.cluster.cpuNs();
+        long startNs = System.nanoTime();
+        side.pair.sender().flood(ms * 1_000_000);
+        side.pair.settle();
+        double count = (double) (side.pair.receiver().received() - earlier);
+        double perSecond = count * 1e9 / (System.nanoTime() - startNs);
+        double eachNs = (side.cluster.cpuNs() - cpuNs) / count;
+        medians.add("messages, " + side.name, perSecond, Medians::rate);
+        medians.add("server CPU a message, " + side.name, eachNs, Medians::micros);
+        Report.progress(side.name + ": " + Medians.rate(perSecond) + ", " + Medians.micros(eachNs));
+    }
+}
