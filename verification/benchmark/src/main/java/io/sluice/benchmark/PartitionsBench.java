@@ -49,7 +49,7 @@ final class PartitionsBench implements Callable<Integer> {
 
     @Option(
             names = "--disk-rate",
-            defaultValue = "2000000",
+            defaultValue = "1000000",
             description = "bytes a second that the logs of a capped node write (default: ${DEFAULT-VALUE})")
     private long diskBytesPerSecond;
 
