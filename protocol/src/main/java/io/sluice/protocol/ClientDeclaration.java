@@ -43,7 +43,8 @@ public record ClientDeclaration(Set<String> options, Set<String> labels) {
             QueueOption.PRIORITY_AGE_MS);
 
     /**
-     * Finds what stays of a queue. A file that repeats the mark, as an export does, or that names another form, has taken the queue over.
+     * Finds what stays of a queue. A file that repeats the mark, as an export does, or that names another form, has
+     * taken the queue over.
      *
      * @param address {@code GROUP/QUEUE}
      * @param fileOptions what the file says, as JSON has it

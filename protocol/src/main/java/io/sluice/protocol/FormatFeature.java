@@ -83,8 +83,8 @@ public enum FormatFeature {
     /** Deleted queues and groups are kept for a grace period, and shards tell what a change would drop. */
     KEPT_QUEUES(4),
     /**
-     * A definition takes over the local queue of its name, and a change to the form {@code state} passes on the deletions of keys without a value.
-     * Leaders ask for both by a flag, since some logs of this version are older.
+     * A definition takes over the local queue of its name, and a change to the form {@code state} passes on the
+     * deletions of keys without a value. Leaders ask for both by a flag, since some logs of this version are older.
      */
     LOSSLESS_REDEFINITION(4),
     /**

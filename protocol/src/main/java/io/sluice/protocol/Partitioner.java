@@ -58,7 +58,9 @@ public record Partitioner(int count, String orderHeader, String idHeader, String
         return orderHeader.isEmpty() ? idHeader : orderHeader;
     }
 
-    /** For messages that may go anywhere: the first partition from that turn on that is not stalled, if there is one. */
+    /**
+     * For messages that may go anywhere: the first partition from that turn on that is not stalled, if there is one.
+     */
     public int inTurn(long turn, IntPredicate stalled) {
         int skipped = 0;
         while (skipped < count && stalled.test(Math.floorMod(turn + skipped, count))) {

@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Gives each value of one document the type of its field: {@code 7d} becomes a number where a time belongs, and {@code 7}
- * becomes text where a name belongs. The server checks all else.
+ * Gives each value of one document the type of its field: {@code 7d} becomes a number where a time belongs, and
+ * {@code 7} becomes text where a name belongs. The server checks all else.
  */
 final class FieldTypes {
     private static final int MOST_VALUES = 1_000_000;

@@ -27,7 +27,8 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 
 /**
  * Reads YAML documents as JSON trees, in which aliases share their nodes. Every value keeps its spelling: 007 and 1.10
- * are text, until {@link FieldTypes} knows their field. A value that a {@code #} turned into a comment is a missing node.
+ * are text, until {@link FieldTypes} knows their field. A value that a {@code #} turned into a comment is a missing
+ * node.
  */
 final class YamlDocuments {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;

@@ -7,7 +7,9 @@ import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Publishes to {@code g/rows} what a capture of the schema {@code public} would. JSON is written with single quotes. */
+/**
+ * Publishes to {@code g/rows} what a capture of the schema {@code public} would. JSON is written with single quotes.
+ */
 final class ChangeScript {
     private final Rig rig;
     private final List<Message> messages = new ArrayList<>();

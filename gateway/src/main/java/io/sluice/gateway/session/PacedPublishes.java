@@ -30,8 +30,8 @@ final class PacedPublishes {
     private final String group;
 
     /**
-     * A publisher has unused credit in each partition, which together may exceed the tenant's burst. A refusal would let
-     * later messages of a key overtake, so these publishes also wait for the tenant's rate.
+     * A publisher has unused credit in each partition, which together may exceed the tenant's burst. A refusal would
+     * let later messages of a key overtake, so these publishes also wait for the tenant's rate.
      */
     private final boolean ofPartition;
 

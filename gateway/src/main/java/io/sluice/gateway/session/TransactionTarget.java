@@ -101,7 +101,8 @@ final class TransactionTarget {
             return Refusal.of(
                     ErrorCode.FORBIDDEN,
                     "a transaction in " + producer.group + " cannot ack a message of " + acked.group
-                            + ", which is another partition: ack one partition in each transaction and commit it in that"
+                            + ", which is another partition: ack one partition"
+                            + " in each transaction and commit it in that"
                             + " partition's group, or use a queue without partitions");
         }
         if (ShardNumbers.isMemoryShard(acked.shard()) != ShardNumbers.isMemoryShard(producer.shard())) {

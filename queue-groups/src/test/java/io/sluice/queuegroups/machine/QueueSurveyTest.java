@@ -17,7 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A survey foretells what the change then drops. The queue has six messages that are an hour old, and four new ones. */
+/**
+ * A survey foretells what the change then drops. The queue has six messages that are an hour old, and four new ones.
+ */
 class QueueSurveyTest {
     private static final long QUEUE = 10;
 

@@ -105,7 +105,8 @@ public record NodeSurvey(ControlState state, ClusterView cluster) {
             return "A majority outlasts any zone only with three zones. Add nodes in another one.";
         }
         return state.has(FormatFeature.PLANNED_REPLICAS)
-                ? "Replicas move by themselves, unless a placement names their nodes. Give the other zones enough running nodes with free heap and disk."
+                ? "Replicas move by themselves, unless a placement names their nodes."
+                        + " Give the other zones enough running nodes with free heap and disk."
                 : "Replicas move once all nodes are upgraded and the format version is raised.";
     }
 

@@ -19,9 +19,9 @@ import java.util.function.Consumer;
 /**
  * Works out the holders of the data shards for one {@link ReplicaPlan}.
  *
- * <p><i>Invariants:</i> it replaces at most one holder of a shard, and leaves pinned shards alone. Unless a node leaves,
- * each step improves the zones, or keeps them and evens out the nodes; so rounds come to an end. <i>Confined to:</i> one
- * thread, used once.
+ * <p><i>Invariants:</i> it replaces at most one holder of a shard, and leaves pinned shards alone. Unless a node
+ * leaves, each step improves the zones, or keeps them and evens out the nodes; so rounds come to an end. <i>Confined
+ * to:</i> one thread, used once.
  */
 final class ReplicaRound {
     private final ClusterMap map;

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Balances the groups of the shards with one role: first it spreads partitions, then traffic and stored bytes.
  *
- * <p><i>Invariants:</i> each step leaves fewer pairs of a queue's partitions in one shard, or as many and a lower sum of
- * the squared loads. So it ends, and finds no step in its own result. <i>Confined to:</i> one thread, used once.
+ * <p><i>Invariants:</i> each step leaves fewer pairs of a queue's partitions in one shard, or as many and a lower sum
+ * of the squared loads. So it ends, and finds no step in its own result. <i>Confined to:</i> one thread, used once.
  */
 final class ShardPool {
     /** Differences below this share of a shard's load justify no step. */

@@ -34,7 +34,8 @@ public record SignedInPerson(String name, List<SignInProvider.Grant> grants, Sig
         }
         return "the token of " + name + " has no claim " + claim
                 + (hasTooManyGroups(signed, claim)
-                        ? ", since the person is in too many groups: have the provider send only those of this application"
+                        ? ", since the person is in too many groups: have the"
+                                + " provider send only those of this application"
                         : ": have the provider send it, or have an admin check signIn.scope and signIn.groupsClaim");
     }
 

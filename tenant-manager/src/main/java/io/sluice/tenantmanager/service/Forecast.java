@@ -8,7 +8,8 @@ import java.util.Optional;
 /** The decision on a change, and what the change would do to messages and clients. */
 public record Forecast(ControlResult result, List<Consequence> consequences) {
     /**
-     * Why the change must not be tried. If only this node's preview refuses it, the log decides, since the node may lag.
+     * Why the change must not be tried. If only this node's preview refuses it, the log decides, since the node may
+     * lag.
      *
      * @param keepMessages whether it must drop nothing
      */

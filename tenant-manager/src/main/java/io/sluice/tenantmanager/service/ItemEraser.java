@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Erases deleted queues and groups by {@link EraseChoice} while this node leads the control shard. Safe for any thread. */
+/**
+ * Erases deleted queues and groups by {@link EraseChoice} while this node leads the control shard. Safe for any thread.
+ */
 public final class ItemEraser implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ItemEraser.class);
     private static final long LOOK_EVERY_MS = 1_000;

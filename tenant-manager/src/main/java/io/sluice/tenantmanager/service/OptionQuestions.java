@@ -24,7 +24,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds what new definitions and policies drop: by form, bounds and TTL, or by replacing a local queue. Safe for any thread. */
+/**
+ * Finds what new definitions and policies drop: by form, bounds and TTL, or by replacing a local queue. Safe for any
+ * thread.
+ */
 record OptionQuestions(Surveys surveys) {
     private static final int MOST_SUBSCRIPTIONS = 1_000;
 

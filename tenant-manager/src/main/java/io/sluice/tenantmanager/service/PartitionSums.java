@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the figures of one queue from those of its partitions. A consumer of the plain name is in each partition, so the
- * greatest number of consumers counts. Offsets and lanes mean nothing outside their partition. Pure.
+ * Makes the figures of one queue from those of its partitions. A consumer of the plain name is in each partition, so
+ * the greatest number of consumers counts. Offsets and lanes mean nothing outside their partition. Pure.
  */
 public final class PartitionSums {
     private PartitionSums() {}

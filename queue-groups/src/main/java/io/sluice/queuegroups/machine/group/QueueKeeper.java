@@ -24,7 +24,10 @@ import io.sluice.queuegroups.machine.subscription.Subscription;
 import java.util.List;
 import java.util.Objects;
 
-/** Carries the messages, subscriptions and bindings of a queue over its deletion, or from a local queue to a defined one. */
+/**
+ * Carries the messages, subscriptions and bindings of a queue over its deletion, or from a local queue to a defined
+ * one.
+ */
 record QueueKeeper(
         GroupContext context, Queues queues, Consumers consumers, LocalQueues locals, PendingReleases releases) {
     /** A deletion that is older than the queue's definition changes nothing. */

@@ -189,8 +189,8 @@ public final class Outboxes {
     }
 
     /**
-     * The outbox of a partition closes while it is many rounds behind at full speed. One whose partition is full or away
-     * stays open, or it would hold up the keys of the others.
+     * The outbox of a partition closes while it is many rounds behind at full speed. One whose partition is full or
+     * away stays open, or it would hold up the keys of the others.
      */
     private void releaseAndPace(long queueId, long endPosition) {
         long count = waitingCount(queueId);

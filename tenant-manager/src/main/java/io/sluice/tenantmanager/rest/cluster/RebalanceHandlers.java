@@ -83,9 +83,8 @@ public final class RebalanceHandlers {
     private void begin(Request request) {
         String obstacle = survey.obstacle();
         if (progress().getBoolean("running")) {
-            request.refuse(
-                    NodeHandlers.conflict(
-                            "replicas or groups are being moved: wait until GET /v1/cluster/rebalance no longer shows 'running'"));
+            request.refuse(NodeHandlers.conflict("replicas or groups are being moved: wait until GET"
+                    + " /v1/cluster/rebalance no longer shows 'running'"));
         } else if (!obstacle.isEmpty()) {
             request.refuse(Problem.unavailable(obstacle + ": try again when the cluster is ready"));
         } else {
@@ -115,8 +114,8 @@ public final class RebalanceHandlers {
             notes.add((all.size() - moves.size()) + " more groups are left for another rebalance.");
         }
         if (all.isEmpty() && !split && !groups.plan(true).isEmpty()) {
-            notes.add(
-                    "Only separating the groups of a tenant would help (--split-tenants). Its transactions could then no longer ack across those groups.");
+            notes.add("Only separating the groups of a tenant would help (--split-tenants)."
+                    + " Its transactions could then no longer ack across those groups.");
         }
         cluster.nodes().stream()
                 .filter(node -> !replicas.room().containsKey(node.id()))

@@ -15,7 +15,9 @@ final class PrometheusText {
         this.tenant = tenant;
     }
 
-    /** @param name without {@code sluice_}; a counter's ends in {@code _total} @param labels name, value, name, value … */
+    /**
+     * @param name without {@code sluice_}; a counter's ends in {@code _total} @param labels name, value, name, value …
+     */
     void add(String name, Number value, String... labels) {
         StringBuilder text = families.computeIfAbsent(
                 name,

@@ -229,15 +229,15 @@ public final class DeletionHandlers {
         if (found.isEmpty()) {
             boolean withGroup = ofGroup.stream()
                     .anyMatch(item -> item.isGroup() && item.home().queues().containsKey(queue));
-            request.refuse(
-                    Problem.notFound(
-                            withGroup
-                                    ? "the queue was deleted with its group: run `sluice group undelete "
-                                            + tenant.name() + " " + group + "`"
-                                    : "no deleted "
-                                            + (queue.isEmpty() ? "group " + group : "queue " + group + "/" + queue)
-                                            + (id == 0 ? "" : " with id " + id)
-                                            + " is kept: `sluice deleted list` shows what is, and the audit log what was erased"));
+            request.refuse(Problem.notFound(
+                    withGroup
+                            ? "the queue was deleted with its group: run `sluice group undelete " + tenant.name() + " "
+                                    + group + "`"
+                            : "no deleted "
+                                    + (queue.isEmpty() ? "group " + group : "queue " + group + "/" + queue)
+                                    + (id == 0 ? "" : " with id " + id)
+                                    + " is kept: `sluice deleted list` shows what"
+                                    + " is, and the audit log what was erased"));
         }
         return found.orElse(null);
     }

@@ -132,9 +132,8 @@ public record LocalQueueDeletion(
                                 done -> JsonObject.of(
                                         "queue", request.path("group") + "/" + request.path("queue"), "deleted", true));
                     } else {
-                        request.refuse(
-                                Problem.unavailable(
-                                        "the queue is not deleted yet, and may be a defined one now: run `sluice queue delete`"));
+                        request.refuse(Problem.unavailable("the queue is not deleted yet, and may be a"
+                                + " defined one now: run `sluice queue delete`"));
                     }
                 });
     }
