@@ -21,6 +21,7 @@ public final class CreditBudget {
     static final int ASSURED_BYTES = 256 << 10;
 
     private static final int MOST_ASSURED_BYTES = 2 << 20;
+    private static final int RESERVED_SHARE = 16;
 
     private final long loopBytes;
     private final LongSupplier heavyWeights;
@@ -61,6 +62,16 @@ public final class CreditBudget {
         usedBytes += taken;
         wanted |= taken < bytes;
         return taken;
+    }
+
+    /**
+     * The same for a window beyond its first size. Idle producers keep their windows, so it leaves a reserve for the
+     * first windows of new ones.
+     */
+    long takeToGrow(long bytes) {
+        long allowed = Math.max(0, loopBytes / 2 - loopBytes / RESERVED_SHARE - usedBytes);
+        wanted |= allowed < bytes;
+        return take(Math.min(bytes, allowed));
     }
 
     /** Takes bytes whether they are left or not: a small floor that keeps every producer going. */

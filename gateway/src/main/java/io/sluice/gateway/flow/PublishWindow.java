@@ -184,7 +184,7 @@ public final class PublishWindow {
     private void widen() {
         long more = Math.min(window, maxBytes - window);
         if (!memoryShort.test(window + more)) {
-            window += tenant.take(more);
+            window += window < startBytes ? tenant.take(more) : tenant.takeToGrow(more);
         }
     }
 

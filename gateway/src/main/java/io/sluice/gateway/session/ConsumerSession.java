@@ -210,6 +210,7 @@ final class ConsumerSession implements RetransmissionTimer.Requester, ConsumerPr
         PartitionedQueue grown = own != null && isActive() ? PartitionedQueue.of(scope, queue) : null;
         if (grown != null && resumed) {
             // RESUME_CONSUMER does not name the subscription.
+            scope.returning.expect(queue);
             giveUp(queue.address() + " has partitions now; subscribe again");
         } else if (grown != null && own != null) {
             handles = null;

@@ -97,7 +97,7 @@ final class MergedConsumer implements ClientConsumer {
     void subscribe(int request, long id) {
         requestId = request;
         consumerId = id;
-        lingers = scope.link.resumable() && !spec.durable() && !spec.exclusive() && !queue.declares(spec);
+        lingers = mayLinger();
         handles.opening(this);
         enterFrom(0);
         timers.after(ShardSilence.PATIENCE_MS, () -> {
@@ -115,12 +115,17 @@ final class MergedConsumer implements ClientConsumer {
         });
     }
 
+    private boolean mayLinger() {
+        return scope.link.resumable() && !spec.durable() && !spec.exclusive() && !queue.declares(spec);
+    }
+
     /** Takes the place of a consumer whose queue has got partitions. The client notices nothing. */
     void adopt(ConsumerSession first, int firstHandle, boolean byKey, boolean returnedAny) {
         state = State.ACTIVE;
         handle = firstHandle;
         ordersByKey = byKey;
         adopted = first;
+        lingers = mayLinger() && !spec.name().isEmpty();
         openCount = 1;
         handles.replace(handle, this);
         ConsumerPrefetch before = first.prefetch();

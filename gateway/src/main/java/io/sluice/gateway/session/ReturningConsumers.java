@@ -2,11 +2,14 @@ package io.sluice.gateway.session;
 
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.ResumeConsumer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 
 /**
  * Lets the client of a {@link MergedConsumer} find its unnamed subscription again, though it cannot resume.
@@ -21,12 +24,22 @@ final class ReturningConsumers {
 
     private final SessionScope scope;
     private final List<Long> shown = new ArrayList<>();
+    /** The queue of each consumer that was told to subscribe again, and has not done so. */
+    private final List<Long> expected = new ArrayList<>();
 
     ReturningConsumers(SessionScope scope) {
         this.scope = scope;
     }
 
-    void refuse(ResumeConsumer resume) {
+    void expect(QueueRef queue) {
+        if (expected.size() < scope.loop.settings().maxConsumersPerConnection()) {
+            expected.add(queue.queueId());
+            scope.heap.clients.add(ID_BYTES);
+        }
+    }
+
+    void refuse(ResumeConsumer resume, QueueRef queue) {
+        expect(queue);
         if (shown.size() < scope.loop.settings().maxConsumersPerConnection()) {
             shown.add(resume.consumerId());
             scope.heap.clients.add(ID_BYTES);
@@ -37,8 +50,11 @@ final class ReturningConsumers {
                 "a consumer of several partitions cannot be resumed; subscribe anew");
     }
 
-    /** The id of the consumer that this one continues, or a new one. */
-    long idFor(QueueRef queue, SubscriptionSpec spec) {
+    /** The id of the consumer that this one continues, or a new one; empty if the request was refused. */
+    OptionalLong admit(int requestId, PartitionedQueue divided, SubscriptionSpec spec) {
+        QueueRef queue = divided.home();
+        boolean returns = expected.remove(Long.valueOf(queue.queueId()));
+        scope.heap.clients.add(returns ? -ID_BYTES : 0);
         int hash = Objects.hash(
                         queue.queueId(),
                         spec.name(),
@@ -48,10 +64,28 @@ final class ReturningConsumers {
         for (int i = 0; i < shown.size(); i++) {
             if ((shown.get(i) & HASH_MASK) == hash) {
                 scope.heap.clients.add(-ID_BYTES);
-                return shown.remove(i);
+                return OptionalLong.of(shown.remove(i));
             }
         }
-        return (scope.loop.tokens().randomNumber() & ~(long) HASH_MASK) | hash;
+        if (returns && wouldSkip(divided, spec)) {
+            scope.refuse(
+                    requestId,
+                    ErrorCode.CONFLICT,
+                    queue.address() + " has got partitions, and a subscription without a name cannot keep its place:"
+                            + " subscribe again from the time of your last message, or use a durable subscription");
+            return OptionalLong.empty();
+        }
+        return OptionalLong.of((scope.loop.tokens().randomNumber() & ~(long) HASH_MASK) | hash);
+    }
+
+    /** Whether a subscription from before the queue had partitions would miss messages if it began anew. */
+    private static boolean wouldSkip(PartitionedQueue queue, SubscriptionSpec spec) {
+        StartPosition.Kind start = spec.start().kind();
+        return queue.form() == GroupForm.STREAM
+                && spec.name().isEmpty()
+                && !queue.declares(spec)
+                && start != StartPosition.Kind.EARLIEST
+                && start != StartPosition.Kind.TIME;
     }
 
     static SubscriptionSpec named(SubscriptionSpec spec, long id) {

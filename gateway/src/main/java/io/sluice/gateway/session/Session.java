@@ -60,7 +60,6 @@ final class Session {
     private final @Nullable Long earlierOrigin;
     private final Handles<ProducerSession> producers = new Handles<>(this::nextHandle);
     private final Handles<ClientConsumer> consumers = new Handles<>(this::nextHandle);
-    private final ReturningConsumers returning;
     private final PullSession pulls;
     private final PresenceSession presences;
     private final DeclareSession declarations;
@@ -76,7 +75,6 @@ final class Session {
     Session(SessionScope scope, @Nullable Long earlierOrigin) {
         this.scope = scope;
         this.earlierOrigin = earlierOrigin;
-        this.returning = new ReturningConsumers(scope);
         this.pulls = new PullSession(scope);
         this.presences = scope.presences;
         this.declarations = new DeclareSession(scope, presences);
@@ -212,8 +210,10 @@ final class Session {
             return;
         }
         if (divided != null) {
-            new MergedConsumer(scope, consumers, divided, spec, prefetch)
-                    .subscribe(subscribe.requestId(), returning.idFor(queue, spec));
+            scope.returning
+                    .admit(subscribe.requestId(), divided, spec)
+                    .ifPresent(id -> new MergedConsumer(scope, consumers, divided, spec, prefetch)
+                            .subscribe(subscribe.requestId(), id));
         } else {
             ConsumerSession consumer =
                     new ConsumerSession(scope, consumers, subscribe.requestId(), queue, prefetch, bytes);
@@ -243,7 +243,7 @@ final class Session {
         }
         Prefetch prefetch = prefetch(resume.prefetchCount(), resume.prefetchBytes());
         if (PartitionedQueue.count(scope, queue) > 1) {
-            returning.refuse(resume);
+            scope.returning.refuse(resume, queue);
         } else if (admitsConsumer(resume.requestId(), prefetch)) {
             long sender = scope.consumerIds.sender(earlierOrigin, queue, resume.consumerId());
             // Not refused for its heap: the client needs it to ack.

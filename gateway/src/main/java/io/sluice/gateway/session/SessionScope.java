@@ -31,6 +31,7 @@ final class SessionScope {
     final Peer peer;
     final ClientTrace trace;
     final ConsumerIds consumerIds;
+    final ReturningConsumers returning = new ReturningConsumers(this);
     final Rate published;
     final Rate delivered;
     final PresenceSession presences = new PresenceSession(this);

@@ -269,4 +269,16 @@ final class PublishWindowTest {
         }
         assertThat(shared.usedBytes()).isEqualTo(4 << 20);
     }
+
+    @Test
+    void idleProducersLeaveANewOneItsFirstWindow() {
+        CreditBudget tenant = budget(1);
+        for (int i = 0; i < 6; i++) {
+            exhaust(window(tenant), 0, 6);
+        }
+        PublishWindow late = window(tenant);
+        exhaust(late, 0, 10);
+
+        assertThat(late.window()).isGreaterThanOrEqualTo(PublishWindow.START);
+    }
 }

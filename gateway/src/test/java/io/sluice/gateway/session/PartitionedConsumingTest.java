@@ -363,4 +363,39 @@ final class PartitionedConsumingTest {
         assertThat(back.subscribe(2, NONE).drain()).hasSize(6);
         assertThat(client().subscribe(2, NONE).drain()).isEmpty();
     }
+
+    private PartitionClient reconnect(PartitionClient lost) {
+        lost.connection.closed();
+        rig.time.run();
+        return new PartitionClient(rig, lost.link.last(Connected.class).resumeToken())
+                .send(new ResumeConsumer(1, lost.link.last(Subscribed.class).consumerId(), 0, 2, 0, QUEUE));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUnnamedSubscriptionThatLosesItsPlaceByGrowthIsToldSo(boolean resumedBefore) {
+        define("stream", 1);
+        PartitionClient client = client().subscribe(2, NONE);
+        client = resumedBefore ? reconnect(client) : client;
+        define("stream", 3);
+        client = resumedBefore ? client : reconnect(client);
+
+        client.send(new Subscribe(2, 2, 0, QUEUE, NONE));
+        assertThat(client.link.last(Failure.class).code()).isEqualTo(ErrorCode.CONFLICT);
+
+        client.subscribe(2, NONE);
+        fill(3);
+        assertThat(reconnect(client).subscribe(2, NONE).drain()).hasSize(3);
+    }
+
+    @Test
+    void aNamedSubscriptionFromBeforeGrowthOutlastsALostConnection() {
+        define("stream", 1);
+        PartitionClient client = client().subscribe(2, NONE.withName("tail"));
+        define("stream", 3);
+        fill(3);
+
+        assertThat(reconnect(client).subscribe(2, NONE.withName("tail")).drain())
+                .hasSize(3);
+    }
 }

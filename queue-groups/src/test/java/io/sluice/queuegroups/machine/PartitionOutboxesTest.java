@@ -4,6 +4,7 @@ import static io.sluice.queuegroups.machine.Harness.GROUP;
 import static io.sluice.queuegroups.machine.Harness.TENANT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.Partitions;
@@ -13,13 +14,16 @@ import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.Routing;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.ForeignImage;
+import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.UsagePage;
+import io.sluice.queuegroups.api.command.ClaimCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.ForwardCommand;
+import io.sluice.queuegroups.api.command.GatewayLostCommand;
 import io.sluice.queuegroups.api.command.KeepDeletedCommand;
 import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.PurgeQueueCommand;
@@ -302,5 +306,35 @@ class PartitionOutboxesTest {
         assertThat(new LocalQueueSpec(false, false, 0, QueueOptions.DEFAULT.with(QueueOption.PARTITIONS, 2L), "")
                         .problem("q"))
                 .contains("cannot have partitions");
+    }
+
+    @Test
+    void fullStatePartitionHoldsUpNoConfirmedUpdate() {
+        define(Map.of("form", "state", "maxMessages", 1L));
+        String other = IntStream.range(0, 99)
+                .mapToObj(i -> "n" + i)
+                .filter(key -> Partitions.ofKey(key, COUNT) == 1)
+                .findFirst()
+                .orElseThrow();
+        publish(1);
+        assertThat(group.publish(next(QUEUE, List.of(new Messages.Spec(50).withKey(other)), false)))
+                .containsOnly("OK");
+        publish(4);
+        forward();
+
+        assertThat(stored()).isEqualTo("[[], [4, 50], []]");
+        assertThat(shards.outboxes()).isEmpty();
+    }
+
+    @Test
+    void aWillReachesThePartitionOfItsKey() {
+        shards.apply(new ClaimCommand("device", "key", ClaimMode.RESUME, 0, QUEUE, 0, Messages.encode(keyed(2)))
+                .from(TENANT, GROUP, new Origin(2, 1, 0).pack(), 6));
+        group.home().apply(new GatewayLostCommand(2, 1, 0).forShard());
+        group.pass(1_000);
+        forward();
+        forward();
+
+        assertThat(stored()).isEqualTo("[[], [], [2]]");
     }
 }

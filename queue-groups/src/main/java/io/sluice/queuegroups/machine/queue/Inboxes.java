@@ -56,7 +56,7 @@ public final class Inboxes {
         }
         scanner.skip(known);
         List<NewRun> newRuns = scanner.read(forward.count() - known, ANY_FLAGS, queue.definition());
-        int stored = known + offer(queue, newRuns, entry, some -> queues.offer(queue, some, entry));
+        int stored = known + offer(queue, newRuns, entry, some -> store(queue, some, entry));
         if (inbox == null) {
             inbox = new Inbox(forward.queueId(), new TreeMap<>());
             inboxes.put(forward.queueId(), inbox);
@@ -64,6 +64,23 @@ public final class Inboxes {
         inbox.nextPositions.put(forward.fromGroupId(), forward.firstPosition() + stored);
         queues.balance(queue);
         return stored;
+    }
+
+    /**
+     * A partition of a state queue takes confirmed keys beyond its bounds. Else the deletions that could make room would
+     * wait behind them for ever, and all updates too.
+     */
+    private int store(Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
+        int taken = queues.offer(queue, newRuns, entry);
+        if (taken == 0
+                && queue instanceof StateQueue state
+                && queue.definition().partitions() > 1
+                && !PartitionOutboxes.anyLeaves(queue, newRuns)) {
+            taken = state.refill(newRuns, entry, false);
+            queue.totals().accepted(taken);
+            context.shard().usage().published(context, queue.definition(), taken, NewRun.bytes(newRuns, taken, entry));
+        }
+        return taken;
     }
 
     /** The same for the group's own outbox after a change of form. Its head tells what is new, and advances at once. */
