@@ -93,6 +93,11 @@ public final class Consumer implements AutoCloseable {
         return channel.bounds();
     }
 
+    /** Whether later messages of a key may wait until the earlier ones are settled. */
+    public boolean ordersByKey() {
+        return channel.ordersByKey();
+    }
+
     /**
      * Done when this consumer ended: normally after {@link #close}, else with a {@link SluiceException}, for example
      * when its queue was deleted.

@@ -2,6 +2,8 @@ package io.sluice.protocol;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +19,8 @@ public final class Partitions {
     /** The {@link #numberIn} of a plain name. */
     public static final int ALL = -1;
 
+    private static final String UNNAMED = "unnamed-";
+    private static final Pattern UNNAMED_NAME = Pattern.compile(UNNAMED + "[0-9a-f]{16}");
     private static final char MARK = '~';
     private static final int SEED = 0x9747b28c;
     private static final int FACTOR = 0x5bd1e995;
@@ -89,6 +93,15 @@ public final class Partitions {
     /** What is wrong with a group name that may address a partition, for people, or null. */
     public static @Nullable String problem(String group) {
         return Names.problem("group name", numberIn(group) == ALL ? group : home(group));
+    }
+
+    /** What the partitions call the subscription of a consumer that named none. */
+    public static String unnamed(long consumerId) {
+        return UNNAMED + HexFormat.of().toHexDigits(consumerId);
+    }
+
+    public static boolean isUnnamed(String subscription) {
+        return UNNAMED_NAME.matcher(subscription).matches();
     }
 
     public static int ofKey(String key, int count) {

@@ -239,6 +239,12 @@ public final class ConsumeCommand implements Callable<Integer> {
                 if (out.kind() != StandardOutput.Kind.TERMINAL) {
                     progress.update(() -> "consumed " + Figures.count(printedCount), false);
                 }
+            } else if (consumer.ordersByKey() && printed.holdsAny()) {
+                // The rest of the queue may wait for these acks.
+                if (!printed.ackAllIfRead()) {
+                    return End.READER_GONE;
+                }
+                lastNs = System.nanoTime();
             } else if (isIdle(nowNs - lastNs)) {
                 return End.DONE;
             } else if (nowNs - lookedNs > LOOK_EVERY_NS) {

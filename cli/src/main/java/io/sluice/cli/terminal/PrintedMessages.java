@@ -108,6 +108,24 @@ public final class PrintedMessages {
         }
     }
 
+    /** Acks all once the reader has taken it, and returns false if it is gone. */
+    public boolean ackAllIfRead() throws InterruptedException {
+        try {
+            awaitReader();
+        } catch (IOException gone) {
+            return false;
+        }
+        if (out.isAbandoned()) {
+            return false;
+        }
+        ackAll();
+        return true;
+    }
+
+    public boolean holdsAny() {
+        return !open.isEmpty();
+    }
+
     /** The command ends, and the output is still open. */
     public void ackAll() {
         while (!open.isEmpty()) {

@@ -110,4 +110,17 @@ class PrintedMessagesTest {
         print(new PrintedMessages(new Reader(Kind.TERMINAL), new Most(20, 4 << 20)), 3);
         assertThat(acked).containsExactly(1, 2, 3);
     }
+
+    @Test
+    void aPauseAcksAllOnlyWhileTheReaderIsThere() throws Exception {
+        Reader reader = new Reader(Kind.PIPE);
+        PrintedMessages messages = new PrintedMessages(reader, new Most(20, 4 << 20));
+        print(messages, 3);
+        assertThat(messages.ackAllIfRead()).isTrue();
+        print(messages, 3);
+        reader.ended = true;
+
+        assertThat(messages.ackAllIfRead()).isFalse();
+        assertThat(acked).containsExactly(1, 2, 3);
+    }
 }

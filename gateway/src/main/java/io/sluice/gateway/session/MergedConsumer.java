@@ -420,7 +420,8 @@ final class MergedConsumer implements ClientConsumer {
                     ? new Failure(requestId, code, message)
                     : new ConsumerClosed(handle, code, message);
             lastFailingTag = lastFailingTag == null ? null : () -> 0;
-            end(0, false);
+            // Its successor in one partition may not have reached the others yet.
+            end(code == ErrorCode.FORBIDDEN ? OPEN_TIMEOUT_MS : 0, false);
             scope.link.send(answer);
         }
     }
@@ -432,7 +433,7 @@ final class MergedConsumer implements ClientConsumer {
         }
         stop();
         long stayMs = lingers && state == State.ACTIVE ? graceMs : 0;
-        if (stayMs > 0) {
+        if (stayMs > 0 && parts.size() == queue.size()) {
             returnAll(crashed);
         }
         state = State.CLOSED;

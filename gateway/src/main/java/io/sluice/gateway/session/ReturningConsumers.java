@@ -3,6 +3,7 @@ package io.sluice.gateway.session;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.ResumeConsumer;
@@ -89,6 +90,6 @@ final class ReturningConsumers {
     }
 
     static SubscriptionSpec named(SubscriptionSpec spec, long id) {
-        return spec.name().isEmpty() ? spec.withName("unnamed-" + Long.toHexString(id)) : spec;
+        return spec.name().isEmpty() ? spec.withName(Partitions.unnamed(id)) : spec;
     }
 }

@@ -398,4 +398,37 @@ final class PartitionedConsumingTest {
         assertThat(reconnect(client).subscribe(2, NONE.withName("tail")).drain())
                 .hasSize(3);
     }
+
+    @Test
+    void aReturningClientGetsAtOnceWhatItsUnnoticedPredecessorHolds() {
+        define("topic", 3);
+        PartitionClient lost = client().subscribe(9, NONE);
+        fill(3);
+        // The token of another connection leaves the lost one open, as on a node that is cut off.
+        PartitionClient back =
+                new PartitionClient(rig, client().link.last(Connected.class).resumeToken());
+        back.send(new ResumeConsumer(1, lost.link.last(Subscribed.class).consumerId(), 0, 9, 0, QUEUE));
+
+        assertThat(back.subscribe(9, NONE).drain()).hasSize(3);
+        assertThat(lost.link.last(ConsumerClosed.class).code()).isEqualTo(ErrorCode.FORBIDDEN);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 6})
+    void aConsumerThatAcksOnlyAtTheEndGetsItsWholePrefetch(int partitions) {
+        define("work", partitions);
+        int[] counts = {45, 60, 60, 30, 60, 45};
+        for (int each = 0; each < counts.length; each++) {
+            String prefix = each + "k";
+            producer.publish(
+                    each % partitions,
+                    IntStream.range(0, counts[each])
+                            .mapToObj(i -> prefix + i % 4 + ":" + i)
+                            .toArray(String[]::new));
+        }
+        PartitionClient client = client().subscribe(300, NONE);
+        rig.time.pass(1_000);
+
+        assertThat(client.read().size()).isEqualTo(300);
+    }
 }

@@ -57,6 +57,7 @@ public record QueueSurvey(
      *
      * @param own its present options, without those of a policy
      * @param purgeable the messages that a purge would drop
+     * @param forwarding those of them that wait for other partitions
      */
     public record Surveyed(
             long queueId,
@@ -64,6 +65,7 @@ public record QueueSurvey(
             ByteBuffer own,
             long messages,
             long purgeable,
+            long forwarding,
             long bytes,
             long heapBytes,
             Excess excess) {

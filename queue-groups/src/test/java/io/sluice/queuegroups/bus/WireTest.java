@@ -137,7 +137,7 @@ class WireTest {
                 new QueueSurvey.Query(1, 2, List.of(new QueueSurvey.Proposed(3, true, bytes)), bytes, 4));
         QueueSurvey.Excess excess = new QueueSurvey.Excess(6, 7, 8, true, 9, false);
         QueueSurvey page =
-                new QueueSurvey(List.of(new QueueSurvey.Surveyed(1, "q", bytes, 2, 3, 4, 5, excess)), 1, 2, 3, true);
+                new QueueSurvey(List.of(new QueueSurvey.Surveyed(1, "q", bytes, 2, 3, 1, 4, 5, excess)), 1, 2, 3, true);
         assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
         assertThat(roundTrip(RecordWire.SURVEY, page)).isEqualTo(page);
     }

@@ -4,6 +4,7 @@ import static io.sluice.tenantmanager.service.Consequence.several;
 
 import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.StartPosition;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.SubscriptionStats;
@@ -114,7 +115,7 @@ record DeletionQuestions(Surveys surveys) {
                     tenant.parts(purge.group(), purge.queue()),
                     parts -> count(
                             parts,
-                            QueueSurvey.Surveyed::purgeable,
+                            row -> row.purgeable() - (Partitions.numberIn(purge.group()) == 0 ? row.forwarding() : 0),
                             sum -> purged(purge.group() + "/" + purge.queue(), sum)));
         } else if (command instanceof ControlCommand.DropSubscription drop) {
             return about(tenant.parts(drop.group(), drop.queue()), parts -> ofSubscription(parts, drop));

@@ -158,6 +158,7 @@ public record Surveys(ControlState state, DataShards shards) {
                 ByteBuffer.wrap(queue.options().toBytes()),
                 held,
                 Math.max(stats.ready(), held - stats.unacked()),
+                0,
                 stats.bytes(),
                 0,
                 new QueueSurvey.Excess(
@@ -202,6 +203,7 @@ public record Surveys(ControlState state, DataShards shards) {
                 options,
                 row.waiting() + row.unacked(),
                 row.waiting(),
+                0,
                 row.bytes(),
                 0,
                 QueueSurvey.Excess.NONE);

@@ -3,9 +3,11 @@ package io.sluice.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.client.Publisher;
+import io.sluice.client.PublisherOptions;
 import io.sluice.client.SluiceClient;
 import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.protocol.Message;
+import io.sluice.protocol.Partitions;
 import io.sluice.testkit.Tenant;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -19,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -278,5 +281,22 @@ class PartitionOperationsIT {
         } finally {
             sluice.cluster().start(0);
         }
+    }
+
+    @Test
+    void aPurgeOfPartitionZeroNeitherCountsNorDropsWhatWaitsForOthers() throws Exception {
+        fill(",'maxMessages':3");
+        String key = IntStream.range(0, 99)
+                .mapToObj(i -> "k" + i)
+                .filter(each -> Partitions.ofKey(each, PARTITIONS) == 1)
+                .findFirst()
+                .orElseThrow();
+        try (SluiceClient client = shop.connect();
+                Publisher named = client.publisher("g", PublisherOptions.DEFAULT.withProducerName("n"))) {
+            named.publish("q", Message.of("waits").withKey(key)).join();
+        }
+
+        assertThat(run("queue purge g~0/q --yes")).contains("drops 3 messages");
+        assertThat(admin("GET", QUEUE, "").getLong("forwarding")).isEqualTo(1);
     }
 }

@@ -96,6 +96,7 @@ public final class QueueSurveyor {
                 ByteBuffer.wrap(own.toBytes()),
                 held + outside,
                 outside + (retains ? held : Math.max(held - stats.unacked(), stats.ready() + stats.delayed())),
+                queues.partitions().waitingCount(now),
                 QueueSums.storedBytes(queue),
                 queue.heap().totalBytes() + queues.exchanges().heapBytesOf(now.queueId()),
                 held > 0 && (proposed.changes() || policiesChange)

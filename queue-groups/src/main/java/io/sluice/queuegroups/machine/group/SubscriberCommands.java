@@ -2,6 +2,7 @@ package io.sluice.queuegroups.machine.group;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.Selector;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.RefusalCause;
@@ -65,7 +66,21 @@ final class SubscriberCommands {
         subscriber.prefetch(subscribe.prefetchCount(), subscribe.prefetchBytes());
         context.emit(client, subscription.subscribed(subscriber));
         consumers.add(subscription, subscriber);
+        if (consumers.queue(subscriber).definition().partitions() > 1
+                && Partitions.isUnnamed(subscribe.subscription().name())) {
+            removeOthers(subscription, client);
+        }
         consumers.touch(subscriber);
+    }
+
+    /** They are the same client on a lost connection. What they hold would come only after their grace, out of order. */
+    private void removeOthers(Subscription subscription, ClientKey client) {
+        for (Subscriber other : List.copyOf(subscription.subscribers())) {
+            if (!other.client().equals(client) && consumers.get(other.client()) != null) {
+                consumers.remove(other);
+                subscription.announceClosed(other, ErrorCode.FORBIDDEN, "another connection took this consumer over");
+            }
+        }
     }
 
     /** The one that a consumer gets; null where it was told why it gets none. */

@@ -422,11 +422,12 @@ public final class Dispatcher {
     /**
      * Whether something can be given out; puts aside what stands before it and can't.
      *
-     * <p>Also true once a taker with sticky keys has no credit, or its whole backlog would be put aside.
+     * <p>Also true once a taker with sticky keys has no credit, or its whole backlog would be put aside. The same holds
+     * in a partition: the taker's share of its prefetch may grow, and what was put aside would wait for its acks.
      */
     private boolean findNext(Subscriber taker) {
         while (stepsLeft > 0) {
-            if (taker.keepsKeys && !taker.hasCredit()) {
+            if ((taker.keepsKeys || totals.definition().partitions() > 1) && !taker.hasCredit()) {
                 return true;
             }
             if (awaitsSettlement()) {
