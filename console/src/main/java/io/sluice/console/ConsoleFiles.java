@@ -27,7 +27,7 @@ public final class ConsoleFiles {
     private static final String WEBJARS = "/META-INF/resources/webjars/";
     private static final String RULES = "option-rules.js";
     private static final int ETAG_BYTES = 12;
-    private static final Pattern COMMENT = Pattern.compile("(?m)^ *//.*|/\\*\\*\\s(?s:.*?)\\*/");
+    private static final Pattern FOR_READERS = Pattern.compile("(?m)^ *//.*|^ +|/\\*\\*\\s(?s:.*?)\\*/");
 
     private static final List<String> OWN = List.of(
             "index.html",
@@ -106,7 +106,7 @@ public final class ConsoleFiles {
     private ConsoleFiles(@Nullable Path folder, String refusedOptions) {
         this.folder = folder;
         files.put(RULES, file(RULES, ("export const REFUSED = " + refusedOptions + ";").getBytes(UTF_8)));
-        OWN.forEach(name -> files.put(name, file(name, withoutComments(name, read(name)))));
+        OWN.forEach(name -> files.put(name, file(name, trimmed(name, read(name)))));
         LIBRARIES.forEach((name, path) -> files.put(name, file(name, read(WEBJARS + path))));
     }
 
@@ -131,10 +131,10 @@ public final class ConsoleFiles {
         return List.copyOf(files.keySet());
     }
 
-    /** Browsers need no comments or types. Lines keep their numbers, for the messages of errors. */
-    private static byte[] withoutComments(String name, byte[] body) {
+    /** Browsers need no comments, types or indentation. Lines keep their numbers, for the messages of errors. */
+    private static byte[] trimmed(String name, byte[] body) {
         return name.endsWith(".js")
-                ? COMMENT.matcher(new String(body, UTF_8))
+                ? FOR_READERS.matcher(new String(body, UTF_8))
                         .replaceAll(found -> found.group().replaceAll("[^\n]+", ""))
                         .getBytes(UTF_8)
                 : body;
