@@ -134,7 +134,8 @@ public final class ConsoleFiles {
     /** Browsers need no comments, types or indentation. Lines keep their numbers, for the messages of errors. */
     private static byte[] trimmed(String name, byte[] body) {
         return name.endsWith(".js")
-                ? FOR_READERS.matcher(new String(body, UTF_8))
+                ? FOR_READERS
+                        .matcher(new String(body, UTF_8))
                         .replaceAll(found -> found.group().replaceAll("[^\n]+", ""))
                         .getBytes(UTF_8)
                 : body;

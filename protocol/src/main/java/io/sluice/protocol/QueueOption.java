@@ -195,13 +195,13 @@ public final class QueueOption<T> {
     /** What the outcomes of receivers of AMQP 1.0 mean: {@code plain} settlements, or what {@code jms} expects. */
     public static final QueueOption<String> OUTCOME_RULE = choice(V4, 44, "outcomeRule", "plain", "jms");
 
+    /** Into how many {@link Partitions} the queue is divided. */
+    public static final QueueOption<Long> PARTITIONS = number(V4, 46, "partitions", 1);
+
     /** The highest {@link #PRIORITY} that the queue tells apart, up to 255. Higher ones count as this one. */
     public static final QueueOption<Long> MAX_PRIORITY = number(V4, 49, "maxPriority", 9);
     /** How priorities take turns: by {@code age}, in {@code strict} order, or as two levels that {@code share}. */
     public static final QueueOption<String> PRIORITY_RULE = choice(V4, 50, "priorityRule", "age", "strict", "share");
-
-    /** Into how many {@link Partitions} the queue is divided. */
-    public static final QueueOption<Long> PARTITIONS = number(V4, 46, "partitions", 1);
 
     /** Two quotation marks: the {@link #DEAD_LETTER_KEY} that removes the key. */
     public static final String EMPTY_KEY = "\"\"";

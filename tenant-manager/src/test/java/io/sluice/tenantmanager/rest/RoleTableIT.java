@@ -23,7 +23,7 @@ class RoleTableIT {
             return "metrics";
         } else if (path.endsWith("/route")) {
             return "viewer";
-        } else if (path.equals("/encryption")) {
+        } else if (path.equals("/encryption") || path.equals("/cluster/rebalance")) {
             return method.equals("GET") ? "viewer" : "admin";
         } else if (path.matches("/(operators|imports|tenants/acme/archive|identity|backups/|cluster/|version/).*")) {
             return "admin";

@@ -71,7 +71,8 @@ public record PgCatalog(List<PgTable> tables, PgTypes types) {
                     'attachment', attachment, 'foreign', l.relkind <> 'r', 'logged', l.relpersistence = 'p',
                     'full', l.relreplident = 'f', 'owned', pg_has_role(l.relowner, 'USAGE')) ORDER BY l.oid) AS leaves
                 FROM tree JOIN pg_class l USING (oid) WHERE l.relkind <> 'p') parts
-            WHERE c.oid = ANY (?::oid[]) ORDER BY relkind DESC, nspname, relname""".replace("{hides}", TableRules.hides('r'));
+            WHERE c.oid = ANY (?::oid[])
+            ORDER BY relkind DESC, nspname, relname""".replace("{hides}", TableRules.hides('r'));
 
     private record Candidate(long oid, String name) {}
 
