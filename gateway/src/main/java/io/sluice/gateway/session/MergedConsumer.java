@@ -222,8 +222,9 @@ final class MergedConsumer implements ClientConsumer {
     }
 
     /**
-     * Our clients drop a delivery of a returned key unless it says that their NACK is applied. An earlier ack in a shard
-     * that is away can delay that. A new consumer owes that shard nothing, so the client is told to subscribe again.
+     * Our clients drop a delivery of a returned key unless it says that their NACK is applied. An earlier ack in a
+     * shard that is away can delay that. A new consumer owes that shard nothing, so the client is told to subscribe
+     * again.
      */
     private boolean isBarred(ConsumerPart part) {
         long frame = part.returnFrame;

@@ -73,7 +73,9 @@ final class SubscriberCommands {
         consumers.touch(subscriber);
     }
 
-    /** They are the same client on a lost connection. What they hold would come only after their grace, out of order. */
+    /**
+     * They are the same client on a lost connection. What they hold would come only after their grace, out of order.
+     */
     private void removeOthers(Subscription subscription, ClientKey client) {
         for (Subscriber other : List.copyOf(subscription.subscribers())) {
             if (!other.client().equals(client) && consumers.get(other.client()) != null) {

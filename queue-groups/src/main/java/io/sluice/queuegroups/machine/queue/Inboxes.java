@@ -67,8 +67,8 @@ public final class Inboxes {
     }
 
     /**
-     * A partition of a state queue takes confirmed keys beyond its bounds. Else the deletions that could make room would
-     * wait behind them for ever, and all updates too.
+     * A partition of a state queue takes confirmed keys beyond its bounds. Else the deletions that could make room
+     * would wait behind them for ever, and all updates too.
      */
     private int store(Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
         int taken = queues.offer(queue, newRuns, entry);
