@@ -30,6 +30,7 @@
     <module>adapters/sqs</module>
     <module>adapters/amqp091</module>
     <module>adapters/mqtt</module>
+    <module>adapters/kafka</module>
     <module>adapters/amqp</module>
     <module>internal/format0</module>
     <module>client</module>
@@ -97,6 +98,8 @@
     <nimbus.version>10.10</nimbus.version>
     <debezium.version>3.7.1.Final</debezium.version>
     <kafka.version>4.3.1</kafka.version>
+    <zstd-jni.version>1.5.7-9</zstd-jni.version>
+    <snappy-java.version>1.1.10.8</snappy-java.version>
     <maven-artifact.version>3.9.15</maven-artifact.version>
     <postgresql.version>42.7.15</postgresql.version>
     <mariadb.version>3.5.11</mariadb.version>
@@ -329,6 +332,11 @@
       <dependency>
         <groupId>io.sluice</groupId>
         <artifactId>sluice-gateway-mqtt</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.sluice</groupId>
+        <artifactId>sluice-gateway-kafka</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -883,6 +891,16 @@
             <artifactId>commons-logging</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>${zstd-jni.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.xerial.snappy</groupId>
+        <artifactId>snappy-java</artifactId>
+        <version>${snappy-java.version}</version>
       </dependency>
       <dependency>
         <groupId>com.hivemq</groupId>

@@ -70,6 +70,10 @@
     </dependency>
     <dependency>
       <groupId>io.sluice</groupId>
+      <artifactId>sluice-gateway-kafka</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
       <artifactId>sluice-gateway-amqp</artifactId>
     </dependency>
     <dependency>
@@ -178,6 +182,7 @@
                     <include>io.sluice:sluice-gateway-sqs</include>
                     <include>io.sluice:sluice-gateway-amqp091</include>
                     <include>io.sluice:sluice-gateway-mqtt</include>
+                    <include>io.sluice:sluice-gateway-kafka</include>
                     <include>io.sluice:sluice-gateway-amqp</include>
                     <include>io.sluice:sluice-format0</include>
                     <include>io.sluice:sluice-console</include>

@@ -11,7 +11,7 @@
 
   <artifactId>sluice-protocol-tests</artifactId>
   <name>Sluice protocol tests</name>
-  <description>Clients of AMQP 0-9-1, MQTT and AMQP 1.0 against real nodes.</description>
+  <description>Clients of AMQP 0-9-1, MQTT, AMQP 1.0 and Kafka against real nodes.</description>
 
   <dependencies>
     <dependency>
@@ -53,6 +53,21 @@
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-jms</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-clients</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.github.luben</groupId>
+      <artifactId>zstd-jni</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.xerial.snappy</groupId>
+      <artifactId>snappy-java</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -105,7 +105,9 @@ public enum FormatFeature {
     /** A redrive keeps the name of its destination. */
     REDRIVE_TARGET_NAME(4),
     /** Commands carry what their tenant has in other shards. */
-    QUOTAS_ACROSS_SHARDS(4);
+    QUOTAS_ACROSS_SHARDS(4),
+    /** What clients of Kafka need: offsets in confirms, stamps, reads by offset, and ranges that a stream drops. */
+    KAFKA(4);
 
     private final int since;
 

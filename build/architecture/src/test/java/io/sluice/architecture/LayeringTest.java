@@ -84,6 +84,7 @@ final class LayeringTest {
                         "io.sluice.gatewayamqp..",
                         "io.sluice.gatewayamqp091..",
                         "io.sluice.gatewaymqtt..",
+                        "io.sluice.gatewaykafka..",
                         "io.sluice.gatewaysqs..")
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.sluice.gateway..")

@@ -1,0 +1,5 @@
+/** Serves streams as topics to clients of Apache Kafka. */
+@NullMarked
+package io.sluice.gatewaykafka;
+
+import org.jspecify.annotations.NullMarked;
