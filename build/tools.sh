@@ -39,16 +39,21 @@ from_conda_forge() {
   echo "$*" >"$into/installed"
 }
 
+# from_maven NAME copies the jars of that peer into target/NAME.
+from_maven() {
+  local pom=verification/benchmark/peers/$1.xml into=target/$1
+  cmp -s "$pom" "$into/installed" && return
+  echo "installing the jars of $pom into $into"
+  rm -rf "$into"
+  ./mvnw -B -q -f "$pom"
+  cp "$pom" "$into/installed"
+}
+
 from_npm sqs verification/sqs/src/test/clients
 from_npm protocols verification/protocols/src/test/clients
 from_npm lint build/lint
 from_conda_forge conda "${CONDA_PACKAGES[@]}"
 from_conda_forge rabbitmq rabbitmq-server=4.2.5
 from_conda_forge seaweedfs seaweedfs=4.18
-
-if ! cmp -s verification/benchmark/peers/artemis.xml target/artemis/installed; then
-  echo 'installing Artemis into target/artemis'
-  rm -rf target/artemis
-  ./mvnw -B -q -f verification/benchmark/peers/artemis.xml
-  cp verification/benchmark/peers/artemis.xml target/artemis/installed
-fi
+from_maven artemis
+from_maven kafka
