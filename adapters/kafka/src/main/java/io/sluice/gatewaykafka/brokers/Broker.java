@@ -1,0 +1,13 @@
+package io.sluice.gatewaykafka.brokers;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node and its advertised address. Immutable.
+ *
+ * @param id the node's number in the cluster
+ * @param host an IPv6 address has no brackets
+ * @param rack the node's zone; null if it names none
+ */
+public record Broker(
+        int id, String host, int port, @Nullable String rack) {}

@@ -1,0 +1,33 @@
+package io.sluice.gatewaykafka.brokers;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The brokers that the clients of one port, plain or TLS, can use at one moment. Immutable.
+ *
+ * <p><i>Invariants:</i> {@code all} is ordered by id and never empty, and {@code leaders} contains only its brokers.
+ * Nodes that hear each other agree on both within about a second.
+ *
+ * @param all the nodes that serve clients at that port
+ * @param leaders the broker for each data shard
+ */
+public record Brokers(List<Broker> all, List<Broker> leaders) {
+    /**
+     * The broker to which clients should send requests for a shard. It is the shard's leader if that serves the port,
+     * and otherwise a substitute, since any node serves any partition.
+     */
+    public Broker leader(int shard) {
+        return shard >= 0 && shard < leaders.size() ? leaders.get(shard) : all.get(Math.floorMod(shard, all.size()));
+    }
+
+    /** The broker that Metadata names as the controller. Any node serves admin calls. */
+    public Broker controller() {
+        return all.get(0);
+    }
+
+    /** Null if that node does not serve the port now. */
+    public @Nullable Broker byId(int id) {
+        return all.stream().filter(broker -> broker.id() == id).findFirst().orElse(null);
+    }
+}
