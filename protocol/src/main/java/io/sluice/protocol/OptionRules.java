@@ -6,6 +6,7 @@ import static io.sluice.protocol.GroupForm.TOPIC;
 import static io.sluice.protocol.GroupForm.WORK;
 import static io.sluice.protocol.QueueOption.ACK_TIMEOUT_MS;
 import static io.sluice.protocol.QueueOption.BOUNDS;
+import static io.sluice.protocol.QueueOption.COMPACT;
 import static io.sluice.protocol.QueueOption.CONSUMER_MODE;
 import static io.sluice.protocol.QueueOption.DEAD_LETTER_EXCHANGE;
 import static io.sluice.protocol.QueueOption.DEAD_LETTER_KEY;
@@ -62,6 +63,10 @@ public final class OptionRules {
                     allBut(STREAM),
                     "queue {queue} is no stream, so it has no maxAgeMs: use ttlMs, or form 'stream'",
                     MAX_AGE_MS),
+            refuses(
+                    allBut(STREAM),
+                    "queue {queue} is no stream, so it cannot be compacted: use form 'stream' or 'state'",
+                    COMPACT),
             refuses(List.of(STREAM), IN_STREAM, TTL_MS, DELAY_MS, PRIORITY, FAIR_BY),
             refusesOverflow(
                     STREAM,
@@ -95,7 +100,8 @@ public final class OptionRules {
                     MAX_MESSAGES,
                     MAX_AGE_MS,
                     set -> set.get(FORM) == STREAM
-                            && Stream.of(MAX_MESSAGES, MAX_BYTES, MAX_AGE_MS).noneMatch(set::has),
+                            && Stream.of(MAX_MESSAGES, MAX_BYTES, MAX_AGE_MS, COMPACT)
+                                    .noneMatch(set::has),
                     "stream {queue} would grow without end: set maxAgeMs, maxBytes or maxMessages"),
             new PairRule(
                     DEAD_LETTER_EXCHANGE,

@@ -203,6 +203,16 @@ public final class QueueOption<T> {
     /** How priorities take turns: by {@code age}, in {@code strict} order, or as two levels that {@code share}. */
     public static final QueueOption<String> PRIORITY_RULE = choice(V4, 50, "priorityRule", "age", "strict", "share");
 
+    /** Whether a stream removes each message that a later one of its key has replaced. */
+    public static final QueueOption<Boolean> COMPACT =
+            new QueueOption<>(V4, 51, "compact", Boolean.class, false, QueueOption::parseFlag);
+
+    /** How long a tombstone stays after compaction has removed the older messages of its key, in ms. */
+    public static final QueueOption<Long> TOMBSTONE_MS = number(V4, 52, "tombstoneMs", 86_400_000);
+
+    /** How old a message must be before compaction looks at it, in ms. */
+    public static final QueueOption<Long> COMPACTION_LAG_MS = number(V4, 53, "compactionLagMs", 0);
+
     /** Two quotation marks: the {@link #DEAD_LETTER_KEY} that removes the key. */
     public static final String EMPTY_KEY = "\"\"";
 
@@ -250,7 +260,10 @@ public final class QueueOption<T> {
             OUTCOME_RULE,
             PARTITIONS,
             MAX_PRIORITY,
-            PRIORITY_RULE);
+            PRIORITY_RULE,
+            COMPACT,
+            TOMBSTONE_MS,
+            COMPACTION_LAG_MS);
 
     private final int since;
     private final int tag;

@@ -3827,6 +3827,12 @@ components:
           $ref: "#/components/schemas/Paused"
         maxAgeMs:
           $ref: "#/components/schemas/MaxAgeMs"
+        compact:
+          $ref: "#/components/schemas/Compact"
+        tombstoneMs:
+          $ref: "#/components/schemas/TombstoneMs"
+        compactionLagMs:
+          $ref: "#/components/schemas/CompactionLagMs"
         defaultSubscription:
           $ref: "#/components/schemas/DefaultSubscription"
         alias:
@@ -4101,6 +4107,17 @@ components:
       description: How long a stream keeps a message. 0 for no limit.
       type: integer
       minimum: 0
+    Compact:
+      description: Whether a stream removes each message that a later one of its key has replaced.
+      type: boolean
+    TombstoneMs:
+      description: How long a tombstone stays after compaction has removed the older messages of its key.
+      type: integer
+      minimum: 0
+    CompactionLagMs:
+      description: How old a message must be before compaction looks at it.
+      type: integer
+      minimum: 0
     DefaultSubscription:
       description: >-
         The durable subscription that consumers join if they name none; empty for one of their own. When a queue
@@ -4278,6 +4295,12 @@ components:
           $ref: "#/components/schemas/Paused"
         maxAgeMs:
           $ref: "#/components/schemas/MaxAgeMs"
+        compact:
+          $ref: "#/components/schemas/Compact"
+        tombstoneMs:
+          $ref: "#/components/schemas/TombstoneMs"
+        compactionLagMs:
+          $ref: "#/components/schemas/CompactionLagMs"
         defaultSubscription:
           $ref: "#/components/schemas/DefaultSubscription"
         alias:
@@ -5125,6 +5148,12 @@ components:
         paused:
           type: boolean
         maxAgeMs:
+          type: integer
+        compact:
+          type: boolean
+        tombstoneMs:
+          type: integer
+        compactionLagMs:
           type: integer
         defaultSubscription:
           type: string

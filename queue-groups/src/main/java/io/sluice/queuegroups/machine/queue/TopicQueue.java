@@ -23,11 +23,9 @@ import io.sluice.queuegroups.machine.queue.messages.RoutingBudget;
 import io.sluice.queuegroups.machine.queue.messages.StoredMessage;
 import io.sluice.queuegroups.machine.queue.topic.Positions;
 import io.sluice.queuegroups.machine.queue.topic.RetainedMessages;
-import io.sluice.queuegroups.machine.queue.topic.SessionLines;
 import io.sluice.queuegroups.machine.queue.topic.TopicFigures;
 import io.sluice.queuegroups.machine.queue.topic.TopicLine;
 import io.sluice.queuegroups.machine.queue.topic.TopicLines;
-import io.sluice.queuegroups.machine.queue.topic.TopicLines.Routed;
 import io.sluice.queuegroups.machine.queue.topic.TopicSessions;
 import io.sluice.queuegroups.machine.queue.topic.TopicSubscription;
 import io.sluice.queuegroups.machine.queue.topic.TopicSubscriptions;
@@ -48,9 +46,7 @@ import io.sluice.queuegroups.machine.subscription.DeadLetters;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import java.nio.ByteBuffer;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -78,6 +74,7 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
     private final TopicLines lines;
     private final TopicSubscriptions subscriptions;
     private final Changes.Place place;
+    private final TopicIntake intake;
     private final @Nullable RetainedMessages retainedMessages;
     private final @Nullable TopicSessions sessions;
     /** Of lines and subscriptions. */
@@ -99,6 +96,7 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
         this.subscriptions = new TopicSubscriptions(
                 new TopicSubscription.Shared(context, totals, shared, deadLetters, cursors), lines, due);
         this.place = new Changes.Place(context, definition.queueId());
+        this.intake = new TopicIntake(totals, positions, lines, subscriptions, retainedMessages, this::noteDue);
         this.sessions = retainedMessages == null
                 ? null
                 : new TopicSessions(context, lines, subscriptions, retainedMessages, positions, this::trim);
@@ -274,61 +272,12 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
 
     @Override
     public boolean canTake(List<NewRun> newRuns, ByteBuffer entry) {
-        Map<TopicLine, long[]> sums = new LinkedHashMap<>();
-        for (Routed routed : lines.route(newRuns, entry)) {
-            for (TopicLine line : routed.lines()) {
-                long[] sum = sums.computeIfAbsent(line, any -> new long[2]);
-                sum[0] += routed.newRun().run().count();
-                sum[1] += routed.newRun().run().bytes();
-            }
-        }
-        boolean fits =
-                sums.entrySet().stream().allMatch(each -> each.getKey().fits(each.getValue()[0], each.getValue()[1]));
-        sums.keySet().forEach(this::noteDue);
-        return fits;
+        return intake.canTake(newRuns, entry);
     }
 
     @Override
     public int offer(List<NewRun> newRuns, ByteBuffer entry) {
-        int taken = 0;
-        for (Routed routed : lines.route(newRuns, entry)) {
-            int count = offer(routed, entry);
-            routed.lines().forEach(this::noteDue);
-            taken += count;
-            if (count < routed.newRun().run().count()) {
-                break;
-            }
-        }
-        return taken;
-    }
-
-    private int offer(Routed routed, ByteBuffer entry) {
-        int count = routed.newRun().run().count();
-        int taken = 0;
-        NewRun rest = routed.newRun();
-        while (taken < count) {
-            int fitting = routed.fitting(rest, entry);
-            if (fitting == 0) {
-                return taken;
-            }
-            publish(rest.part(entry, fitting, true), routed.lines(), entry);
-            taken += fitting;
-            rest = taken < count ? rest.part(entry, fitting, false) : rest;
-        }
-        return taken;
-    }
-
-    private void publish(NewRun newRun, List<TopicLine> to, ByteBuffer entry) {
-        Run run = positions.place(sessions == null ? newRun.run() : SessionLines.forLines(newRun.run(), to));
-        totals.accepted(run.count());
-        int retainedCount = retainedMessages == null ? 0 : retainedMessages.offer(newRun, entry);
-        if (to.isEmpty()) {
-            totals.dropped(run.count() - retainedCount, DropReason.UNROUTED);
-        }
-        for (TopicLine line : to) {
-            line.publish(run, newRun.delayMs());
-            subscriptions.wake(line);
-        }
+        return intake.offer(newRuns, entry);
     }
 
     /** After every change of a line: all replicas must know the same. */

@@ -44,7 +44,7 @@ public final class FormRules {
 
     /** The options that come closest to these in another form. */
     static QueueOptions adapted(QueueOptions before, GroupForm to) {
-        QueueOptions options = before.with(QueueOption.FORM, to);
+        QueueOptions options = before.with(QueueOption.FORM, to).with(QueueOption.COMPACT, false);
         if (to == GroupForm.STATE) {
             long keys = before.get(QueueOption.MAX_MESSAGES);
             return options.with(QueueOption.OVERFLOW, OverflowPolicy.REJECT)
