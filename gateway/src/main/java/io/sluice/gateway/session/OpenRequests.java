@@ -49,12 +49,18 @@ final class OpenRequests {
 
     /** Counts an operation, and runs the task when the tenant's rate allows, unless the session has ended. */
     void paced(Runnable task) {
+        scope.flow.operations.charge(1);
+        afterPause(task);
+    }
+
+    /** The same for a task that is counted already. */
+    void afterPause(Runnable task) {
         Runnable guarded = () -> {
             if (!ended) {
                 task.run();
             }
         };
-        scope.flow.operations.charge(1);
+
         if (!scope.flow.operations.holds(guarded)) {
             guarded.run();
         }

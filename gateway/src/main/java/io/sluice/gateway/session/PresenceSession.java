@@ -6,6 +6,7 @@ import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.protocol.ClaimMode;
+import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.MessageValidator;
@@ -35,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 /** The presences of one session, one in a group at most. <em>Confined to:</em> the connection's event loop. */
 final class PresenceSession {
     private static final int MAX_GROUPS = 16;
+
+    /** So many bytes of a consumer group's change cost as much as a range of acks. */
+    private static final int COMMIT_BYTES_PER_RANGE = 128;
 
     private final SessionScope scope;
     private final List<Held> all = new ArrayList<>(1);
@@ -70,6 +74,10 @@ final class PresenceSession {
             return null;
         }
         return spec.withPresence(sender);
+    }
+
+    private boolean isCoordinator() {
+        return scope.principal.keyName().equals(ConsumerGroupEntries.KEY_NAME);
     }
 
     private static String none(String group) {
@@ -116,6 +124,12 @@ final class PresenceSession {
         }
         if (claim.mode().since() > scope.loop.directory().version()) {
             return Refusal.of(ErrorCode.FORBIDDEN, "not all nodes know this mode of CLAIM yet: finish their upgrade");
+        }
+        if (claim.clientId().startsWith(ConsumerGroupEntries.CLIENT_ID_PREFIX) && !isCoordinator()) {
+            return Refusal.of(
+                    ErrorCode.FORBIDDEN,
+                    "client ids that begin with " + ConsumerGroupEntries.CLIENT_ID_PREFIX
+                            + " belong to Kafka's consumer groups: take another id");
         }
         if (find(name) != null) {
             return Refusal.of(
@@ -199,6 +213,10 @@ final class PresenceSession {
         } else if (held.requests.open(id, bytes)) {
             if (scope.link.checksTopics() && SessionEntries.subscribes(change.state())) {
                 held.requests.paced(() -> held.link.change(change));
+            } else if (isCoordinator()) {
+                // It sends one change at a time, so a pause cannot reorder them.
+                scope.flow.operations.settled(1 + (int) bytes / COMMIT_BYTES_PER_RANGE);
+                held.requests.afterPause(() -> held.link.change(change));
             } else {
                 scope.flow.operations.settled(1);
                 held.link.change(change);

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.group;
 
+import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.PresenceState;
 import io.sluice.protocol.SessionEntries;
@@ -64,6 +65,17 @@ final class Presence {
         this.keyName = keyName;
     }
 
+    /** No log before {@link FormatFeature#KAFKA} has this key. */
+    boolean isConsumerGroup() {
+        return keyName.equals(ConsumerGroupEntries.KEY_NAME);
+    }
+
+    /** A consumer group without members is also claimed to read its offsets, which must not keep it from expiring. */
+    boolean isUsedByConnection() {
+        ConsumerGroupEntries.Head head = isConsumerGroup() ? ConsumerGroupEntries.head(state) : null;
+        return head == null || head.memberCount() > 0;
+    }
+
     long endMs() {
         return afterLeaving(expiryMs);
     }
@@ -90,6 +102,11 @@ final class Presence {
     /** The bound that these entries would exceed, for people; or null. */
     @Nullable
     String excess(Map<String, String> entries, ShardScope shard) {
+        if (isConsumerGroup() && shard.has(FormatFeature.KAFKA)) {
+            return fits(entries, ConsumerGroupEntries.MAX_BYTES)
+                    ? null
+                    : "a consumer group keeps at most " + ConsumerGroupEntries.MAX_BYTES + " bytes: delete offsets";
+        }
         if (!shard.has(FormatFeature.SESSION_LINES)) {
             return fits(entries, PresenceState.MAX_BYTES) ? null : FULL;
         }

@@ -117,11 +117,17 @@ public final class Presences {
         presence.subscriptions.forEach(each -> owned.closeConsumers(each, "another connection resumed the presence"));
         dropWill(presence);
         presence.client = client;
-        presence.sinceMs = context.nowMs();
-        presence.idleSinceMs = context.idle().nowMs();
+        noteConnectionChange(presence);
         presence.serial = 0;
         presence.will = will;
         index(presence);
+    }
+
+    private void noteConnectionChange(Presence presence) {
+        presence.sinceMs = context.nowMs();
+        if (presence.isUsedByConnection()) {
+            presence.idleSinceMs = context.idle().nowMs();
+        }
     }
 
     private void index(Presence presence) {
@@ -166,8 +172,7 @@ public final class Presences {
     void detach(Presence presence) {
         byClient.remove(presence.client);
         presence.client = null;
-        presence.sinceMs = context.nowMs();
-        presence.idleSinceMs = context.idle().nowMs();
+        noteConnectionChange(presence);
         due.set(presence.id, presence.dueMs());
     }
 
@@ -187,6 +192,10 @@ public final class Presences {
     void set(Presence presence, Map<String, String> entries) {
         heapBytes -= presence.heapBytes();
         presence.set(entries);
+        if (presence.isConsumerGroup() && !entries.isEmpty()) {
+            presence.sinceMs = context.nowMs();
+            presence.idleSinceMs = context.idle().nowMs();
+        }
         if (hasSessionLines()) {
             owned.steerSession(presence, entries);
         }
