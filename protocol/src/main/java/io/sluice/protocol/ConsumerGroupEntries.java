@@ -52,13 +52,13 @@ public final class ConsumerGroupEntries {
     /**
      * A committed offset, as Kafka counts: that of the next record to read, from 0.
      *
-     * @param topicId without spaces; the offset is void unless the queue still has this id
+     * @param topicId the offset is void unless the queue still has this lasting id
      * @param brokerId of the coordinator that took the commit
      */
     public record CommittedOffset(
             String queue,
             int partition,
-            String topicId,
+            long topicId,
             long offset,
             int leaderEpoch,
             long committedMs,
@@ -69,23 +69,27 @@ public final class ConsumerGroupEntries {
         }
 
         public String value() {
-            return HEX.toHexDigits(offset) + HEX.toHexDigits(leaderEpoch) + HEX.toHexDigits(committedMs)
-                    + HEX.toHexDigits(brokerId) + topicId + " " + metadata;
+            return HEX.toHexDigits(offset)
+                    + HEX.toHexDigits(leaderEpoch)
+                    + HEX.toHexDigits(committedMs)
+                    + HEX.toHexDigits(brokerId)
+                    + HEX.toHexDigits(topicId)
+                    + metadata;
         }
 
         /** Reads an entry whose name begins with {@link #OFFSET_PREFIX}. */
         public static CommittedOffset of(String name, String value) {
             int colon = name.lastIndexOf(':');
-            int space = value.indexOf(' ');
+
             return new CommittedOffset(
                     name.substring(OFFSET_PREFIX.length(), colon),
                     Integer.parseInt(name, colon + 1, name.length(), 10),
-                    value.substring(48, space),
+                    HexFormat.fromHexDigitsToLong(value, 48, 64),
                     HexFormat.fromHexDigitsToLong(value, 0, 16),
                     HexFormat.fromHexDigits(value, 16, 24),
                     HexFormat.fromHexDigitsToLong(value, 24, 40),
                     HexFormat.fromHexDigits(value, 40, 48),
-                    value.substring(space + 1));
+                    value.substring(64));
         }
     }
 
