@@ -11,12 +11,15 @@ services:
     environment:
       SLUICE_AMQP_PORT: "5672"
       SLUICE_MQTT_PORT: "1883"
+      # For Kafka's clients on this machine, with the last of the ports below.
+      #SLUICE_KAFKA_PORT: "9092"
     ports:
       # Reached from this machine alone. Read docs/operations/security.md before you open them.
       - 127.0.0.1:7610:7610
       - 127.0.0.1:7611:7611
       - 127.0.0.1:5672:5672
       - 127.0.0.1:1883:1883
+      #- 127.0.0.1:9092:9092
     volumes:
       - data:/var/lib/sluice
     restart: unless-stopped

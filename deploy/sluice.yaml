@@ -24,6 +24,9 @@ gateway:
 #amqp: {port: 5672}
 #mqtt: {port: 1883}
 
+# For Kafka's clients, which connect to each node at its gateway.advertisedHost. With gateway.tls, use tlsPort: 9093.
+#kafka: {port: 9092}
+
 # Operators get an address of their own; the port above then serves clients only.
 #admin: {host: 127.0.0.1, port: 7615}
 

@@ -36,6 +36,10 @@ settings: {}
 amqp: true
 mqtt: true
 
+# The port for Kafka's clients: 9092, or with clientTls 9093 instead. They connect to each pod by its own name, so a
+# certificate must also cover *.NAME-nodes.NAMESPACE.svc. For clients outside Kubernetes, see docs/protocols/kafka.md.
+kafka: false
+
 # TLS for clients: a secret with tls.crt and tls.key. Operators then get TLS too, at port 7616.
 clientTls:
   secretName: ""

@@ -59,7 +59,7 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- if $millis }}{{ max 1 (div (int64 $millis) 2000) }}{{ else }}0{{ end }}
 {{- end }}
 
-{{/* The open ports for AMQP and MQTT by their URL schemes, as YAML. */}}
+{{/* The open ports for AMQP, MQTT and Kafka by their URL schemes, as YAML. */}}
 {{- define "sluice.adapterPorts" -}}
 {{- $plain := empty .Values.clientTls.secretName }}
 {{- if .Values.amqp }}
@@ -67,5 +67,8 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 {{- if .Values.mqtt }}
 {{ ternary "mqtt: 1883" "mqtts: 8883" $plain }}
+{{- end }}
+{{- if .Values.kafka }}
+{{ ternary "kafka: 9092" "kafkas: 9093" $plain }}
 {{- end }}
 {{- end }}

@@ -23,6 +23,7 @@ import io.sluice.app.report.LoadMeter;
 import io.sluice.app.start.AdapterPorts;
 import io.sluice.app.start.ClosingStack;
 import io.sluice.app.start.Endpoints;
+import io.sluice.app.start.KafkaAddresses;
 import io.sluice.app.start.Lost;
 import io.sluice.app.start.Readiness;
 import io.sluice.app.start.StartRefused;
@@ -107,6 +108,10 @@ final class NodeStarter {
 
     Node start() throws StartRefused {
         warnOfSmallHeap();
+        if (KafkaAddresses.areGuessed(config)) {
+            LOG.warn("Kafka's clients are told to connect to 127.0.0.1. For clients on other machines or in other"
+                    + " containers, set gateway.advertisedHost or kafka.advertisedAddress");
+        }
         loaded.warnings().forEach(LOG::warn);
         try {
             return startParts();
@@ -215,13 +220,7 @@ final class NodeStarter {
 
     private Endpoints endpoints(Gateway gateway) {
         int format0Port = gateway.tcpPort(Format0Dialect.NAME);
-        return Endpoints.of(
-                config.node().id(),
-                config.gateway(),
-                gateway.tcpPort(),
-                gateway.httpPort(),
-                format0Port,
-                gateway::tcpPort);
+        return Endpoints.of(config, gateway.tcpPort(), gateway.httpPort(), format0Port, gateway::tcpPort);
     }
 
     private MicrometerMeters registry() {

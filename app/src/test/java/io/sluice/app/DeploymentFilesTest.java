@@ -53,6 +53,17 @@ class DeploymentFilesTest {
     }
 
     @Test
+    void theChartOpensKafkasPortOnlyWhenAsked() throws Exception {
+        assertThat(render("{}")).doesNotContainIgnoringCase("kafka");
+        assertThat(render("kafka: true"))
+                .contains("SLUICE_KAFKA_PORT", "{name: kafka, port: 9092, targetPort: kafka}", "{port: 9092}")
+                .containsPattern("ADVERTISED_HOST\\s+value: \\$\\(POD_NAME\\)\\.");
+        assertThat(render("{kafka: true, clientTls: {secretName: tls}}"))
+                .contains("SLUICE_KAFKA_TLS_PORT", "{port: 9093}")
+                .doesNotContain("9092");
+    }
+
+    @Test
     void theChartPassesTheZoneOfAPodOn() throws Exception {
         assertThat(render("{}"))
                 .contains(

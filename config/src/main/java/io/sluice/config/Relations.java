@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Checks what no setting can say alone: that the limits fit each other, the files and the heap. */
 final class Relations {
@@ -23,6 +25,8 @@ final class Relations {
     private static final int IDLE_NODE_BYTES = 40 << 20;
     private static final int LARGE_FRAMES = 4;
     private static final int MAX_PORT = 65_535;
+    private static final Pattern ADDRESS =
+            Pattern.compile("([\\w.-]{1,253}|\\[[\\p{XDigit}:.]{2,45}])(?::([1-9]\\d{0,4}))?");
 
     private final SluiceConfig config;
     private final Map<String, Raw> raws;
@@ -41,6 +45,8 @@ final class Relations {
         checkTls();
         checkClusterTls();
         checkPorts();
+        checkAdvertised("kafka.advertisedAddress", config.kafka().advertisedAddress());
+        checkAdvertised("kafka.tlsAdvertisedAddress", config.kafka().tlsAdvertisedAddress());
         checkNodes();
         checkHeap();
         checkClientMemory();
@@ -186,6 +192,8 @@ final class Relations {
         claimOptional(listeners, "amqp.tlsPort", config.amqp().tlsPort());
         claimOptional(listeners, "mqtt.port", config.mqtt().port());
         claimOptional(listeners, "mqtt.tlsPort", config.mqtt().tlsPort());
+        claimOptional(listeners, "kafka.port", config.kafka().port());
+        claimOptional(listeners, "kafka.tlsPort", config.kafka().tlsPort());
         if (!config.admin().host().isEmpty()) {
             claim(listeners, "admin.port", config.admin().host(), config.admin().port());
             claimOptional(
@@ -231,6 +239,18 @@ final class Relations {
                 || host.equals("::")
                 || address.startsWith("0.0.0.0:")
                 || address.startsWith(":::");
+    }
+
+    private void checkAdvertised(String path, String address) {
+        if (address.isEmpty()) {
+            return;
+        }
+        Matcher parts = ADDRESS.matcher(address);
+        if (!parts.matches() || (parts.group(2) != null && Integer.parseInt(parts.group(2)) > MAX_PORT)) {
+            problem(path, "must be one HOST or HOST:PORT without a scheme, such as n1.example.org:9092 or [::1]:9092");
+        } else if (parts.group(1).equals("0.0.0.0") || parts.group(1).equals("[::]")) {
+            problem(path, "is no address that clients can connect to: give this node's name or IP address");
+        }
     }
 
     private void checkNodes() {

@@ -17,6 +17,7 @@ public record SluiceConfig(
         SqsSettings sqs,
         AmqpSettings amqp,
         MqttSettings mqtt,
+        KafkaSettings kafka,
         Format0Settings format0,
         MetricsSettings metrics,
         TracingSettings tracing,

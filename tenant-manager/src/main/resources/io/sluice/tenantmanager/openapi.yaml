@@ -4671,6 +4671,12 @@ components:
                   type: string
                 mqtts:
                   type: string
+                kafka:
+                  description: The advertised `host:port` for Kafka's clients, where that port is open.
+                  type: string
+                kafkas:
+                  description: The same with TLS.
+                  type: string
     TenantChanged:
       allOf:
         - $ref: "#/components/schemas/TenantView"

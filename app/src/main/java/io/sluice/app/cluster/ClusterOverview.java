@@ -4,6 +4,8 @@ import io.sluice.app.report.ClusterReports;
 import io.sluice.app.report.LastReports;
 import io.sluice.app.report.NodeReport;
 import io.sluice.app.start.Endpoints;
+import io.sluice.config.SluiceConfig;
+import io.sluice.gatewaykafka.ReportedCluster;
 import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.spi.ClusterView;
 import java.util.ArrayList;
@@ -62,7 +64,7 @@ public final class ClusterOverview implements ClusterView {
     @Override
     public Map<String, String> adapterAddresses() {
         Endpoints own = reports.own().endpoints();
-        return own == null ? Map.of() : own.adapters();
+        return own == null ? Map.of() : own.advertisedAdapters();
     }
 
     @Override
@@ -181,6 +183,13 @@ public final class ClusterOverview implements ClusterView {
                 .map(NodeReport::format0)
                 .filter(address -> !address.isEmpty())
                 .toList();
+    }
+
+    /** The cluster as Kafka's clients see it. This node must have entered it. */
+    public ReportedCluster forKafka(SluiceConfig config) {
+        int selfId = map.get().number(self);
+        BrokerReports brokers = new BrokerReports(config, selfId, reports);
+        return new ReportedCluster(config.cluster().name(), selfId, () -> brokers.of(map.get()), System::nanoTime);
     }
 
     /** Whether a node that leads the control shard reported lately. */

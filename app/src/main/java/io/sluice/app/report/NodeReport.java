@@ -1,5 +1,6 @@
 package io.sluice.app.report;
 
+import io.sluice.app.start.KafkaAddresses;
 import io.sluice.log.api.health.Vitals;
 import io.sluice.tenantmanager.spi.ClusterView.Load;
 import io.vertx.core.json.JsonArray;
@@ -37,7 +38,8 @@ public record NodeReport(
         @Nullable Load load,
         List<Replica> replicas,
         @Nullable Vitals vitals,
-        String zone) {
+        String zone,
+        KafkaAddresses kafka) {
     public NodeReport {
         replicas = List.copyOf(replicas);
     }
@@ -141,7 +143,10 @@ public record NodeReport(
         if (!zone.isEmpty()) {
             json.put("zone", zone);
         }
-        // Without vitals, a zone and that port, the report is exactly that of format 1.
+        if (!kafka.equals(KafkaAddresses.NONE)) {
+            json.put("kafka", kafka.plain()).put("kafkas", kafka.tls());
+        }
+        // Without vitals, a zone and optional ports, the report is exactly that of format 1.
         return format0.isEmpty() ? json : json.put("format0", format0);
     }
 
@@ -161,7 +166,8 @@ public record NodeReport(
                 loadOf(json.getJsonObject("load")),
                 array.stream().map(JsonObject.class::cast).map(Replica::of).toList(),
                 json.containsKey("vitals") ? Vitals.of(json.getJsonObject("vitals")) : null,
-                json.getString("zone", ""));
+                json.getString("zone", ""),
+                new KafkaAddresses(json.getString("kafka", ""), json.getString("kafkas", "")));
     }
 
     private static JsonObject loadToJson(Load load) {

@@ -1,6 +1,7 @@
 package io.sluice.app.report;
 
 import io.sluice.app.start.Endpoints;
+import io.sluice.app.start.KafkaAddresses;
 import io.sluice.log.api.LogConfiguration;
 import io.sluice.log.api.LogMember;
 import io.sluice.log.api.LogMembership;
@@ -104,7 +105,8 @@ public final class OwnReport {
                 load == null ? null : load.read(),
                 all,
                 vitals,
-                zone);
+                zone,
+                bound == null ? KafkaAddresses.NONE : bound.kafka());
     }
 
     private NodeReport.Replica replica(ShardStatus status) {

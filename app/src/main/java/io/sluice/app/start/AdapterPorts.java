@@ -8,10 +8,10 @@ import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Where clients of AMQP and MQTT connect. A protocol whose ports are all off has no endpoints. Immutable. */
+/** Where clients of AMQP, MQTT and Kafka connect. A protocol whose ports are all off has no endpoints. Immutable. */
 public record AdapterPorts(SluiceConfig config) {
     /** The ports by their URL schemes. */
-    public static final List<String> NAMES = List.of("amqp", "amqps", "mqtt", "mqtts");
+    public static final List<String> NAMES = List.of("amqp", "amqps", "mqtt", "mqtts", "kafka", "kafkas");
 
     /** "AMQP", a byte that names the layer, and the version 1.0.0. */
     private static final long AMQP_1_HEADER = 0x414D5150_00_010000L;
@@ -33,6 +33,10 @@ public record AdapterPorts(SluiceConfig config) {
                 "mqtt", ports("mqtt", config.mqtt().port(), config.mqtt().tlsPort(), header -> true));
     }
 
+    public List<Endpoint> kafka() {
+        return ports("kafka", config.kafka().port(), config.kafka().tlsPort(), header -> true);
+    }
+
     /** The settings of the optional ports that are on, each followed by a comma, for messages. */
     public String describe() {
         return Stream.of(
@@ -40,7 +44,9 @@ public record AdapterPorts(SluiceConfig config) {
                         "amqp.port " + config.amqp().port(),
                         "amqp.tlsPort " + config.amqp().tlsPort(),
                         "mqtt.port " + config.mqtt().port(),
-                        "mqtt.tlsPort " + config.mqtt().tlsPort())
+                        "mqtt.tlsPort " + config.mqtt().tlsPort(),
+                        "kafka.port " + config.kafka().port(),
+                        "kafka.tlsPort " + config.kafka().tlsPort())
                 .filter(setting -> !setting.endsWith(" off"))
                 .map(setting -> setting + ", ")
                 .collect(Collectors.joining());

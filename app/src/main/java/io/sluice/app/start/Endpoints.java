@@ -1,5 +1,6 @@
 package io.sluice.app.start;
 
+import io.sluice.config.SluiceConfig;
 import io.sluice.config.SluiceConfig.GatewaySettings;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
@@ -22,19 +23,14 @@ public record Endpoints(
         int httpPort,
         int format0Port,
         boolean tls,
-        Map<String, String> adapters) {
+        Map<String, String> adapters,
+        KafkaAddresses kafka) {
 
     /** @param namedPorts the bound port of a name, or 0 */
     public static Endpoints of(
-            String node,
-            GatewaySettings gateway,
-            int tcpPort,
-            int httpPort,
-            int format0Port,
-            ToIntFunction<String> namedPorts) {
-        String host = gateway.advertisedHost().isEmpty() ? gateway.host() : gateway.advertisedHost();
-        boolean any = host.equals("0.0.0.0") || host.equals("::");
-        String told = any ? "127.0.0.1" : host;
+            SluiceConfig config, int tcpPort, int httpPort, int format0Port, ToIntFunction<String> namedPorts) {
+        GatewaySettings gateway = config.gateway();
+        String told = toldHost(gateway);
         Map<String, String> adapters = new LinkedHashMap<>();
         for (String name : AdapterPorts.NAMES) {
             int port = namedPorts.applyAsInt(name);
@@ -43,13 +39,31 @@ public record Endpoints(
             }
         }
         return new Endpoints(
-                node,
+                config.node().id(),
                 told,
                 tcpPort,
                 httpPort,
                 format0Port,
                 gateway.tls().onMainPorts(),
-                Collections.unmodifiableMap(adapters));
+                Collections.unmodifiableMap(adapters),
+                KafkaAddresses.of(config, namedPorts));
+    }
+
+    static String toldHost(GatewaySettings gateway) {
+        String host = gateway.advertisedHost().isEmpty() ? gateway.host() : gateway.advertisedHost();
+        return isAny(host) ? "127.0.0.1" : host;
+    }
+
+    static boolean isAny(String host) {
+        return host.equals("0.0.0.0") || host.equals("::");
+    }
+
+    /** As {@link #adapters}, but with the advertised addresses for Kafka's clients. */
+    public Map<String, String> advertisedAdapters() {
+        Map<String, String> told = new LinkedHashMap<>(adapters);
+        told.replace("kafka", kafka.plain());
+        told.replace("kafkas", kafka.tls());
+        return told;
     }
 
     public String tcp() {

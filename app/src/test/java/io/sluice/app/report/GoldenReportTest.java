@@ -2,6 +2,7 @@ package io.sluice.app.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.app.start.KafkaAddresses;
 import io.sluice.tenantmanager.spi.ClusterView.Load;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
@@ -22,7 +23,21 @@ class GoldenReportTest {
         var clock = new NodeReport.Clock(1, 2);
         Load load = new Load(5, 6, 7.5, Map.of("loop", 0.5));
         var report = new NodeReport(
-                "n1", clock, "t", "h", "w", format0, 3, true, false, 4, load, List.of(replica), null, "");
+                "n1",
+                clock,
+                "t",
+                "h",
+                "w",
+                format0,
+                3,
+                true,
+                false,
+                4,
+                load,
+                List.of(replica),
+                null,
+                "",
+                KafkaAddresses.NONE);
 
         assertThat(new JsonObject(report.toJson().encode())).isEqualTo(golden);
         assertThat(NodeReport.of(golden)).isEqualTo(report);

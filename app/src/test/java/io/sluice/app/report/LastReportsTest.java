@@ -2,6 +2,7 @@ package io.sluice.app.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.app.start.KafkaAddresses;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +16,8 @@ class LastReportsTest {
         NodeReport.Replica replica =
                 new NodeReport.Replica("shard-0", node, "", leads, lastIndex, lastIndex, 0, List.of(), List.of());
         NodeReport.Clock clock = new NodeReport.Clock(1, 1);
-        return new NodeReport(node, clock, "", "", "", "", -1, false, true, 2, null, List.of(replica), null, "");
+        return new NodeReport(
+                node, clock, "", "", "", "", -1, false, true, 2, null, List.of(replica), null, "", KafkaAddresses.NONE);
     }
 
     @Test

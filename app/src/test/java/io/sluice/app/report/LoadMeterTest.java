@@ -2,6 +2,7 @@ package io.sluice.app.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.app.start.KafkaAddresses;
 import io.sluice.metrics.MicrometerMeters;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -58,7 +59,8 @@ class LoadMeterTest {
                 load.read(),
                 List.of(),
                 null,
-                "");
+                "",
+                new KafkaAddresses("h:2", "h:3"));
         assertThat(NodeReport.of(new JsonObject(report.toJson().encode()))).isEqualTo(report);
         assertThat(NodeReport.of(new JsonObject().putNull("load")).load()).isNull();
     }

@@ -1,9 +1,11 @@
 package io.sluice.app.start;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.config.ConfigLoader;
 import io.sluice.config.Resources;
+import io.sluice.config.SluiceConfig;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,11 +35,47 @@ class EndpointsTest {
         assertThat(endpoints("--gateway-host", "::1").http()).isEqualTo("http://[::1]:40001");
     }
 
+    @Test
+    void advertisesKafkasPortButPrintsTheBoundOne() throws Exception {
+        assertThat(endpoints().kafka()).isEqualTo(KafkaAddresses.NONE);
+        assertThat(kafkaAt("").kafka()).isEqualTo(new KafkaAddresses("127.0.0.1:40002", ""));
+        assertThat(kafkaAt("[::1]").kafka().plain()).isEqualTo("[::1]:40002");
+        assertThat(kafkaAt("n1:19092").advertisedAdapters()).isEqualTo(Map.of("kafka", "n1:19092"));
+        assertThat(kafkaAt("n1:19092").readyLine(Path.of("data"))).contains("127.0.0.1:40002");
+    }
+
+    @Test
+    void refusesAnAdvertisedAddressThatClientsCannotUse() {
+        for (String wrong : List.of("PLAINTEXT://n1:9092", "a:1,b:2", ":9092", "a:0", "a:65536", "::1", "0.0.0.0:1")) {
+            assertThatThrownBy(() -> kafkaAt(wrong)).hasMessageContaining("kafka.advertisedAddress");
+        }
+    }
+
+    @Test
+    void noticesThatRemoteClientsOfKafkaWouldBeSentToLoopback() throws Exception {
+        String any = "--gateway-host=0.0.0.0";
+        assertThat(KafkaAddresses.areGuessed(config(any, "--kafka-port=0"))).isTrue();
+        assertThat(KafkaAddresses.areGuessed(config(any))).isFalse();
+        assertThat(KafkaAddresses.areGuessed(config(any, "--kafka-port=0", "--kafka-advertised-address=a")))
+                .isFalse();
+    }
+
+    private static Endpoints kafkaAt(String address) throws Exception {
+        return Endpoints.of(
+                config("--kafka-port=0", "--kafka-advertised-address=" + address),
+                40_000,
+                40_001,
+                0,
+                name -> name.equals("kafka") ? 40_002 : 0);
+    }
+
     private static Endpoints endpoints(String... flags) throws Exception {
-        var gateway = new ConfigLoader()
+        return Endpoints.of(config(flags), 40_000, 40_001, 0, name -> 0);
+    }
+
+    private static SluiceConfig config(String... flags) throws Exception {
+        return new ConfigLoader()
                 .load(null, Map.of(), List.of(flags), Resources.ofHeap(512L << 20))
-                .config()
-                .gateway();
-        return Endpoints.of("n1", gateway, 40_000, 40_001, 0, name -> 0);
+                .config();
     }
 }

@@ -62,6 +62,12 @@ public final class ClusterCommand implements Callable<Integer> {
             description = "port of node n1 for MQTT, 10 higher for each further node; 0 for any free ones")
     private @Nullable Integer mqttPort;
 
+    @Option(
+            names = "--kafka-port",
+            paramLabel = "PORT",
+            description = "port of node n1 for Kafka, 10 higher for each further node; 0 for any free ones")
+    private @Nullable Integer kafkaPort;
+
     @Option(names = "--data", defaultValue = "data/cluster", description = "data folder (default: ${DEFAULT-VALUE})")
     private Path data;
 
@@ -131,6 +137,7 @@ public final class ClusterCommand implements Callable<Integer> {
                 .withFlags(tls ? tlsFlags() : List.of())
                 .withFlags(amqpPort == null ? List.of() : List.of("--amqp-port=" + amqpPort))
                 .withFlags(mqttPort == null ? List.of() : List.of("--mqtt-port=" + mqttPort))
+                .withFlags(kafkaPort == null ? List.of() : List.of("--kafka-port=" + kafkaPort))
                 .withFlags(flags);
         return new LocalCluster.Spec(node, count, firstPort);
     }

@@ -27,6 +27,7 @@ public final class DemoCommand implements Callable<Integer> {
     private static final List<Integer> DEFAULT_PORTS = List.of(7610, 7611, 7612, 7613, 7614);
     private static final int AMQP_PORT = 5672;
     private static final int MQTT_PORT = 1883;
+    private static final int KAFKA_PORT = 9092;
 
     @Option(names = "--exit", description = "stop the node afterwards; exit code 0 only if everything was as promised")
     private boolean exit;
@@ -69,7 +70,8 @@ public final class DemoCommand implements Callable<Integer> {
                 usual ? new LocalNodeSpec(free.classPath(), heap, free.data(), List.of(), List.of()) : free;
         return node.withFlags(List.of(
                 "--amqp-port=" + (usual && isFree(AMQP_PORT) ? AMQP_PORT : 0),
-                "--mqtt-port=" + (usual && isFree(MQTT_PORT) ? MQTT_PORT : 0)));
+                "--mqtt-port=" + (usual && isFree(MQTT_PORT) ? MQTT_PORT : 0),
+                "--kafka-port=" + (usual && isFree(KAFKA_PORT) ? KAFKA_PORT : 0)));
     }
 
     private static boolean isFree(int port) {
@@ -115,6 +117,7 @@ public final class DemoCommand implements Callable<Integer> {
                 out.println("             " + scheme + "://TENANT:KEY@" + node.address(scheme));
             }
         }
+        out.println("             " + node.address("kafka") + " (Kafka, SASL PLAIN with TENANT and KEY)");
         out.println("admin API    " + node.http() + "/v1/tenants   described at " + node.http() + "/v1/openapi.yaml");
         out.println("metrics      " + node.http() + "/metrics   health at " + node.http() + "/healthz, " + node.http()
                 + "/readyz");

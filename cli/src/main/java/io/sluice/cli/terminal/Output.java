@@ -48,14 +48,21 @@ public final class Output {
         }
     }
 
-    /** For clients of AMQP and MQTT, where the answer has a new key and those ports are open. */
+    /** For clients of AMQP, MQTT and Kafka, where the answer has a new key and those ports are open. */
     public void showUrls(String tenant, JsonNode onboarded) {
-        for (String scheme : List.of("amqp", "amqps", "mqtt", "mqtts")) {
+        for (String scheme : List.of("amqp", "amqps", "mqtt", "mqtts", "kafka", "kafkas")) {
             JsonNode address = onboarded.path("endpoints").path(scheme);
             if (!json && address.isTextual() && onboarded.path("keys").findValue("key") != null) {
-                say("  " + scheme + "://" + tenant + ":$SLUICE_KEY@" + address.asText());
+                say("  " + login(scheme, address.asText(), tenant));
             }
         }
+    }
+
+    private static String login(String scheme, String address, String tenant) {
+        return scheme.startsWith("kafka")
+                ? "Kafka at %s: %s, mechanism PLAIN, user %s, password $SLUICE_KEY"
+                        .formatted(address, scheme.equals("kafka") ? "SASL_PLAINTEXT" : "SASL_SSL", tenant)
+                : scheme + "://" + tenant + ":$SLUICE_KEY@" + address;
     }
 
     public void say(String line) {

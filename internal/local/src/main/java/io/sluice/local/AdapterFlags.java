@@ -7,9 +7,9 @@ import java.util.function.IntUnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Gives each node of a local cluster its own ports for AMQP and MQTT, which stay the same over restarts. */
+/** Gives each node of a local cluster its own ports for AMQP, MQTT and Kafka, which stay the same over restarts. */
 final class AdapterFlags {
-    private static final Pattern FLAG = Pattern.compile("(--(?:amqp|mqtt)(?:-tls)?-port)=(\\d{1,5})");
+    private static final Pattern FLAG = Pattern.compile("(--(?:amqp|mqtt|kafka)(?:-tls)?-port)=(\\d{1,5})");
     private static final int PORT_STEP = 10;
 
     private AdapterFlags() {}

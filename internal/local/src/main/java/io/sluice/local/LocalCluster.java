@@ -52,7 +52,7 @@ public final class LocalCluster implements AutoCloseable {
      * How to start the nodes. Immutable.
      *
      * @param node what all have in common; each of several has its own folder in the data folder. {@link #NODE_ID} in
-     *     flags is the node's id. A port for AMQP or MQTT is that of the first node, and 10 higher for each further one
+     *     flags is the node's id. An adapter's port is that of the first node, and 10 higher for each further one
      * @param count nodes, 1 or at least 3
      * @param firstPort node {@code i} takes the five ports from {@code firstPort + 10 × i} on; 0 for any free ones
      * @param places where each node runs; empty for all on loopback

@@ -148,13 +148,13 @@ public final class LocalNode implements AutoCloseable {
     /**
      * {@code host:port} for clients of other brokers.
      *
-     * @param scheme {@code amqp}, {@code amqps}, {@code mqtt} or {@code mqtts}
+     * @param scheme {@code amqp}, {@code mqtt} or {@code kafka}; with an {@code s} for TLS
      * @throws IllegalStateException if that port is off
      */
     public String address(String scheme) {
         if (!ready.containsKey(scheme)) {
             throw new IllegalStateException("the node has no port for " + scheme
-                    + ": open it with --amqp-port, --amqp-tls-port, --mqtt-port or --mqtt-tls-port");
+                    + ": open it with --amqp-port, --mqtt-port or --kafka-port, or for TLS with --amqp-tls-port etc.");
         }
         return ready.getString(scheme);
     }

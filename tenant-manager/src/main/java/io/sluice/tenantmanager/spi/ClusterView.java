@@ -14,7 +14,7 @@ public interface ClusterView {
         return "";
     }
 
-    /** {@code host:port} of this node's open ports for AMQP and MQTT, by their URL schemes. */
+    /** {@code host:port} of this node's open ports for AMQP, MQTT and Kafka, by their URL schemes. */
     default Map<String, String> adapterAddresses() {
         return Map.of();
     }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  *
  * <ul>
  *   <li>{@code @ExtendWith(SluiceExtension.class)}: one node, which all such test classes of a run share. Its
- *       ports for AMQP and MQTT are open.
+ *       ports for AMQP, MQTT and Kafka are open.
  *   <li>{@code @RegisterExtension static final SluiceExtension sluice = SluiceExtension.nodes(3)}: nodes for this test
  *       class alone, which it may kill. Without {@code static}, each test gets new ones.
  * </ul>
@@ -40,7 +40,7 @@ public final class SluiceExtension implements BeforeAllCallback, BeforeEachCallb
 
     /** One node for all test classes of the run that say {@code @ExtendWith(SluiceExtension.class)}. */
     public SluiceExtension() {
-        this(1, spec -> spec.withFlags(List.of("--amqp-port=0", "--mqtt-port=0")), true);
+        this(1, spec -> spec.withFlags(List.of("--amqp-port=0", "--mqtt-port=0", "--kafka-port=0")), true);
     }
 
     private SluiceExtension(int count, UnaryOperator<LocalCluster.Spec> change, boolean shared) {

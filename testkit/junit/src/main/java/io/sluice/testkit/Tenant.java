@@ -7,9 +7,12 @@ import io.sluice.local.LocalNode;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** A tenant for tests, without limits, and a key that may publish to and consume from all its queues. */
@@ -50,7 +53,7 @@ public final class Tenant implements ExtensionContext.Store.CloseableResource, A
         return cluster.tcp();
     }
 
-    /** A second key, which may also make and delete queues, as clients of AMQP and MQTT do. */
+    /** A second key, which may also make and delete queues, as clients of AMQP, MQTT and Kafka do. */
     public synchronized String managingKey() throws IOException {
         if (managingKey.isEmpty()) {
             JsonObject wanted = JsonObject.of(
@@ -69,6 +72,21 @@ public final class Tenant implements ExtensionContext.Store.CloseableResource, A
     /** {@code mqtt://TENANT:KEY@host:port} of a running node, with {@link #managingKey}. */
     public String mqttUrl() throws IOException {
         return url("mqtt");
+    }
+
+    /** A new map with the addresses and the login for Kafka's Java clients, with {@link #managingKey}. */
+    public Map<String, Object> kafkaProperties() throws IOException {
+        Map<String, Object> all = new HashMap<>();
+        all.put(
+                "bootstrap.servers",
+                cluster.nodes().stream().map(node -> node.address("kafka")).collect(Collectors.joining(",")));
+        all.put("security.protocol", "SASL_PLAINTEXT");
+        all.put("sasl.mechanism", "PLAIN");
+        all.put(
+                "sasl.jaas.config",
+                "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"%s\" password=\"%s\";"
+                        .formatted(name, managingKey()));
+        return all;
     }
 
     private String url(String scheme) throws IOException {

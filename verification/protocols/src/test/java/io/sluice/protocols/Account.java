@@ -63,7 +63,7 @@ public final class Account implements AutoCloseable {
         return cluster.nodes().stream().filter(LocalNode::alive).findFirst().orElseThrow();
     }
 
-    /** Of {@link #node}. @param scheme {@code amqp} or {@code mqtt}; on the one node also with an {@code s} */
+    /** Of {@link #node}. @param scheme such as {@code amqp} or {@code kafka}; on the one node also with an {@code s} */
     public int port(String scheme) {
         return URI.create(url(scheme)).getPort();
     }

@@ -19,14 +19,14 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 public final class SharedNodes implements ParameterResolver, AfterAllCallback {
     public static final SpanCollector SPANS = new SpanCollector();
 
-    private static final List<String> PLAIN =
-            List.of("--amqp-port=0", "--mqtt-port=0", "--log-shards=2", "--gateway-connect-timeout-ms=60s");
+    private static final List<String> PLAIN = List.of(
+            "--amqp-port=0", "--mqtt-port=0", "--kafka-port=0", "--log-shards=2", "--gateway-connect-timeout-ms=60s");
     private static final SluiceExtension NODE = SluiceExtension.nodes(
             1,
             spec -> spec.withFlags(PLAIN)
                     .withFlags(SPANS.flags())
                     .withFlags(List.of("--amqp-tls-port=0", "--mqtt-tls-port=0", "--gateway-tls-ports=dedicated"))
-                    .withFlags(List.of("--gateway-tls-client-certificates=tcp"))
+                    .withFlags(List.of("--kafka-tls-port=0", "--gateway-tls-client-certificates=tcp"))
                     .withFlags(NodeTls.flags())
                     .withJvmFlags(BufferLeaks.JVM_FLAGS));
     private static final SluiceExtension CLUSTER =
