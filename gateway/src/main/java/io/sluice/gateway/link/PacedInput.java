@@ -86,6 +86,10 @@ public final class PacedInput implements FrameInput {
         partialFrameBytes = 0;
         while (input.isReadable() && !stopped && !interrupted) {
             int size = framing.frameBytes(input);
+            if (size > 0 && !framing.isDue(input)) {
+                interrupted = true;
+                break;
+            }
             if (stopped || size <= 0 || size > input.readableBytes()) {
                 partialFrameBytes = Math.max(0, size);
                 break;

@@ -92,6 +92,11 @@ public final class TcpWire implements Wire {
     }
 
     @Override
+    public boolean hasTls() {
+        return socket.isSsl();
+    }
+
+    @Override
     public String remoteHost() {
         return accepted.host();
     }

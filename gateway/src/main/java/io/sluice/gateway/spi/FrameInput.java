@@ -17,6 +17,11 @@ public interface FrameInput extends WireReceiver {
          */
         int frameBytes(ByteBuf bytes);
 
+        /** Whether the frame at the reader index may be read and served. If not, the protocol has paused the input. */
+        default boolean isDue(ByteBuf bytes) {
+            return true;
+        }
+
         /** One whole frame, valid only during the call. */
         void frame(ByteBuf frame);
 

@@ -18,6 +18,11 @@ public interface Peer {
         return List.of();
     }
 
+    /** Whether it came to a TCP port with TLS. */
+    default boolean hasTls() {
+        return false;
+    }
+
     /** The client logged in; false if the node has no room for another session of its tenant. */
     boolean login(long tenantId, int weight);
 

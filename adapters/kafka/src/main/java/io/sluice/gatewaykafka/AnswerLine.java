@@ -1,0 +1,135 @@
+package io.sluice.gatewaykafka;
+
+import io.netty.buffer.ByteBuf;
+import io.sluice.gateway.spi.FrameOutput;
+import io.sluice.gatewaykafka.link.KafkaAnswer;
+import io.sluice.gatewaykafka.wire.KafkaApi;
+import io.sluice.gatewaykafka.wire.KafkaWriter;
+import io.vertx.core.AsyncResult;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The open requests of one connection. It says when the next may begin, and writes answers in the order of requests.
+ *
+ * <p><em>Invariants:</em> several requests are open only if each is a Produce. <em>Confined to:</em> the event loop.
+ */
+final class AnswerLine {
+    static final int MAX_OPEN = 256;
+
+    /** Of any answer but that to a Fetch, which has its own bound. */
+    static final int MAX_ANSWER_BYTES = 8 << 20;
+
+    private final FrameOutput output;
+    private final Listener listener;
+    private final ArrayDeque<Place> open = new ArrayDeque<>(2);
+    private boolean writing;
+    private boolean closed;
+
+    interface Listener {
+        /** The request has left the line. */
+        void answered(Place place, int answerBytes);
+
+        /** The oldest request can get no answer. {@link AnswerLine#close} must follow. */
+        void failed(KafkaApi api, Throwable cause);
+    }
+
+    /** One open request. */
+    static final class Place {
+        final KafkaApi api;
+        final boolean flexible;
+        private final int correlationId;
+        long heapBytes;
+        private @Nullable AsyncResult<KafkaAnswer> outcome;
+
+        private Place(KafkaApi api, int version, int correlationId) {
+            this.api = api;
+            this.flexible = api.has(version) && api.isFlexible(version);
+            this.correlationId = correlationId;
+        }
+    }
+
+    AnswerLine(FrameOutput output, Listener listener) {
+        this.output = output;
+        this.listener = listener;
+    }
+
+    boolean admits(int apiKey) {
+        return open.isEmpty()
+                || apiKey == KafkaApi.PRODUCE.key && awaited() == KafkaApi.PRODUCE && open.size() < MAX_OPEN;
+    }
+
+    /** The kind of the open requests; null without any. */
+    @Nullable
+    KafkaApi awaited() {
+        return open.isEmpty() ? null : open.getFirst().api;
+    }
+
+    Place add(KafkaApi api, int version, int correlationId) {
+        Place place = new Place(api, version, correlationId);
+        open.add(place);
+        return place;
+    }
+
+    void complete(Place place, AsyncResult<KafkaAnswer> outcome) {
+        place.outcome = outcome;
+        if (closed) {
+            drop(place);
+        } else if (!writing) {
+            writing = true;
+            writeDue();
+            writing = false;
+        }
+    }
+
+    private void writeDue() {
+        while (!open.isEmpty()) {
+            AsyncResult<KafkaAnswer> outcome = open.getFirst().outcome;
+            if (outcome == null) {
+                return;
+            }
+            Place place = open.removeFirst();
+            if (outcome.failed()) {
+                listener.failed(place.api, outcome.cause());
+            } else if (KafkaAnswer.NONE.equals(outcome.result())) {
+                listener.answered(place, 0);
+            } else {
+                write(place, outcome.result());
+            }
+        }
+    }
+
+    private void write(Place place, KafkaAnswer answer) {
+        boolean delivery = place.api == KafkaApi.FETCH;
+        ByteBuf buffer = output.begin();
+        int start = buffer.writerIndex();
+        try {
+            KafkaWriter out = new KafkaWriter(buffer, place.flexible, delivery ? Integer.MAX_VALUE : MAX_ANSWER_BYTES);
+            out.int32(0).int32(place.correlationId);
+            // A client reads this header before it knows the broker's versions, so it never has tags.
+            answer.write(place.api == KafkaApi.API_VERSIONS ? out : out.tags());
+        } catch (RuntimeException e) {
+            buffer.writerIndex(start).capacity(start);
+            listener.failed(place.api, e);
+            return;
+        }
+        int bytes = buffer.writerIndex() - start;
+        buffer.setInt(start, bytes - Integer.BYTES);
+        output.end(delivery);
+        listener.answered(place, bytes);
+    }
+
+    /** Nothing more is written. */
+    void close() {
+        closed = true;
+        while (!open.isEmpty()) {
+            drop(open.removeFirst());
+        }
+    }
+
+    private static void drop(Place place) {
+        if (place.outcome != null && place.outcome.succeeded()) {
+            place.outcome.result().dropped();
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package io.sluice.gatewaykafka;
+
+import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gatewaykafka.link.KafkaHandler;
+import io.sluice.gatewaykafka.link.KafkaNode;
+import io.sluice.gatewaykafka.wire.KafkaApi;
+import java.util.EnumMap;
+import java.util.Map;
+
+/** The table of handlers. Its fields are what the event loops of a node share. */
+final class KafkaHandlers {
+    final KafkaNode node;
+
+    KafkaHandlers(KafkaNode node) {
+        this.node = node;
+    }
+
+    /** Makes the handlers of one event loop, on that loop. */
+    Map<KafkaApi, KafkaHandler> open(LoopServices services) {
+        Map<KafkaApi, KafkaHandler> table = new EnumMap<>(KafkaApi.class);
+
+        // Topics and their configs
+
+        // Producers
+
+        // Consumers
+
+        // Consumer groups
+
+        // Deletion of records
+
+        return table;
+    }
+}

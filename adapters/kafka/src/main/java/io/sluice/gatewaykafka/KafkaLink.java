@@ -1,0 +1,414 @@
+package io.sluice.gatewaykafka;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.sluice.gateway.spi.Backlog;
+import io.sluice.gateway.spi.Footprint;
+import io.sluice.gateway.spi.FrameInput;
+import io.sluice.gateway.spi.FrameOutput;
+import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.Wire;
+import io.sluice.gateway.spi.session.AdapterClient;
+import io.sluice.gateway.spi.session.AdapterSession;
+import io.sluice.gateway.spi.session.GatewayRefusal;
+import io.sluice.gatewaykafka.link.KafkaAnswer;
+import io.sluice.gatewaykafka.link.KafkaClient;
+import io.sluice.gatewaykafka.link.KafkaNode;
+import io.sluice.gatewaykafka.link.KafkaRequest;
+import io.sluice.gatewaykafka.wire.KafkaApi;
+import io.sluice.gatewaykafka.wire.KafkaReader;
+import io.sluice.gatewaykafka.wire.MalformedRequest;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.tenantmanager.api.Principal;
+import io.sluice.tenantmanager.api.TenantView;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One connection: cuts its bytes into requests, and gives each to its handler. <em>Confined to:</em> its loop. */
+final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing, AnswerLine.Listener {
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaLink.class);
+
+    /** What {@code gateway.maxFrameBytes} has beyond the largest publish. */
+    private static final int ENVELOPE_BYTES = 1024;
+
+    private static final int TLS_HANDSHAKE = 0x1603;
+
+    /** The heap of an open request, and of each entry in its arrays. */
+    private static final int REQUEST_BYTES = 400;
+
+    private static final int ENTRY_BYTES = 100;
+
+    /** How long the last records of a client that has gone may wait for their outcomes. */
+    private static final int DRAIN_MS = 30_000;
+
+    private final KafkaLoop loop;
+    private final Wire wire;
+    private final FrameOutput output;
+    private final AdapterSession gateway;
+    private final FrameInput input;
+    private final AnswerLine line;
+    private final Backlog.Share share;
+    private final KafkaLogin login = new KafkaLogin(this);
+    private final Map<Class<?>, Object> states = new IdentityHashMap<>(2);
+    private final List<Runnable> closeTasks = new ArrayList<>(0);
+    private @Nullable TenantView tenant;
+    private String clientId = "";
+
+    /** Whether the next request waits for earlier ones, or for the client to read. */
+    private boolean blocked;
+
+    private boolean finishing;
+    private boolean gone;
+
+    KafkaLink(KafkaLoop loop, Wire wire) {
+        this.loop = loop;
+        this.wire = wire;
+        this.output = loop.services.output(wire, loop.meters);
+        this.gateway = new AdapterSession(loop.services, this);
+        this.input = loop.services.input(wire, gateway.core, loop.meters, this);
+        this.line = new AnswerLine(output, this);
+        this.share = loop.services.backlog().share(wire.memory());
+    }
+
+    void open() {
+        wire.open(gateway.core, input);
+        wire.outflow().whenWritable(() -> {
+            gateway.core.writable();
+            unblock();
+        });
+    }
+
+    @Override
+    public int frameBytes(ByteBuf bytes) {
+        if (bytes.readableBytes() < Integer.BYTES + Short.BYTES) {
+            return 0;
+        }
+        int size = bytes.getInt(bytes.readerIndex());
+        int most = gateway.isLoggedIn() ? gateway.maxPublishBytes() + ENVELOPE_BYTES : Wire.MAX_BYTES_BEFORE_LOGIN;
+        if (size >= 0 && size <= most) {
+            return Integer.BYTES + size;
+        }
+        if (gateway.isLoggedIn()) {
+            disconnect("a request has more than " + most + " bytes: send less at once, or raise gateway.maxFrameBytes");
+        } else if (size >>> Short.SIZE == TLS_HANDSHAKE) {
+            disconnect("it began TLS at the plain port: connect to kafka.tlsPort, or use SASL_PLAINTEXT");
+        } else {
+            disconnect("it speaks another protocol, or its login has more than " + most + " bytes");
+        }
+        return 0;
+    }
+
+    @Override
+    public boolean isDue(ByteBuf bytes) {
+        if (!blocked && !(line.admits(bytes.getShort(bytes.readerIndex() + Integer.BYTES)) && wire.writable())) {
+            blocked = true;
+            input.pause(true);
+        }
+        return !blocked;
+    }
+
+    private void unblock() {
+        if (blocked) {
+            blocked = false;
+            input.pause(false);
+        }
+    }
+
+    @Override
+    public void frame(ByteBuf frame) {
+        frame.skipBytes(Integer.BYTES);
+        if (login.awaitsBareToken()) {
+            login.check(ByteBufUtil.getBytes(frame)).onSuccess(this::answerBareToken);
+            return;
+        }
+        try {
+            begin(frame);
+        } catch (MalformedRequest e) {
+            disconnect("the header of a request was refused: " + e.getMessage());
+        }
+    }
+
+    private void answerBareToken(String problem) {
+        login.reportFailure(problem);
+        if (problem.isEmpty()) {
+            output.begin().writeInt(0);
+            output.end(false);
+        }
+    }
+
+    private void begin(ByteBuf frame) {
+        KafkaReader header = new KafkaReader(frame);
+        int key = header.int16();
+        int version = header.int16();
+        int correlationId = header.int32();
+        rename(Objects.requireNonNullElse(header.nullableString(), ""));
+        KafkaApi api = KafkaApi.find(key);
+        if (api == null || !loop.serves(api) || !api.has(version) && api != KafkaApi.API_VERSIONS) {
+            throw new MalformedRequest("version " + version + " of request " + (api == null ? key : api)
+                    + " is not served: let the client ask for the versions");
+        }
+        if (gateway.isLoggedIn() || !loop.handlers.containsKey(api) || login.withoutSasl()) {
+            serve(line.add(api, version, correlationId), version, frame);
+        }
+    }
+
+    private void rename(String id) {
+        if (gateway.isLoggedIn() && id.length() != clientId.length()) {
+            heap().add(2L * (id.length() - clientId.length()));
+        }
+        clientId = id;
+    }
+
+    private void serve(AnswerLine.Place place, int version, ByteBuf frame) {
+        // Records are charged as input, until they have their outcome.
+        int keptBytes = place.api == KafkaApi.PRODUCE ? 0 : frame.readableBytes();
+        KafkaReader body = new KafkaReader(frame, place.flexible);
+        Future<KafkaAnswer> answer = handle(place.api, version, body);
+        if (answer.failed()) {
+            input.stop();
+        } else if (!answer.isComplete() && gateway.isLoggedIn()) {
+            place.heapBytes = REQUEST_BYTES + keptBytes + (long) ENTRY_BYTES * body.entryCount();
+            heap().add(place.heapBytes);
+        }
+        answer.onComplete(outcome -> line.complete(place, outcome));
+    }
+
+    private Future<KafkaAnswer> handle(KafkaApi api, int version, KafkaReader body) {
+        try {
+            body.tags();
+            return switch (api) {
+                case API_VERSIONS -> Future.succeededFuture(loop.versions(version));
+                case SASL_HANDSHAKE -> Future.succeededFuture(login.handshake(version, body));
+                case SASL_AUTHENTICATE -> login.authenticate(version, body);
+                default -> Objects.requireNonNull(loop.handlers.get(api)).handle(new KafkaRequest(this, version, body));
+            };
+        } catch (RuntimeException e) {
+            return Future.failedFuture(e);
+        }
+    }
+
+    @Override
+    public void answered(AnswerLine.Place place, int answerBytes) {
+        if (place.heapBytes > 0) {
+            heap().add(-place.heapBytes);
+        }
+        if (place.api != KafkaApi.PRODUCE && place.api != KafkaApi.FETCH) {
+            worked(answerBytes);
+        }
+        unblock();
+        if ((finishing || gone) && line.awaited() == null) {
+            gateway.atEndOfTurn(this::closeSoon);
+        }
+    }
+
+    @Override
+    public void failed(KafkaApi api, Throwable cause) {
+        if (cause instanceof MalformedRequest || cause instanceof GatewayRefusal) {
+            report("a connection was closed: a request " + api + " was refused: " + cause.getMessage());
+        } else {
+            LOG.error("request {} of client {} could not be served", api, wire.remoteHost(), cause);
+        }
+        line.close();
+        finish();
+    }
+
+    @Override
+    public void loggedIn() {
+        tenant = gateway.core.tenant();
+        wire.readToEnd();
+        heap().add(2L * clientId.length());
+        login.granted();
+    }
+
+    @Override
+    public void refused(ErrorCode code, String reason) {
+        if (gateway.isLoggedIn()) {
+            disconnect(reason);
+        } else {
+            login.refused(code, reason);
+        }
+    }
+
+    @Override
+    public void sentAway(ErrorCode code, String reason) {
+        if (gateway.isLoggedIn()) {
+            finish();
+        } else {
+            login.refused(code, reason);
+        }
+    }
+
+    @Override
+    public void publisherFull(boolean full) {
+        pause(full);
+    }
+
+    /** A client that waits for an answer is not idle, and a rebalance may take any time. */
+    @Override
+    public void heartbeatDue() {
+        if (line.awaited() != null) {
+            gateway.core.received(0);
+        }
+    }
+
+    @Override
+    public void disconnect(String reason) {
+        if (!finishing) {
+            report("a connection was closed: " + reason);
+            finish();
+        }
+    }
+
+    /** Begins no further request, and closes after the answers that a client cannot simply ask for again. */
+    void finish() {
+        finishing = true;
+        input.stop();
+        KafkaApi awaited = line.awaited();
+        if (awaited == null || awaited == KafkaApi.FETCH || awaited == KafkaApi.JOIN_GROUP) {
+            gateway.atEndOfTurn(this::closeSoon);
+        } else {
+            gateway.atLatest(this::closeSoon);
+        }
+    }
+
+    private void closeSoon() {
+        stop();
+        if (gone) {
+            gateway.core.closed();
+        } else {
+            gateway.linger(output::close);
+        }
+    }
+
+    private void stop() {
+        if (!gateway.hasEnded()) {
+            gateway.end();
+            input.stop();
+            line.close();
+            closeTasks.forEach(Runnable::run);
+            closeTasks.clear();
+        }
+    }
+
+    @Override
+    public void close() {
+        stop();
+        output.close();
+    }
+
+    @Override
+    public void abort() {
+        stop();
+        output.abort();
+    }
+
+    /** A producer with {@code acks=0} hangs up as soon as it has written. */
+    @Override
+    public boolean hungUp() {
+        return gateway.isLoggedIn();
+    }
+
+    @Override
+    public void ended() {
+        gone = true;
+        if (line.awaited() == KafkaApi.PRODUCE) {
+            gateway.after(DRAIN_MS, this::closeSoon);
+        } else {
+            closeSoon();
+        }
+    }
+
+    @Override
+    public String protocol() {
+        return KafkaProtocol.NAME;
+    }
+
+    @Override
+    public Footprint footprint() {
+        return new Footprint(800, 0, 0);
+    }
+
+    @Override
+    public KafkaNode node() {
+        return loop.node;
+    }
+
+    @Override
+    public LoopServices services() {
+        return loop.services;
+    }
+
+    @Override
+    public AdapterSession gateway() {
+        return gateway;
+    }
+
+    @Override
+    public Peer peer() {
+        return wire;
+    }
+
+    @Override
+    public Principal principal() {
+        return Objects.requireNonNull(gateway.core.principal());
+    }
+
+    @Override
+    public TenantView tenant() {
+        TenantView now = gateway.core.tenant();
+        if (now != null) {
+            tenant = now;
+        }
+        return Objects.requireNonNull(tenant);
+    }
+
+    @Override
+    public String group() {
+        return login.group();
+    }
+
+    @Override
+    public String clientId() {
+        return clientId;
+    }
+
+    @Override
+    public <T> T state(Class<T> type, Function<KafkaClient, T> make) {
+        return type.cast(states.computeIfAbsent(type, absent -> make.apply(this)));
+    }
+
+    @Override
+    public void onClose(Runnable task) {
+        if (gateway.hasEnded()) {
+            gateway.atEndOfTurn(task);
+        } else {
+            closeTasks.add(task);
+        }
+    }
+
+    @Override
+    public void pause(boolean on) {
+        input.pause(on);
+    }
+
+    @Override
+    public void worked(int bytes) {
+        share.admitAnyway();
+        share.served(0, bytes);
+    }
+
+    @Override
+    public void report(String text) {
+        loop.services.reportRefusal(
+                gateway.isLoggedIn() ? principal().tenant() : "", wire.remoteHost(), "Kafka: " + text);
+    }
+}

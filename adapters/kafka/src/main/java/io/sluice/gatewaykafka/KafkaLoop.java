@@ -1,0 +1,61 @@
+package io.sluice.gatewaykafka;
+
+import io.sluice.gateway.spi.LinkMeters;
+import io.sluice.gateway.spi.LoopProtocol;
+import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gateway.spi.Wire;
+import io.sluice.gatewaykafka.link.KafkaAnswer;
+import io.sluice.gatewaykafka.link.KafkaHandler;
+import io.sluice.gatewaykafka.link.KafkaNode;
+import io.sluice.gatewaykafka.wire.KafkaApi;
+import io.sluice.gatewaykafka.wire.KafkaError;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** What Kafka's clients on one event loop share. */
+final class KafkaLoop implements LoopProtocol {
+    private static final Set<KafkaApi> OF_LOGIN =
+            Set.of(KafkaApi.API_VERSIONS, KafkaApi.SASL_HANDSHAKE, KafkaApi.SASL_AUTHENTICATE);
+
+    final KafkaNode node;
+    final LoopServices services;
+    final LinkMeters meters;
+    final Map<KafkaApi, KafkaHandler> handlers;
+
+    KafkaLoop(KafkaNode node, LoopServices services, Map<KafkaApi, KafkaHandler> handlers) {
+        this.node = node;
+        this.services = services;
+        this.meters = services.meters(KafkaProtocol.NAME);
+        this.handlers = handlers;
+    }
+
+    @Override
+    public void accept(Wire wire) {
+        new KafkaLink(this, wire).open();
+    }
+
+    boolean serves(KafkaApi api) {
+        return handlers.containsKey(api) || OF_LOGIN.contains(api);
+    }
+
+    /** Answers ApiVersions. An unknown version gets the list in version 0, and the client asks again. */
+    KafkaAnswer versions(int version) {
+        boolean known = KafkaApi.API_VERSIONS.has(version);
+        List<KafkaApi> served =
+                Stream.of(KafkaApi.values()).filter(this::serves).toList();
+        return out -> {
+            out.error(known ? KafkaError.NONE : KafkaError.UNSUPPORTED_VERSION);
+            out.array(
+                    served,
+                    api -> out.int16(api.key)
+                            .int16(api.advertisedMinVersion())
+                            .int16(api.maxVersion)
+                            .tags());
+            if (known && version >= 1) {
+                out.int32(0).tags();
+            }
+        };
+    }
+}

@@ -1,0 +1,42 @@
+package io.sluice.gatewaykafka;
+
+import io.sluice.gateway.spi.Endpoint;
+import io.sluice.gateway.spi.GatewayProtocol;
+import io.sluice.gateway.spi.LoopProtocol;
+import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gatewaykafka.brokers.KafkaCluster;
+import io.sluice.gatewaykafka.link.KafkaNode;
+import io.sluice.tenantmanager.api.Directory;
+import io.sluice.tenantmanager.api.QueueAdmin;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/** Kafka's protocol over TCP. Safe for any thread. */
+public final class KafkaProtocol implements GatewayProtocol {
+    static final String NAME = "kafka";
+
+    private final List<Endpoint> endpoints;
+    private final KafkaHandlers handlers;
+
+    /** @param nowMs the cluster's time */
+    public KafkaProtocol(
+            List<Endpoint> endpoints, Directory directory, QueueAdmin admin, KafkaCluster cluster, LongSupplier nowMs) {
+        this.endpoints = List.copyOf(endpoints);
+        this.handlers = new KafkaHandlers(new KafkaNode(directory, admin, cluster, nowMs));
+    }
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return endpoints;
+    }
+
+    @Override
+    public LoopProtocol open(LoopServices services) {
+        return new KafkaLoop(handlers.node, services, handlers.open(services));
+    }
+}

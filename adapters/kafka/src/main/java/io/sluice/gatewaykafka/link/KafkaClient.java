@@ -1,0 +1,56 @@
+package io.sluice.gatewaykafka.link;
+
+import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.session.AdapterSession;
+import io.sluice.tenantmanager.api.Principal;
+import io.sluice.tenantmanager.api.TenantView;
+import java.util.function.Function;
+
+/** One connection whose client has logged in. <em>Confined to:</em> its event loop. */
+public interface KafkaClient {
+    KafkaNode node();
+
+    LoopServices services();
+
+    /** Asks and publishes for the client. Its futures never complete once the connection has ended. */
+    AdapterSession gateway();
+
+    /** Has the client's host and its memory, and knows whether it came with TLS. */
+    Peer peer();
+
+    Principal principal();
+
+    /** The tenant as this node knows it now, or knew it last. */
+    TenantView tenant();
+
+    /** The queue group whose streams are the client's topics. It need not exist. */
+    String group();
+
+    /** The {@code client.id} of the latest request; may be empty. */
+    String clientId();
+
+    /** For what is kept beyond a request. It is given back when the connection ends. */
+    default HeapCharge heap() {
+        return gateway().core.heap();
+    }
+
+    /** The connection's one object of that class, which is made at the first call. */
+    <T> T state(Class<T> type, Function<KafkaClient, T> make);
+
+    /** Runs the task once when the connection ends. It stays until then, so do not add one for each request. */
+    void onClose(Runnable task);
+
+    /** Begins no further request. Each pause needs its own {@code pause(false)}. */
+    void pause(boolean on);
+
+    /** Counts work in the tenant's turn that the size of a request does not show, such as inflated bytes. */
+    void worked(int bytes);
+
+    /** Leaves an event for a refusal that no answer can explain. @param text the same for the same thing */
+    void report(String text);
+
+    /** Reports why, begins no further request, and closes once the open ones are answered. */
+    void disconnect(String reason);
+}

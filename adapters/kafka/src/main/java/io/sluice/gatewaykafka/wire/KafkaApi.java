@@ -1,0 +1,73 @@
+package io.sluice.gatewaykafka.wire;
+
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The requests that are served, each with its key and its versions. */
+public enum KafkaApi {
+    PRODUCE(0, 3, 8),
+    FETCH(1, 4, 11),
+    LIST_OFFSETS(2, 1, 5),
+    METADATA(3, 0, 8),
+    OFFSET_COMMIT(8, 2, 7),
+    OFFSET_FETCH(9, 1, 5),
+    FIND_COORDINATOR(10, 0, 2),
+    JOIN_GROUP(11, 0, 5),
+    HEARTBEAT(12, 0, 3),
+    LEAVE_GROUP(13, 0, 3),
+    SYNC_GROUP(14, 0, 3),
+    DESCRIBE_GROUPS(15, 0, 4),
+    LIST_GROUPS(16, 0, 2),
+    SASL_HANDSHAKE(17, 0, 1),
+    API_VERSIONS(18, 0, 3, 3),
+    CREATE_TOPICS(19, 2, 4),
+    DELETE_TOPICS(20, 1, 3),
+    DELETE_RECORDS(21, 0, 1),
+    INIT_PRODUCER_ID(22, 0, 1),
+    DESCRIBE_CONFIGS(32, 1, 3),
+    ALTER_CONFIGS(33, 0, 1),
+    SASL_AUTHENTICATE(36, 0, 1),
+    CREATE_PARTITIONS(37, 0, 1),
+    DELETE_GROUPS(42, 0, 1),
+    INCREMENTAL_ALTER_CONFIGS(44, 0, 0),
+    OFFSET_DELETE(47, 0, 0);
+
+    private static final Map<Integer, KafkaApi> BY_KEY =
+            Stream.of(values()).collect(Collectors.toUnmodifiableMap(api -> api.key, api -> api));
+
+    public final int key;
+    public final int minVersion;
+    public final int maxVersion;
+    private final int firstFlexibleVersion;
+
+    KafkaApi(int key, int minVersion, int maxVersion) {
+        this(key, minVersion, maxVersion, Integer.MAX_VALUE);
+    }
+
+    KafkaApi(int key, int minVersion, int maxVersion, int firstFlexibleVersion) {
+        this.key = key;
+        this.minVersion = minVersion;
+        this.maxVersion = maxVersion;
+        this.firstFlexibleVersion = firstFlexibleVersion;
+    }
+
+    public static @Nullable KafkaApi find(int key) {
+        return BY_KEY.get(key);
+    }
+
+    public boolean has(int version) {
+        return version >= minVersion && version <= maxVersion;
+    }
+
+    /** Whether that version has compact lengths and tagged fields. */
+    public boolean isFlexible(int version) {
+        return version >= firstFlexibleVersion;
+    }
+
+    /** Older releases of librdkafka compress only for a broker that lists version 0 of Produce. */
+    public int advertisedMinVersion() {
+        return this == PRODUCE ? 0 : minVersion;
+    }
+}

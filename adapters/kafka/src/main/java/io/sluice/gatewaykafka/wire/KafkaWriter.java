@@ -1,0 +1,117 @@
+package io.sluice.gatewaykafka.wire;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import java.util.Collection;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Appends the fields of one answer to a buffer. Throws {@link MalformedRequest} if the answer cannot be written. */
+public final class KafkaWriter {
+    private final ByteBuf out;
+    private final boolean flexible;
+    private final int startIndex;
+    private final int maxBytes;
+
+    public KafkaWriter(ByteBuf out) {
+        this(out, false, Integer.MAX_VALUE);
+    }
+
+    /**
+     * @param flexible see {@link KafkaApi#isFlexible}
+     * @param maxBytes no string, array or field of bytes may begin beyond them
+     */
+    public KafkaWriter(ByteBuf out, boolean flexible, int maxBytes) {
+        this.out = out;
+        this.flexible = flexible;
+        this.startIndex = out.writerIndex();
+        this.maxBytes = maxBytes;
+    }
+
+    public KafkaWriter bool(boolean value) {
+        return int8(value ? 1 : 0);
+    }
+
+    public KafkaWriter int8(int value) {
+        out.writeByte(value);
+        return this;
+    }
+
+    public KafkaWriter int16(int value) {
+        out.writeShort(value);
+        return this;
+    }
+
+    public KafkaWriter int32(int value) {
+        out.writeInt(value);
+        return this;
+    }
+
+    public KafkaWriter int64(long value) {
+        out.writeLong(value);
+        return this;
+    }
+
+    public KafkaWriter error(KafkaError error) {
+        return int16(error.code);
+    }
+
+    public KafkaWriter string(@Nullable String value) {
+        checkSize();
+        int length = value == null ? -1 : ByteBufUtil.utf8Bytes(value);
+        if (length > Short.MAX_VALUE) {
+            throw new MalformedRequest("a name is too long to be repeated in the answer");
+        }
+        if (flexible) {
+            varint(length + 1);
+        } else {
+            int16(length);
+        }
+        if (value != null) {
+            ByteBufUtil.reserveAndWriteUtf8(out, value, length);
+        }
+        return this;
+    }
+
+    public KafkaWriter bytes(byte[] value) {
+        count(value.length);
+        out.writeBytes(value);
+        return this;
+    }
+
+    /** The length of an array whose entries the caller writes; -1 for null. */
+    public KafkaWriter count(int count) {
+        checkSize();
+        return flexible ? varint(count + 1) : int32(count);
+    }
+
+    public <T> KafkaWriter array(Collection<T> entries, Consumer<T> entry) {
+        count(entries.size());
+        entries.forEach(entry);
+        return this;
+    }
+
+    /** Ends a structure: in a flexible version, with no tagged fields. */
+    public KafkaWriter tags() {
+        return flexible ? varint(0) : this;
+    }
+
+    /** For records. Earlier answers may stand before this one. */
+    public ByteBuf buffer() {
+        return out;
+    }
+
+    private KafkaWriter varint(int value) {
+        int rest = value;
+        for (; rest > 0x7F; rest >>>= 7) {
+            int8(rest | 0x80);
+        }
+        return int8(rest);
+    }
+
+    private void checkSize() {
+        if (out.writerIndex() - startIndex > maxBytes) {
+            throw new MalformedRequest("its answer has more than " + maxBytes + " bytes: ask for less at a time");
+        }
+    }
+}
