@@ -48,7 +48,7 @@ public final class MessageReader {
         return new OriginSection(buffer.get(start) & 0xFF, metadata);
     }
 
-    private static int protocolPosition(ByteBuffer buffer, int at) {
+    static int protocolPosition(ByteBuffer buffer, int at) {
         int historyBytes = historyBytes(buffer, at);
         return historyBytes < 0 ? at + 4 : at + HISTORY_AT + historyBytes;
     }

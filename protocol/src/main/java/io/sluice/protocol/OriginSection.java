@@ -19,6 +19,9 @@ public record OriginSection(int protocol, byte[] metadata) {
     public static final int MQTT = 3;
     public static final int AMQP_091 = 4;
 
+    /** Records of Kafka; see {@link KafkaOrigin}. */
+    public static final int KAFKA = 5;
+
     /**
      * A dead letter's history, around the section that it had: {@code u32 HISTORY_MAGIC, u32 length, history}, then
      * that section's protocol and metadata, if any. {@link MessageReader#origin} returns the inner section.

@@ -1,0 +1,202 @@
+package io.sluice.gatewaykafka.records;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.sluice.gateway.spi.session.PlainBodies;
+import io.sluice.protocol.KafkaOrigin;
+import io.sluice.protocol.MessageFormat;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes validated messages of any protocol as batches without compression. The calls for one partition are
+ * {@link #begin}, {@link #add} for each message, and {@link #end}. <em>Confined to:</em> one thread.
+ */
+public final class RecordEncoder {
+    public static final int BATCH_HEADER_BYTES = BatchLayout.HEADER_BYTES;
+    /** The most for a record's length, attributes, two deltas, the lengths of key and value, and the header count. */
+    private static final int FRAMING_BYTES = 5 + 1 + 10 + 5 + 5 + 5 + 3;
+
+    private static final int NONE = -1;
+
+    private final CRC32C crc = new CRC32C();
+    private ByteBuf out = Unpooled.EMPTY_BUFFER;
+    private int batchAt = NONE;
+    private int count;
+    private long baseOffset;
+    private long lastOffset;
+    private long baseMs;
+    private long maxMs;
+    private boolean appendTime;
+
+    /** An upper bound of the message's size as a record. Any record may also begin a batch. */
+    public static int maxBytes(ByteBuffer messages, int position) {
+        int bytes = FRAMING_BYTES + MessageFormat.sizeBytes(messages, position) - MessageFormat.FIXED_BYTES;
+        int plainBytes = isCompressed(messages, position) ? MessageFormat.uncompressedBytes(messages, position) : 0;
+        return plainBytes > PlainBodies.MAX_UNCOMPRESSED_BYTES ? bytes : bytes + plainBytes;
+    }
+
+    private static boolean isCompressed(ByteBuffer messages, int position) {
+        return (MessageFormat.flags(messages, position) & MessageFormat.COMPRESSED_LZ4) != 0;
+    }
+
+    /** The batches are appended to that buffer. */
+    public void begin(ByteBuf target) {
+        out = target;
+        batchAt = NONE;
+    }
+
+    /**
+     * Adds the message at that position.
+     *
+     * @param offset Kafka's; greater than that of the message before
+     * @param publishedMs becomes the timestamp of a message of another protocol
+     */
+    public void add(ByteBuffer messages, int position, long offset, long publishedMs) {
+        int metadata = KafkaOrigin.metadataPosition(messages, position);
+        long timestampMs = KafkaOrigin.timestampMs(messages, position, publishedMs);
+        boolean appended = KafkaOrigin.has(messages, metadata, KafkaOrigin.APPEND_TIME);
+        // Clients take an append time from the batch, not from the record.
+        if (!reaches(offset) || appended != appendTime || (appended && timestampMs != baseMs)) {
+            openBatch(offset, timestampMs, appended);
+        }
+        count++;
+        lastOffset = offset;
+        maxMs = Math.max(maxMs, timestampMs);
+        writeRecord(messages, position, metadata, timestampMs - baseMs);
+    }
+
+    /** Tells the consumer that no further record lies before that offset. Only {@link #end} may follow. */
+    public void skipTo(long nextOffset) {
+        if (!reaches(nextOffset - 1)) {
+            openBatch(nextOffset - 1, NONE, false);
+        }
+        lastOffset = Math.max(lastOffset, nextOffset - 1);
+    }
+
+    /** Completes the last batch. */
+    public void end() {
+        closeBatch();
+        begin(Unpooled.EMPTY_BUFFER);
+    }
+
+    private boolean reaches(long offset) {
+        return batchAt != NONE && offset - baseOffset <= Integer.MAX_VALUE;
+    }
+
+    private void openBatch(long offset, long timestampMs, boolean appended) {
+        closeBatch();
+        batchAt = out.writerIndex();
+        out.writeZero(BATCH_HEADER_BYTES);
+        count = 0;
+        baseOffset = offset;
+        lastOffset = offset;
+        baseMs = timestampMs;
+        maxMs = timestampMs;
+        appendTime = appended;
+    }
+
+    private void closeBatch() {
+        if (batchAt == NONE) {
+            return;
+        }
+        int bytes = out.writerIndex() - batchAt;
+        out.setLong(batchAt, baseOffset)
+                .setInt(batchAt + BatchLayout.LENGTH_AT, bytes - BatchLayout.LEADER_EPOCH_AT)
+                .setInt(batchAt + BatchLayout.LEADER_EPOCH_AT, NONE)
+                .setByte(batchAt + BatchLayout.MAGIC_AT, BatchLayout.MAGIC)
+                .setShort(batchAt + BatchLayout.ATTRIBUTES_AT, appendTime ? BatchLayout.APPEND_TIME : 0)
+                .setInt(batchAt + BatchLayout.LAST_DELTA_AT, (int) (lastOffset - baseOffset))
+                .setLong(batchAt + BatchLayout.BASE_TIMESTAMP_AT, baseMs)
+                .setLong(batchAt + BatchLayout.MAX_TIMESTAMP_AT, maxMs)
+                .setLong(batchAt + BatchLayout.PRODUCER_AT, NONE)
+                .setShort(batchAt + BatchLayout.PRODUCER_EPOCH_AT, NONE)
+                .setInt(batchAt + BatchLayout.SEQUENCE_AT, NONE)
+                .setInt(batchAt + BatchLayout.COUNT_AT, count);
+        crc.reset();
+        crc.update(out.nioBuffer(batchAt + BatchLayout.ATTRIBUTES_AT, bytes - BatchLayout.ATTRIBUTES_AT));
+        out.setInt(batchAt + BatchLayout.CRC_AT, (int) crc.getValue());
+    }
+
+    private void writeRecord(ByteBuffer messages, int position, int metadata, long deltaMs) {
+        ByteBuffer value = messages;
+        int valueAt = MessageFormat.bodyPosition(messages, position);
+        int valueBytes = position + MessageFormat.sizeBytes(messages, position) - valueAt;
+        if (KafkaOrigin.has(messages, metadata, KafkaOrigin.TOMBSTONE)) {
+            valueBytes = NONE;
+        } else if (isCompressed(messages, position)) {
+            value = PlainBodies.body(messages, position);
+            valueAt = 0;
+            valueBytes = value.limit();
+        }
+        int keyBytes = KafkaOrigin.keyBytes(messages, position, metadata);
+        ByteBuffer exact = checked(KafkaOrigin.exactHeaders(messages, position, metadata));
+        int bytes = 1
+                + RecordFields.numberBytes(deltaMs)
+                + RecordFields.numberBytes(lastOffset - baseOffset)
+                + RecordFields.fieldBytes(keyBytes)
+                + RecordFields.fieldBytes(valueBytes)
+                + (exact == null ? headersBytes(messages, position) : exact.limit());
+        RecordFields.writeNumber(bytes, out);
+        out.writeByte(0);
+        RecordFields.writeNumber(deltaMs, out);
+        RecordFields.writeNumber(lastOffset - baseOffset, out);
+        writeField(messages, KafkaOrigin.keyPosition(messages, position, metadata), keyBytes);
+        writeField(value, valueAt, valueBytes);
+        if (exact == null) {
+            writeHeaders(messages, position);
+        } else {
+            out.writeBytes(exact);
+        }
+    }
+
+    /** Null for malformed headers. Any client can publish those, and they would stop every consumer. */
+    private static @Nullable ByteBuffer checked(@Nullable ByteBuffer headers) {
+        if (headers == null) {
+            return null;
+        }
+        try {
+            RecordFields.skipHeaders(headers, RecordFields.readLength(headers, 0, "the list of headers"));
+            return headers.hasRemaining() ? null : headers.rewind();
+        } catch (BadBatch e) {
+            return null;
+        }
+    }
+
+    private static int headersBytes(ByteBuffer messages, int position) {
+        int left = MessageFormat.headerCount(messages, position);
+        int bytes = RecordFields.numberBytes(left);
+        for (int at = firstHeader(messages, position); left > 0; left--) {
+            int nameBytes = messages.getChar(at);
+            int valueBytes = messages.getInt(at + Short.BYTES + nameBytes);
+            bytes += RecordFields.fieldBytes(nameBytes) + RecordFields.fieldBytes(valueBytes);
+            at += Short.BYTES + nameBytes + Integer.BYTES + valueBytes;
+        }
+        return bytes;
+    }
+
+    private void writeHeaders(ByteBuffer messages, int position) {
+        int left = MessageFormat.headerCount(messages, position);
+        RecordFields.writeNumber(left, out);
+        for (int at = firstHeader(messages, position); left > 0; left--) {
+            int value = at + Short.BYTES + messages.getChar(at);
+            writeField(messages, at + Short.BYTES, messages.getChar(at));
+            writeField(messages, value + Integer.BYTES, messages.getInt(value));
+            at = value + Integer.BYTES + messages.getInt(value);
+        }
+    }
+
+    private static int firstHeader(ByteBuffer messages, int position) {
+        return MessageFormat.headersPosition(messages, position) + Integer.BYTES + Short.BYTES;
+    }
+
+    private void writeField(ByteBuffer from, int at, int length) {
+        RecordFields.writeNumber(length, out);
+        if (length > 0 && from.hasArray()) {
+            out.writeBytes(from.array(), from.arrayOffset() + at, length);
+        } else if (length > 0) {
+            out.writeBytes(from.slice(at, length));
+        }
+    }
+}

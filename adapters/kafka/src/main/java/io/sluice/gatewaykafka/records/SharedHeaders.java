@@ -1,0 +1,95 @@
+package io.sluice.gatewaykafka.records;
+
+import io.sluice.protocol.Interchange;
+import io.sluice.protocol.MessageValidator;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/**
+ * Finds the headers of a record that become headers of its message, so that selectors and other protocols see them.
+ *
+ * <p>It looks at the last {@link MessageValidator#MAX_HEADERS}, and of a repeated name at the last. The result is within
+ * the bounds that every client reads, so no gateway narrows it. <em>Confined to:</em> one thread.
+ */
+final class SharedHeaders {
+    private static final int MOST = MessageValidator.MAX_HEADERS;
+    private static final int LENGTHS_BYTES = Short.BYTES + Integer.BYTES;
+    /** It would hide the message from consumers of AMQP 1.0. */
+    private static final byte[] RESERVED = "sluice-subscription".getBytes(StandardCharsets.UTF_8);
+
+    private final int[] nameAt = new int[MOST];
+    private final int[] nameBytes = new int[MOST];
+    private final int[] valueAt = new int[MOST];
+    private final int[] valueBytes = new int[MOST];
+    /** A bit for each index of the arrays. */
+    private long chosen;
+
+    private int chosenBytes;
+
+    /** Reads a record's headers. Returns whether all of them are shared, so that they need no second copy. */
+    boolean read(ByteBuffer in) throws BadBatch {
+        int allCount = RecordFields.readLength(in, 0, "the list of headers");
+        int count = Math.min(allCount, MOST);
+        RecordFields.skipHeaders(in, allCount - count);
+        for (int i = 0; i < count; i++) {
+            nameBytes[i] = RecordFields.readLength(in, 0, "a header's name");
+            nameAt[i] = RecordFields.skip(in, nameBytes[i]);
+            valueBytes[i] = RecordFields.readLength(in, -1, "a header's value");
+            valueAt[i] = RecordFields.skip(in, valueBytes[i]);
+        }
+        chosen = 0;
+        chosenBytes = Short.BYTES;
+        // Short values come first, since one long value would push out many of them.
+        choose(in, count, 0, Interchange.MAX_VALUE_BYTES);
+        choose(in, count, Interchange.MAX_VALUE_BYTES + 1, MessageValidator.MAX_HEADERS_BYTES);
+        return Long.bitCount(chosen) == allCount;
+    }
+
+    private void choose(ByteBuffer in, int count, int leastBytes, int mostBytes) {
+        for (int i = 0; i < count; i++) {
+            int bytes = LENGTHS_BYTES + nameBytes[i] + valueBytes[i];
+            if (valueBytes[i] >= leastBytes
+                    && valueBytes[i] <= mostBytes
+                    && bytes <= MessageValidator.MAX_HEADERS_BYTES - chosenBytes
+                    && hasSharedName(in, i, count)
+                    && RecordFields.isText(in, valueAt[i], valueBytes[i])) {
+                chosen |= 1L << i;
+                chosenBytes += bytes;
+            }
+        }
+    }
+
+    private boolean hasSharedName(ByteBuffer in, int index, int count) {
+        int bytes = nameBytes[index];
+        if (bytes == 0 || bytes > Interchange.MAX_VALUE_BYTES) {
+            return false;
+        }
+        byte[] array = in.array();
+        int from = in.arrayOffset() + nameAt[index];
+        for (int later = index + 1; later < count; later++) {
+            int other = in.arrayOffset() + nameAt[later];
+            if (nameBytes[later] == bytes && Arrays.equals(array, from, from + bytes, array, other, other + bytes)) {
+                return false;
+            }
+        }
+        return !Arrays.equals(array, from, from + bytes, RESERVED, 0, RESERVED.length)
+                && RecordFields.isText(in, nameAt[index], bytes);
+    }
+
+    /** Of what {@link #write} writes; 0 if no header is shared. */
+    int sizeBytes() {
+        return chosen == 0 ? 0 : Integer.BYTES + chosenBytes;
+    }
+
+    void write(ByteBuffer in, ByteBuffer out) {
+        if (chosen != 0) {
+            out.putInt(chosenBytes).putShort((short) Long.bitCount(chosen));
+        }
+        for (long left = chosen; left != 0; left &= left - 1) {
+            int i = Long.numberOfTrailingZeros(left);
+            RecordFields.copy(in, nameAt[i], nameBytes[i], out.putShort((short) nameBytes[i]));
+            RecordFields.copy(in, valueAt[i], valueBytes[i], out.putInt(valueBytes[i]));
+        }
+    }
+}
