@@ -8,8 +8,13 @@ import java.util.Map;
  * A queue and how it is set. Immutable.
  *
  * @param labels what protocols keep about it, and nothing here reads
+ * @param lastingId of partition 0 of a stream: new when the stream is made again, but kept by an import
  */
-public record QueueView(long queueId, QueueOptions options, Map<String, String> labels) {
+public record QueueView(long queueId, QueueOptions options, Map<String, String> labels, long lastingId) {
+public QueueView(long queueId, QueueOptions options, Map<String, String> labels) {
+this(queueId, options, labels, queueId);
+}
+
     /** In a home group, the number of partitions that are ready for use. */
     public int partitions() {
         return Partitions.count(options);

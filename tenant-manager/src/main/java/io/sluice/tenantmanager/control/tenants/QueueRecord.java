@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.control.tenants;
 
+import org.jspecify.annotations.Nullable;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueOption;
@@ -16,14 +17,33 @@ import java.util.TreeMap;
  * @param labels what protocols keep about it, and nothing here reads; data shards do not know them
  * @param revision control index of the command that defined it last
  * @param ready whether its shard confirmed that it exists
+ * @param importedId the {@link #lastingId} that a stream had before it was imported; null for other queues
  */
 public record QueueRecord(
-        long id, String name, QueueOptions options, SortedMap<String, String> labels, long revision, boolean ready) {
+        long id, String name, QueueOptions options, SortedMap<String, String> labels, long revision, boolean ready, @Nullable Long importedId) {
     public QueueRecord {
         labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     }
 
-    /** Name of its dead-letter queue, or empty. */
+    public QueueRecord(long id, String name, QueueOptions options, SortedMap<String, String> labels, long revision, boolean ready) {
+this(id, name, options, labels, revision, ready, null);
+}
+
+/**
+ * Identifies a stream to those who store its offsets. An import keeps it. It is a hash, since another cluster counts
+ * through the same queue ids.
+ */
+public long lastingId(long tenantId) {
+return importedId != null ? importedId : mix(mix(mix(tenantId) + id) + name.hashCode());
+}
+
+/** Stored offsets depend on the result: never change this. */
+private static long mix(long value) {
+long product = value * 0x9E3779B97F4A7C15L;
+return product ^ (product >>> 32);
+}
+
+/** Name of its dead-letter queue, or empty. */
     public String deadLetterQueue() {
         return options.get(QueueOption.DEAD_LETTER_QUEUE);
     }
@@ -47,15 +67,15 @@ public record QueueRecord(
     }
 
     public QueueRecord asReady() {
-        return ready ? this : new QueueRecord(id, name, options, labels, revision, true);
+        return ready ? this : new QueueRecord(id, name, options, labels, revision, true, importedId);
     }
 
     public QueueRecord withOptions(QueueOptions changed, long changedAt) {
-        return new QueueRecord(id, name, changed, labels, changedAt, ready);
+        return new QueueRecord(id, name, changed, labels, changedAt, ready, importedId);
     }
 
     public QueueRecord withLabels(SortedMap<String, String> changed) {
-        return new QueueRecord(id, name, options, changed, revision, ready);
+        return new QueueRecord(id, name, options, changed, revision, ready, importedId);
     }
 
     public int labelChars() {
