@@ -41,6 +41,14 @@ public record ClientDeclaration(Set<String> options, Set<String> labels) {
             QueueOption.PRIORITY_RULE,
             QueueOption.PRIORITY_FOR,
             QueueOption.PRIORITY_AGE_MS);
+    private static final List<String> OF_KAFKA = labelsOf(
+            QueueOption.FORM,
+            QueueOption.MAX_MESSAGES,
+            QueueOption.MAX_BYTES,
+            QueueOption.MAX_AGE_MS,
+            QueueOption.COMPACT,
+            QueueOption.TOMBSTONE_MS,
+            QueueOption.COMPACTION_LAG_MS);
 
     /**
      * Finds what stays of a queue. A file that repeats the mark, as an export does, or that names another form, has
@@ -79,6 +87,12 @@ public record ClientDeclaration(Set<String> options, Set<String> labels) {
             if (options.get(QueueOption.TTL_MS) == 0) {
                 kept.options.add(QueueOption.TTL_MS.label());
             }
+        }
+        if (labels.containsKey(KafkaNames.MARK) && !fileLabels.contains(KafkaNames.MARK)) {
+            kept.options.addAll(OF_KAFKA);
+            labels.keySet().stream()
+                    .filter(name -> name.startsWith(KafkaNames.LABEL_PREFIX))
+                    .forEach(kept.labels::add);
         }
         if (address.equals("mqtt/topics") && options.get(QueueOption.KEY_SYNTAX) == KeySyntax.MQTT) {
             kept.options.addAll(labelsOf(QueueOption.FORM, QueueOption.KEY_SYNTAX));

@@ -1,11 +1,13 @@
 package io.sluice.gateway.testkit;
 
+import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
+import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueAdmin;
@@ -20,6 +22,9 @@ import java.util.Map;
 public final class FakeQueueAdmin implements QueueAdmin {
     /** The next requests for a group get these answers, and make nothing. */
     public final ArrayDeque<Future<Verdict>> groupFaults = new ArrayDeque<>();
+
+    /** The same for requests that make, change or delete a queue. */
+    public final ArrayDeque<Future<Verdict>> queueFaults = new ArrayDeque<>();
 
     private final FakeTenants tenants;
     private final InlineMachine machine;
@@ -42,16 +47,18 @@ public final class FakeQueueAdmin implements QueueAdmin {
 
     /** Makes its group too, and the siblings for its partitions. A queue that gets more partitions keeps its ids. */
     public void makeQueue(String address, Map<String, ?> settings) {
-        QueueAddress queue = QueueAddress.of(address);
-        QueueOptions options = QueueOptions.DEFAULT.with(settings);
+        put(QueueAddress.of(address), QueueOptions.DEFAULT.with(settings), Map.of(), false);
+    }
+
+    private void put(QueueAddress queue, QueueOptions options, Map<String, String> labels, boolean keepsId) {
         int count = Partitions.count(options);
         for (int partition = count - 1; partition >= 0; partition--) {
             GroupView group = group(Partitions.group(queue.group(), partition), GroupForm.WORK);
             Map<String, QueueView> queues = new HashMap<>(group.queues());
-            QueueView known = count > 1 ? queues.get(queue.queue()) : null;
+            QueueView known = keepsId || count > 1 ? queues.get(queue.queue()) : null;
             lastId++;
             long id = known == null ? lastId : known.queueId();
-            queues.put(queue.queue(), new QueueView(id, options, Map.of()));
+            queues.put(queue.queue(), new QueueView(id, options, labels, id, lastId));
             define(
                     new GroupView(group.groupId(), group.name(), group.form(), 0, queues),
                     new DefineQueueCommand(lastId, id, 0, queue.queue(), options));
@@ -74,7 +81,38 @@ public final class FakeQueueAdmin implements QueueAdmin {
 
     @Override
     public Future<Verdict> create(Caller caller, QueueAddress queue, Settings settings) {
-        makeQueue(queue.toString(), settings.options());
+        if (!queueFaults.isEmpty()) {
+            return queueFaults.remove();
+        }
+        put(queue, QueueOptions.DEFAULT.with(settings.options()), merged(Map.of(), settings), false);
+        return Future.succeededFuture(Verdict.ADMITTED);
+    }
+
+    @Override
+    public Future<Verdict> changeIf(Caller caller, QueueAddress queue, long version, Settings settings) {
+        if (!queueFaults.isEmpty()) {
+            return queueFaults.remove();
+        }
+        QueueView before = group(queue.group(), GroupForm.WORK).queues().get(queue.queue());
+        if (before == null || before.version() != version) {
+            return refused(before == null ? ErrorCode.NOT_FOUND : ErrorCode.ALREADY_EXISTS);
+        }
+        put(queue, before.options().with(settings.options()), merged(before.labels(), settings), true);
+        return Future.succeededFuture(Verdict.ADMITTED);
+    }
+
+    private static Map<String, String> merged(Map<String, String> before, Settings settings) {
+        Map<String, String> labels = new HashMap<>(before);
+        settings.labels().forEach((name, value) -> labels.compute(name, (same, old) -> value));
+        return labels;
+    }
+
+    public static Future<Verdict> refused(ErrorCode code) {
+        return Future.succeededFuture(new Verdict.Refused(code, "", "refused as " + code, 0));
+    }
+
+    @Override
+    public Future<Verdict> check(Caller caller, QueueAddress queue, Settings settings) {
         return Future.succeededFuture(Verdict.ADMITTED);
     }
 
@@ -85,7 +123,22 @@ public final class FakeQueueAdmin implements QueueAdmin {
 
     @Override
     public Future<Verdict> delete(Caller caller, QueueAddress queue) {
-        throw new UnsupportedOperationException();
+        if (!queueFaults.isEmpty()) {
+            return queueFaults.remove();
+        }
+        QueueView first = group(queue.group(), GroupForm.WORK).queues().get(queue.queue());
+        if (first == null) {
+            return refused(ErrorCode.NOT_FOUND);
+        }
+        for (int partition = 0; partition < first.partitions(); partition++) {
+            GroupView group = group(Partitions.group(queue.group(), partition), GroupForm.WORK);
+            Map<String, QueueView> queues = new HashMap<>(group.queues());
+            long id = queues.remove(queue.queue()).queueId();
+            define(
+                    new GroupView(group.groupId(), group.name(), group.form(), 0, queues),
+                    new DeleteQueueCommand(++lastId, id));
+        }
+        return Future.succeededFuture(Verdict.ADMITTED);
     }
 
     @Override
@@ -115,6 +168,6 @@ public final class FakeQueueAdmin implements QueueAdmin {
 
     @Override
     public Verdict admitList(Caller caller) {
-        throw new UnsupportedOperationException();
+        return Verdict.ADMITTED;
     }
 }

@@ -48,6 +48,15 @@ public interface QueueAdmin {
     /** Changes a queue that exists. */
     Future<Verdict> change(Caller caller, QueueAddress queue, Settings settings);
 
+    /**
+     * Changes a queue only if it still has that {@link QueueView#version}. Otherwise the answer is {@code ALREADY_EXISTS},
+     * and this node's directory has the newer definition. Needs format version 4.
+     */
+    Future<Verdict> changeIf(Caller caller, QueueAddress queue, long version, Settings settings);
+
+    /** Whether the queue could be made or changed so, with its group if that is missing. Changes nothing. */
+    Future<Verdict> check(Caller caller, QueueAddress queue, Settings settings);
+
     /** Deletes a queue with its messages; {@code ALREADY_EXISTS} while another queue sends its dead letters there. */
     Future<Verdict> delete(Caller caller, QueueAddress queue);
 

@@ -90,7 +90,10 @@ record TenantEntry(TenantRecord tenant, TenantView view, List<Signer> signers) {
                 QueueOptions options = count == queue.partitions()
                         ? queue.options()
                         : queue.options().with(QueueOption.PARTITIONS, (long) count);
-                queues.put(queue.name(), new QueueView(queue.id(), options, queue.labels(), queue.lastingId(tenant.id())));
+                queues.put(
+                        queue.name(),
+                        new QueueView(
+                                queue.id(), options, queue.labels(), queue.lastingId(tenant.id()), queue.version()));
             }
         }
         return new GroupView(

@@ -76,14 +76,49 @@ public final class ClientQueues implements QueueAdmin {
                 : perform(caller, new ControlCommand.PutGroup(caller.key().tenant(), spec, false, shards.count()));
     }
 
+    @Override
+    public Future<Verdict> changeIf(Caller caller, QueueAddress queue, long version, Settings settings) {
+        return withSpec(
+                queue,
+                settings,
+                spec -> perform(
+                        caller,
+                        new PutQueue(caller.key().tenant(), queue.group(), spec, PutQueue.Mode.PATCH, version)));
+    }
+
+    @Override
+    public Future<Verdict> check(Caller caller, QueueAddress queue, Settings settings) {
+        TenantView tenant = directory.tenant(caller.key().tenantId());
+        boolean hasGroup = tenant != null && tenant.groups().containsKey(queue.group());
+        ControlResult.Refused forbidden = requester(caller).refuse(queue.group(), hasGroup ? queue.queue() : "*");
+        if (forbidden != null) {
+            return Future.succeededFuture(verdict(forbidden));
+        }
+        return withSpec(queue, settings, spec -> {
+            var group = new ControlCommand.GroupSpec(queue.group(), null, List.of(spec));
+            var command = new ControlCommand.PutGroup(caller.key().tenant(), group, false, shards.count());
+            return charged(
+                    caller,
+                    () -> changes.preview(command, requester(caller)).map(forecast -> verdict(forecast.result())));
+        });
+    }
+
     private Future<Verdict> put(Caller caller, QueueAddress queue, Settings settings, PutQueue.Mode mode) {
+        return withSpec(
+                queue,
+                settings,
+                spec -> perform(caller, new PutQueue(caller.key().tenant(), queue.group(), spec, mode)));
+    }
+
+    private static Future<Verdict> withSpec(
+            QueueAddress queue, Settings settings, Function<QueueSpec, Future<Verdict>> request) {
         QueueSpec spec;
         try {
             spec = new QueueSpec(queue.queue(), settings.options(), settings.labels());
         } catch (IllegalArgumentException wrong) {
             return Future.succeededFuture(refused(ErrorCode.BAD_FRAME, String.valueOf(wrong.getMessage())));
         }
-        return perform(caller, new PutQueue(caller.key().tenant(), queue.group(), spec, mode));
+        return request.apply(spec);
     }
 
     @Override

@@ -243,7 +243,17 @@ public interface ControlCommand {
         }
     }
 
-    record PutQueue(String tenant, String group, QueueSpec queue, Mode mode) implements ControlCommand {
+    /** @param ifVersion refuses the change of a queue whose definition has another version; null for any */
+    record PutQueue(
+            String tenant,
+            String group,
+            QueueSpec queue,
+            Mode mode,
+            @Nullable Long ifVersion) implements ControlCommand {
+        public PutQueue(String tenant, String group, QueueSpec queue, Mode mode) {
+            this(tenant, group, queue, mode, null);
+        }
+
         /** The names are in the log. */
         public enum Mode {
             /** Makes the queue or changes it. */
@@ -256,7 +266,7 @@ public interface ControlCommand {
 
         @Override
         public int since() {
-            return queue.since();
+            return Math.max(queue.since(), ifVersion == null ? 1 : FormatFeature.KAFKA.since());
         }
 
         @Override

@@ -56,7 +56,11 @@ public final class GroupRules {
         if (group == null) {
             return noGroup(tenant, put.group());
         }
-        boolean exists = group.queues().containsKey(put.queue().name());
+        QueueRecord before = group.queues().get(put.queue().name());
+        if (before != null && put.ifVersion() != null && put.ifVersion() != before.version()) {
+            return Refused.conflict("", "queue '" + before.name() + "' has changed meanwhile: send the request again");
+        }
+        boolean exists = before != null;
         if (!exists && put.mode() == PutQueue.Mode.PATCH) {
             return noQueue(group, put.queue().name());
         }

@@ -72,14 +72,23 @@ public final class ImportRules {
         return null;
     }
 
-    private static GroupRecord placed(ChangeSet pending, TenantRecord tenant, GroupRecord group, ImportStep.BeginImport begin) {
+    private static GroupRecord placed(
+            ChangeSet pending, TenantRecord tenant, GroupRecord group, ImportStep.BeginImport begin) {
         GroupForm form = PlacementRules.hasStream(group) ? GroupForm.STREAM : group.form();
         int shard = PlacementRules.shardOfNew(
                 pending, tenant, new ControlCommand.GroupSpec(group.name(), form, List.of()), begin.shardCount());
-boolean keepsIds = pending.state().has(FormatFeature.KAFKA) && !group.holdsPartitions();
+        boolean keepsIds = pending.state().has(FormatFeature.KAFKA) && !group.holdsPartitions();
         TreeMap<String, QueueRecord> queues = new TreeMap<>(group.queues());
-        queues.replaceAll((name, queue) ->
-                new QueueRecord(pending.nextId(), name, queue.options(), queue.labels(), pending.index(), false, keepsIds && queue.form() == GroupForm.STREAM ? queue.lastingId(begin.tenant().id()) : null));
+        queues.replaceAll((name, queue) -> new QueueRecord(
+                pending.nextId(),
+                name,
+                queue.options(),
+                queue.labels(),
+                pending.index(),
+                false,
+                keepsIds && queue.form() == GroupForm.STREAM
+                        ? queue.lastingId(begin.tenant().id())
+                        : null));
         return new GroupRecord(
                 pending.nextId(),
                 group.name(),

@@ -109,7 +109,14 @@ final class ItemReturn {
     private static QueueRecord returning(ChangeSet pending, QueueRecord queue, String name) {
         QueueOptions options =
                 name.equals(queue.name()) ? queue.options() : queue.options().with(QueueOption.ALIAS, "");
-        return new QueueRecord(queue.id(), name, options, queue.labels(), pending.index(), false, name.equals(queue.name()) ? queue.importedId() : null);
+        return new QueueRecord(
+                queue.id(),
+                name,
+                options,
+                queue.labels(),
+                pending.index(),
+                false,
+                name.equals(queue.name()) ? queue.importedId() : null);
     }
 
     private static Refused taken(String kind, String name) {

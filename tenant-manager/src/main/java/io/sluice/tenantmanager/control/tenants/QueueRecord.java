@@ -1,6 +1,5 @@
 package io.sluice.tenantmanager.control.tenants;
 
-import org.jspecify.annotations.Nullable;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueOption;
@@ -9,6 +8,7 @@ import io.sluice.protocol.Selector;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A queue's definition.
@@ -20,30 +20,47 @@ import java.util.TreeMap;
  * @param importedId the {@link #lastingId} that a stream had before it was imported; null for other queues
  */
 public record QueueRecord(
-        long id, String name, QueueOptions options, SortedMap<String, String> labels, long revision, boolean ready, @Nullable Long importedId) {
+        long id,
+        String name,
+        QueueOptions options,
+        SortedMap<String, String> labels,
+        long revision,
+        boolean ready,
+        @Nullable Long importedId) {
     public QueueRecord {
         labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     }
 
-    public QueueRecord(long id, String name, QueueOptions options, SortedMap<String, String> labels, long revision, boolean ready) {
-this(id, name, options, labels, revision, ready, null);
-}
+    public QueueRecord(
+            long id,
+            String name,
+            QueueOptions options,
+            SortedMap<String, String> labels,
+            long revision,
+            boolean ready) {
+        this(id, name, options, labels, revision, ready, null);
+    }
 
-/**
- * Identifies a stream to those who store its offsets. An import keeps it. It is a hash, since another cluster counts
- * through the same queue ids.
- */
-public long lastingId(long tenantId) {
-return importedId != null ? importedId : mix(mix(mix(tenantId) + id) + name.hashCode());
-}
+    /**
+     * Identifies a stream to those who store its offsets. An import keeps it. It is a hash, since another cluster counts
+     * through the same queue ids.
+     */
+    public long lastingId(long tenantId) {
+        return importedId != null ? importedId : mix(mix(mix(tenantId) + id) + name.hashCode());
+    }
 
-/** Stored offsets depend on the result: never change this. */
-private static long mix(long value) {
-long product = value * 0x9E3779B97F4A7C15L;
-return product ^ (product >>> 32);
-}
+    /** A hash that changes with the options and the labels. */
+    public long version() {
+        return mix(mix(id) + revision) + labels.toString().hashCode();
+    }
 
-/** Name of its dead-letter queue, or empty. */
+    /** Stored offsets and logged commands depend on the result: never change this. */
+    private static long mix(long value) {
+        long product = value * 0x9E3779B97F4A7C15L;
+        return product ^ (product >>> 32);
+    }
+
+    /** Name of its dead-letter queue, or empty. */
     public String deadLetterQueue() {
         return options.get(QueueOption.DEAD_LETTER_QUEUE);
     }

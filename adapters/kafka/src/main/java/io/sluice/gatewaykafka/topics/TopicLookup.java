@@ -1,0 +1,125 @@
+package io.sluice.gatewaykafka.topics;
+
+import io.sluice.gatewaykafka.wire.KafkaError;
+import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.KafkaNames;
+import io.sluice.protocol.MappedNames;
+import io.sluice.protocol.QueueOption;
+import io.sluice.tenantmanager.api.GroupView;
+import io.sluice.tenantmanager.api.Permissions;
+import io.sluice.tenantmanager.api.QueueView;
+import io.sluice.tenantmanager.api.TenantView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the topics of one client in one picture of its tenant. Make one for each request. Immutable. */
+public final class TopicLookup {
+    /** The queue whose labels hold the broker configs of its group. It is no topic. */
+    public static final String BROKER_CONFIGS = "__broker_configs";
+
+    private final @Nullable TenantView tenant;
+    private final @Nullable GroupView home;
+    private final String group;
+    private final Permissions permissions;
+
+    /** A topic, or else Kafka's error with its cause. */
+    public record Found(@Nullable KafkaTopic topic, KafkaError error, String message) {}
+
+    /** @param tenant null once it is deleted @param group the queue group of the login */
+    public TopicLookup(@Nullable TenantView tenant, String group, Permissions permissions) {
+        this.tenant = tenant;
+        this.home = tenant == null ? null : tenant.groups().get(group);
+        this.group = group;
+        this.permissions = permissions;
+    }
+
+    /** A client without the permission does not learn whether the topic exists. */
+    public Found find(String name, TopicAccess access) {
+        if (!KafkaNames.isTopic(name)) {
+            return invalid("the topic's name is not valid: use 1 to 249 of A-Z a-z 0-9 . _ -, but not '.' or '..'");
+        } else if (name.equals(BROKER_CONFIGS)) {
+            return invalid("the name " + name + " is reserved: choose another one");
+        }
+        String queue = MappedNames.queue(name);
+        if (!allows(queue, access)) {
+            String verb = (access == TopicAccess.DESCRIBE ? TopicAccess.CONSUME : access)
+                    .name()
+                    .toLowerCase(Locale.ROOT);
+            return new Found(
+                    null,
+                    KafkaError.TOPIC_AUTHORIZATION_FAILED,
+                    "the key needs the permission " + verb + ":" + group + "/" + queue);
+        }
+        QueueView first = queue(queue);
+        if (tenant == null || home == null || first == null) {
+            return new Found(
+                    null, KafkaError.UNKNOWN_TOPIC_OR_PARTITION, "group '" + group + "' has no topic '" + name + "'");
+        } else if (!isStream(first)) {
+            return invalid("queue " + group + "/" + queue + " has form '"
+                    + first.options().get(QueueOption.FORM) + "': change its form to 'stream', or choose another name");
+        }
+        KafkaTopic topic = new KafkaTopic(tenant, home, queue, first);
+        return topic.name().equals(name)
+                ? new Found(topic, KafkaError.NONE, "")
+                : invalid("queue " + group + "/" + queue + " is the topic '" + topic.name() + "': use that name");
+    }
+
+    public Found find(String name, int partition, TopicAccess access) {
+        Found found = find(name, access);
+        KafkaTopic topic = found.topic();
+        return topic == null || partition >= 0 && partition < topic.partitions()
+                ? found
+                : new Found(
+                        null,
+                        KafkaError.UNKNOWN_TOPIC_OR_PARTITION,
+                        "topic '" + name + "' has the partitions 0 to " + (topic.partitions() - 1) + ", not "
+                                + partition);
+    }
+
+    /** The topics to which the client has that access. */
+    public List<KafkaTopic> all(TopicAccess access) {
+        List<KafkaTopic> topics = new ArrayList<>();
+        if (tenant != null && home != null) {
+            for (Map.Entry<String, QueueView> each : home.queues().entrySet()) {
+                String queue = each.getKey();
+                if (isStream(each.getValue()) && !queue.equals(BROKER_CONFIGS) && allows(queue, access)) {
+                    topics.add(new KafkaTopic(tenant, home, queue, each.getValue()));
+                }
+            }
+        }
+        return topics;
+    }
+
+    /** The topic need not exist. */
+    public boolean may(String name, TopicAccess access) {
+        return allows(MappedNames.queue(name), access);
+    }
+
+    /** A queue of any form, whatever the client may do with it. */
+    public @Nullable QueueView queue(String queue) {
+        return home == null ? null : home.queues().get(queue);
+    }
+
+    private boolean allows(String queue, TopicAccess access) {
+        return switch (access) {
+            case PUBLISH -> permissions.mayPublish(group, queue);
+            case CONSUME -> permissions.mayConsume(group, queue);
+            case MANAGE -> permissions.mayManage(group, queue);
+            case DESCRIBE ->
+                permissions.mayPublish(group, queue)
+                        || permissions.mayConsume(group, queue)
+                        || permissions.mayManage(group, queue);
+        };
+    }
+
+    private static boolean isStream(QueueView queue) {
+        return queue.options().get(QueueOption.FORM) == GroupForm.STREAM;
+    }
+
+    private static Found invalid(String message) {
+        return new Found(null, KafkaError.INVALID_TOPIC_EXCEPTION, message);
+    }
+}
