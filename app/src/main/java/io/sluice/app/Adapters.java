@@ -8,6 +8,7 @@ import io.sluice.gateway.Gateway;
 import io.sluice.gateway.spi.GatewayProtocol;
 import io.sluice.gatewayamqp.AmqpProtocol;
 import io.sluice.gatewayamqp091.RabbitProtocol;
+import io.sluice.gatewaykafka.KafkaProtocol;
 import io.sluice.gatewaymqtt.MqttProtocol;
 import io.sluice.gatewaysqs.SqsProtocol;
 import io.sluice.metrics.Meters;
@@ -31,6 +32,8 @@ record Adapters(
         all.add(new RabbitProtocol(ports.amqp091(), tenants.directory(), tenants.queueAdmin(), clock::nowMs));
         all.add(new AmqpProtocol(ports.amqp1(), tenants.directory(), tenants.queueAdmin(), clock::nowMs));
         all.add(new MqttProtocol(ports.mqtt(), tenants.directory(), tenants.queueAdmin(), clock::nowMs));
+        all.add(new KafkaProtocol(
+                ports.kafka(), tenants.directory(), tenants.queueAdmin(), cluster.forKafka(config), clock::nowMs));
         config.format0()
                 .portNumber()
                 .ifPresent(port -> all.add(Gateway.binary(Format0Dialect.at(port, cluster::format0Addresses))));
