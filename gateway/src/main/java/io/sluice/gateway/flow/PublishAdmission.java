@@ -1,6 +1,7 @@
 package io.sluice.gateway.flow;
 
 import io.sluice.gateway.spi.Timers;
+import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.PublishCredit;
 import io.sluice.tenantmanager.api.Admission.TenantGate;
 import io.sluice.tenantmanager.api.Verdict;
@@ -103,6 +104,25 @@ public final class PublishAdmission {
             pace.pause(paced);
         }
         return null;
+    }
+
+    /** The same for a batch that cannot be divided. It may leave any debt, but none must be owed before it. */
+    public @Nullable Refusal takeBatch(int count, long bytes, int largestBytes) {
+        if (gate.checkPublish(count, bytes, largestBytes) instanceof Verdict.Refused refused) {
+            return Refusal.of(refused);
+        }
+        if (gate.reservePublish(count, bytes) instanceof Verdict.Paced paced) {
+            pace.pause(paced);
+            return new Refusal(ErrorCode.THROTTLED, "the tenant is over its limit " + paced.limit(), 1);
+        }
+        pauseForDebt(gate, pace);
+        return null;
+    }
+
+    static void pauseForDebt(TenantGate gate, Pace pace) {
+        if (!pace.paused() && gate.reservePublish(0, 0) instanceof Verdict.Paced paced) {
+            pace.pause(paced);
+        }
     }
 
     private Verdict takeTokens(int count, long bytes, boolean rejectThis) {

@@ -112,6 +112,11 @@ public final class PublishWindow {
         return sent + cost <= limit || alone;
     }
 
+    /** Enough for a batch with a stamp, whose client cannot fit it to the credit. */
+    public boolean hasCredit() {
+        return sent < limit;
+    }
+
     /** What was sent beyond the credit. */
     public long overdraft() {
         return Math.max(0, sent - limit);

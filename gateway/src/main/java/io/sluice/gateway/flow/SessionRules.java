@@ -1,9 +1,11 @@
 package io.sluice.gateway.flow;
 
+import io.sluice.gateway.spi.BatchPace;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.PublishRules;
 import io.sluice.protocol.Partitions;
+import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.Throttled;
 import io.sluice.tenantmanager.api.LimitScopes;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><em>Confined to:</em> one event loop.
  */
-public final class SessionRules implements PublishRules {
+public final class SessionRules implements PublishRules, BatchPace {
     private final TenantFlow flow;
     private final String key;
     private final Consumer<Throttled> client;
@@ -64,7 +66,28 @@ public final class SessionRules implements PublishRules {
 
     /** Whether one of the gates asks for a pause; then {@code retry} is called in its turn. */
     public boolean holds(Collection<RuleGate> gates, Runnable retry) {
-        Pace pace = pauseOf(gates);
+        return await(pauseOf(gates), retry);
+    }
+
+    @Override
+    public boolean holdsBatch(QueueAddress queue, Runnable retry) {
+        return await(batchPause(queue), retry);
+    }
+
+    @Override
+    public long batchWaitMs(QueueAddress queue) {
+        Pace pace = batchPause(queue);
+        return pace == null ? 0 : pace.waitMs();
+    }
+
+    private @Nullable Pace batchPause(QueueAddress queue) {
+        PublishAdmission.pauseForDebt(flow.gate, flow.publishPace);
+        return flow.publishPace.paused()
+                ? flow.publishPace
+                : pauseOf(gatesOf(flow.gate.publishRules(), queue.group(), queue.queue()));
+    }
+
+    private boolean await(@Nullable Pace pace, Runnable retry) {
         if (pace != null) {
             waiters.add(retry);
             pace.await(retry);
@@ -96,7 +119,10 @@ public final class SessionRules implements PublishRules {
     }
 
     public List<RuleGate> deliverGates(String group, String queue) {
-        RuleGates rules = flow.gate.deliverRules();
+        return gatesOf(flow.gate.deliverRules(), group, queue);
+    }
+
+    private List<RuleGate> gatesOf(RuleGates rules, String group, String queue) {
         if (rules.isEmpty()) {
             return List.of();
         }
@@ -156,6 +182,7 @@ public final class SessionRules implements PublishRules {
     @Override
     public void forget(Runnable waiter) {
         if (waiters.remove(waiter)) {
+            flow.publishPace.forget(waiter);
             told.keySet().forEach(pace -> pace.forget(waiter));
         }
     }

@@ -1,6 +1,7 @@
 package io.sluice.gateway.session;
 
 import io.sluice.gateway.flow.Refusal;
+import io.sluice.gateway.spi.BatchPace;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientLink;
 import io.sluice.gateway.spi.ConsumerControl;
@@ -350,6 +351,11 @@ final class Connection implements ClientConnection {
                         ? 0
                         : batchOf(tenant.limits().publishMessages()),
                 batchOf(tenant.limits().publishBytes()));
+    }
+
+    @Override
+    public @Nullable BatchPace batchPace() {
+        return session != null && state == State.OPEN ? session.rules() : null;
     }
 
     @Override

@@ -195,7 +195,8 @@ final class ProducerSession implements RetransmissionTimer.Requester {
         int count = publish.sequenceCount();
         long bytes = publish.messages().remaining();
         long cost = publish.cost();
-        boolean withinCredit = window.admits(cost, publish.atomic() || count == 1);
+        boolean withinCredit =
+                publish.stamp() != null ? window.hasCredit() : window.admits(cost, publish.atomic() || count == 1);
         window.sent(cost);
         scope.flow.figures.publishedBytes.add(bytes);
         if (!withinCredit && window.overdraft() > PublishWindow.MAX_OVERDRAFT) {
@@ -302,8 +303,11 @@ final class ProducerSession implements RetransmissionTimer.Requester {
     private @Nullable Refusal takeTokens(Publish publish, long bytes, int largestBytes) {
         boolean reject = rejectsOverRate(publish);
         RuleDemand demand = scope.rules.applyToPublishes() ? scope.rules.demand(group.name(), publish) : null;
-        Refusal refusal = demand != null && reject ? demand.refusal() : null;
-        if (refusal == null) {
+        boolean stamped = publish.stamp() != null;
+        Refusal refusal = demand != null && reject && !stamped ? demand.refusal() : null;
+        if (stamped) {
+            refusal = admission.takeBatch(publish.count(), bytes, largestBytes);
+        } else if (refusal == null) {
             refusal = admission.take(publish.count(), bytes, largestBytes, reject, target.onlyDeletes(publish));
         }
         if (refusal == null && demand != null) {
@@ -315,7 +319,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
     private void on(ShardEvent event) {
         if (event instanceof ShardEvent.Confirmed confirmed) {
             trace.confirmed(confirmed);
-            resolved(log.confirmed(confirmed.firstSequence(), confirmed.lastSequence()));
+            resolved(log.confirmed(confirmed.firstSequence(), confirmed.lastSequence(), confirmed.firstOffset()));
             transactions.confirmed(confirmed.firstSequence(), confirmed.lastSequence());
         } else if (event instanceof ShardEvent.Rejected rejected) {
             trace.rejected(rejected);

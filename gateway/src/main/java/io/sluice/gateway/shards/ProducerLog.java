@@ -7,6 +7,7 @@ import io.sluice.gateway.spi.ClientLink;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.Confirm;
 import io.sluice.protocol.frame.Publish;
+import io.sluice.protocol.frame.Ranges;
 import io.sluice.protocol.frame.Reject;
 import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.queuegroups.api.ShardCommand;
@@ -137,7 +138,7 @@ public final class ProducerLog {
         long first = use(publish.sequenceCount());
         ByteBuffer messages = HeldMessages.of(publish.messages());
         ShardCommand command = new PublishCommand(
-                        opened.epoch, first, publish.atomic(), sections, acks, messages, transaction)
+                        opened.epoch, first, publish.atomic(), sections, acks, messages, transaction, publish.stamp())
                 .from(
                         opened.route.tenantId,
                         opened.route.groupId,
@@ -196,13 +197,18 @@ public final class ProducerLog {
     }
 
     /** Answers the cost of what has its outcome now. */
-    public long confirmed(long first, long toldLast) {
+    public long confirmed(long first, long toldLast, long firstOffset) {
         long from = Math.max(first, unresolved.resolvedSequence() + 1);
         long last = awaited(toldLast);
         if (last < from || missing(first)) {
             return 0;
         }
-        confirms.add(from, last);
+        if (firstOffset == 0) {
+            confirms.add(from, last);
+        } else {
+            sendConfirms();
+            client.send(new Confirm(opened.handle, Ranges.ofBounds(new long[] {from, last}), firstOffset));
+        }
         if (confirms.isFull()) {
             sendConfirms();
         }

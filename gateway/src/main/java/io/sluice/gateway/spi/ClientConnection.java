@@ -87,6 +87,11 @@ public interface ClientConnection {
         return null;
     }
 
+    /** Null while the client has no session. */
+    default @Nullable BatchPace batchPace() {
+        return null;
+    }
+
     /** Empty once that consumer has ended. */
     default Optional<ConsumerControl> consumer(int handle) {
         return Optional.empty();

@@ -3,6 +3,7 @@ package io.sluice.protocol.frame;
 import io.netty.buffer.ByteBuf;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.Routing;
+import io.sluice.protocol.Stamp;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param receipts of messages that are done with this, at most {@link SettleReceipts#MAX_RECEIPTS}
  * @param messages the messages of all sections, in order
  * @param settlements of pushed deliveries, only with {@link #TRANSACTION}; on the wire they follow the receipts
+ * @param stamp makes it one atomic batch for one stream. It is not on the wire: only a node's adapters set it
  */
 public record Publish(
         int handle,
@@ -29,7 +31,8 @@ public record Publish(
         List<Section> sections,
         List<byte[]> receipts,
         ByteBuffer messages,
-        List<TagSettlement> settlements)
+        List<TagSettlement> settlements,
+        @Nullable Stamp stamp)
         implements Carrier {
     /** All messages or none. */
     public static final int ATOMIC = 1;
@@ -85,6 +88,18 @@ public record Publish(
         }
     }
 
+    /** One without a stamp. */
+    public Publish(
+            int handle,
+            int flags,
+            long firstSequence,
+            List<Section> sections,
+            List<byte[]> receipts,
+            ByteBuffer messages,
+            List<TagSettlement> settlements) {
+        this(handle, flags, firstSequence, sections, receipts, messages, settlements, null);
+    }
+
     /** One that acks nothing. */
     public Publish(int handle, int flags, long firstSequence, List<Section> sections, ByteBuffer messages) {
         this(handle, flags, firstSequence, sections, List.of(), messages);
@@ -103,7 +118,7 @@ public record Publish(
 
     /** The same with another buffer of as many bytes. */
     public Publish withMessages(ByteBuffer others) {
-        return new Publish(handle, flags, firstSequence, sections, receipts, others, settlements);
+        return new Publish(handle, flags, firstSequence, sections, receipts, others, settlements, stamp);
     }
 
     /** Whether its sections name exchanges. */

@@ -144,6 +144,7 @@ public enum CommandType {
         known |= (this == PUBLISH || this == PURGE_QUEUE) && FormatFeature.PARTITIONS.isIn(layout)
                 ? ShardCommand.PLACED
                 : 0;
+        known |= this == PUBLISH && FormatFeature.KAFKA.isIn(layout) ? ShardCommand.STAMPED : 0;
         known |= layout >= overLimitSince() ? ShardCommand.OVER_LIMIT : 0;
         known |= FormatFeature.QUOTAS_ACROSS_SHARDS.isIn(layout) && makesCounted() ? ShardCommand.ELSEWHERE : 0;
         return knows(layout) && (flags & ~known) == 0;

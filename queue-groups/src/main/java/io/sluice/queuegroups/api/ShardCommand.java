@@ -55,6 +55,9 @@ public record ShardCommand(
     /** Of a PUBLISH or PURGE_QUEUE in a home group, from layout 4 on: it concerns partition 0 alone. */
     public static final int PLACED = 0x800;
 
+    /** Of a PUBLISH, from layout 4 on: it is one batch for a stream, and has a stamp. */
+    public static final int STAMPED = 0x10;
+
     /** Of a DEFINE_QUEUE or a FORWARD, from layout 4 on: see {@link FormatFeature#LOSSLESS_REDEFINITION}. */
     public static final int LOSSLESS = 0x2000;
 

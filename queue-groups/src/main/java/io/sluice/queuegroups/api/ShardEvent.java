@@ -30,8 +30,17 @@ public sealed interface ShardEvent extends Effect {
     /** Another connection opened the same producer under a newer epoch. */
     record ProducerFenced(long sender, int epoch) implements ShardEvent {}
 
-    /** On disk on a majority: sequences {@code first..last}. */
-    record Confirmed(long sender, long firstSequence, long lastSequence) implements ShardEvent {}
+    /**
+     * On disk on a majority: sequences {@code first..last}.
+     *
+     * @param firstOffset in its stream, if they are one batch with a stamp that is still remembered; else 0
+     */
+    record Confirmed(long sender, long firstSequence, long lastSequence, long firstOffset) implements ShardEvent {
+        /** One without an offset. */
+        public Confirmed(long sender, long firstSequence, long lastSequence) {
+            this(sender, firstSequence, lastSequence, 0);
+        }
+    }
 
     /**
      * Not stored, or under {@code INTERNAL} no longer known. {@link ErrorCode#usesSequence()} says whether the

@@ -79,7 +79,7 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
 
     private static void write(Buffer out, ShardEvent event) {
         if (event instanceof Confirmed e) {
-            start(out, 1, e).appendLong(e.firstSequence()).appendLong(e.lastSequence());
+            writeConfirmed(start(out, 1, e), e);
         } else if (event instanceof Delivered e) {
             writeDelivered(start(out, 2, e), e);
         } else if (event instanceof Settled e) {
@@ -159,7 +159,7 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
         int kind = in.u8();
         long sender = in.u64();
         return switch (kind) {
-            case 1 -> new Confirmed(sender, in.u64(), in.u64());
+            case 1 -> new Confirmed(sender, in.u64(), in.u64(), in.at + Long.BYTES <= end ? in.u64() : 0);
             case 2 ->
                 new Delivered(
                         sender,
@@ -236,6 +236,13 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
 
     private static Buffer start(Buffer out, int kind, ShardEvent event) {
         return out.appendByte((byte) kind).appendLong(event.sender());
+    }
+
+    private static void writeConfirmed(Buffer out, Confirmed e) {
+        out.appendLong(e.firstSequence()).appendLong(e.lastSequence());
+        if (e.firstOffset() != 0) {
+            out.appendLong(e.firstOffset());
+        }
     }
 
     private static void writeDelivered(Buffer out, Delivered e) {

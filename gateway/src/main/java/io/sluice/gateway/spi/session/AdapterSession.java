@@ -23,6 +23,7 @@ import io.vertx.core.Future;
 import it.unimi.dsi.fastutil.ints.Int2ObjectOpenHashMap;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** One client of an adapter from its login to its end. Gives each frame of the gateway to the part that it is for. */
 public final class AdapterSession {
@@ -39,6 +40,7 @@ public final class AdapterSession {
     /** Of all open transactions. */
     long uncommittedBytes;
 
+    private @Nullable AdapterAppender appender;
     private int maxPublishBytes;
     private boolean ended;
     private boolean sentAway;
@@ -87,12 +89,18 @@ public final class AdapterSession {
                 });
     }
 
+    /** For a client that sends whole batches to streams. Call it once. */
+    public AdapterAppender appender(AdapterAppender.Listener listener) {
+        appender = new AdapterAppender(core, listener);
+        return appender;
+    }
+
     public int consumerCount() {
         return consumers.size();
     }
 
     void accept(Frame frame) {
-        if (publisher.accept(frame) || ended) {
+        if (appender != null && appender.accept(frame) || publisher.accept(frame) || ended) {
             return;
         }
         if (frame instanceof Deliver run) {

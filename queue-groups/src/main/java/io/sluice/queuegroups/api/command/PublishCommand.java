@@ -2,6 +2,7 @@ package io.sluice.queuegroups.api.command;
 
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.Routing;
+import io.sluice.protocol.Stamp;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
 import java.nio.ByteBuffer;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Layout 3 has flag 4: {@link TransactionParts} stand before the messages, and there may be no section. With its
  * flag 8, each section ends with {@code u16 length, routing}.
  *
- * <p>Layout 4 has {@link ShardCommand#FENCED}: each section ends with {@code u64 presence}.
+ * <p>Layout 4 has {@link ShardCommand#FENCED}: each section ends with {@code u64 presence}. With
+ * {@link ShardCommand#STAMPED}, {@code u64 producerId, u32 epoch, u32 sequence, u8 leads} follow the only section.
  *
  * @param atomic flag 1: all messages or none; otherwise those that fit are taken and the rest is rejected
  * @param acks without any, flag 2 is not set; with some, flag 1 is set too
@@ -34,7 +36,8 @@ public record PublishCommand(
         List<Section> sections,
         List<Ack> acks,
         ByteBuffer messages,
-        @Nullable TransactionParts transaction)
+        @Nullable TransactionParts transaction,
+        @Nullable Stamp stamp)
         implements Payload {
 
     private static final int ATOMIC = 1;
@@ -70,6 +73,18 @@ public record PublishCommand(
 
     /** A pulled message that is done; see {@link SettleReceiptsCommand.Settlement}. */
     public record Ack(long groupId, long queueId, long subscriptionId, long tag, long position) {}
+
+    /** One without a stamp. */
+    public PublishCommand(
+            int epoch,
+            long firstSequence,
+            boolean atomic,
+            List<Section> sections,
+            List<Ack> acks,
+            ByteBuffer messages,
+            @Nullable TransactionParts transaction) {
+        this(epoch, firstSequence, atomic, sections, acks, messages, transaction, null);
+    }
 
     /** One that acks nothing. */
     public PublishCommand(int epoch, long firstSequence, boolean atomic, List<Section> sections, ByteBuffer messages) {
@@ -134,6 +149,9 @@ public record PublishCommand(
 
     @Override
     public int layout() {
+        if (stamp != null) {
+            return FormatFeature.KAFKA.since();
+        }
         if (isFenced()) {
             return FormatFeature.TAKEOVER_BARRIER.since();
         }
@@ -151,6 +169,7 @@ public record PublishCommand(
                 | (acks.isEmpty() ? 0 : ACKS)
                 | (transaction == null ? 0 : TRANSACTION)
                 | (isFenced() ? ShardCommand.FENCED : 0)
+                | (stamp == null ? 0 : ShardCommand.STAMPED)
                 | (isRouted() ? ROUTED : 0);
     }
 
@@ -178,6 +197,9 @@ public record PublishCommand(
         }
         if (transaction != null) {
             transaction.write(out);
+        }
+        if (stamp != null) {
+            out.i64(stamp.producerId()).i32(stamp.epoch()).i32(stamp.sequence()).u8(stamp.leads() ? 1 : 0);
         }
     }
 
@@ -225,8 +247,20 @@ public record PublishCommand(
         }
         List<Ack> acks = acks(in.flags()) ? readAcks(in) : List.of();
         TransactionParts transaction = isTransaction(in.flags()) ? TransactionParts.read(in, sectionCount) : null;
+        Stamp stamp = (in.flags() & ShardCommand.STAMPED) == 0 ? null : readStamp(in, sectionCount);
         return new PublishCommand(
-                epoch, firstSequence, (in.flags() & ATOMIC) != 0, sections, acks, in.rest(), transaction);
+                epoch, firstSequence, (in.flags() & ATOMIC) != 0, sections, acks, in.rest(), transaction, stamp);
+    }
+
+    private static Stamp readStamp(PayloadReader in, int sectionCount) {
+        Stamp stamp = new Stamp(in.i64(), in.i32(), in.i32(), in.u8() != 0);
+        if (sectionCount != 1 || (in.flags() & (ATOMIC | ACKS | TRANSACTION | ROUTED)) != ATOMIC) {
+            throw in.malformed("it has a stamp, and is not one atomic batch for one queue");
+        }
+        if (stamp.epoch() < 0 || stamp.sequence() < 0) {
+            throw in.malformed("a negative epoch or sequence in " + stamp);
+        }
+        return stamp;
     }
 
     private static List<Ack> readAcks(PayloadReader in) {

@@ -51,6 +51,7 @@ public final class GroupMachine {
     private static final int HEAP_BYTES = 4_500;
     private static final int DELETED = 1;
     private static final int HAS_KEPT = 2;
+    private static final int HAS_STAMPS = 4;
 
     private final GroupContext context;
     private final Queues queues;
@@ -538,7 +539,9 @@ public final class GroupMachine {
         out.varint(controlIndex);
         out.string(name);
         out.i32(lastEpoch);
-        out.u8((deleted ? DELETED : 0) | (queues.kept().isEmpty() ? 0 : HAS_KEPT));
+        out.u8((deleted ? DELETED : 0)
+                | (queues.kept().isEmpty() ? 0 : HAS_KEPT)
+                | (producers.stamps.isEmpty() ? 0 : HAS_STAMPS));
         if (!queues.kept().isEmpty()) {
             queues.kept().write(out);
         }
@@ -567,7 +570,7 @@ public final class GroupMachine {
         group.dueMs = in.i64();
         group.quarantinedIndex = in.varint();
         group.queues.read(in);
-        group.producers.read(in);
+        group.producers.read(in, (flags & HAS_STAMPS) != 0);
         group.consumers.read(in);
         if (in.has(FormatFeature.LOCAL_QUEUES)) {
             group.presences.read(in);

@@ -234,6 +234,7 @@ public final class Groups {
                 }
             }
             ledger.remember(group.producers().bytes());
+            ledger.rememberStamps(group.producers().stamps.bytes());
             Check.same(group.dueMs(), due.of(group.groupId()), "due time of a group");
         }
         others.accept(expected.pins);

@@ -35,6 +35,13 @@ final class Outcomes {
         next += count;
     }
 
+    /** The whole command is one batch of a stream. */
+    void confirmAt(long count, long firstOffset) {
+        context.emit(client, new ShardEvent.Confirmed(client.sender(), next, next + count - 1, firstOffset));
+        next += count;
+        confirmFrom = next;
+    }
+
     void reject(long count, ErrorCode code, String message) {
         rejectGathered();
         if (count > 0) {

@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 final class Producers implements IdleProducers {
     private static final int LONG_IDLE_MS = 60_000;
 
+    final Stamps stamps;
+
     private final GroupContext context;
     private final Map<String, Producer> byName = new LinkedHashMap<>();
     /** Owners, and the owners before them. */
@@ -49,6 +51,7 @@ final class Producers implements IdleProducers {
     Producers(GroupContext context, BooleanSupplier still) {
         this.context = context;
         this.still = still;
+        this.stamps = new Stamps(context, still);
     }
 
     @Nullable
@@ -68,7 +71,7 @@ final class Producers implements IdleProducers {
             refuse(client, ErrorCode.ALREADY_EXISTS, "this producer number is open under another name");
         } else if (known != null && !List.of(keyName, open.deletedKeyName()).contains(known.keyName())) {
             context.emit(client, new ShardEvent.ProducerOwned(client.sender(), known.keyName()));
-        } else if (known == null && context.shard().isOverLimit() && !replaceLongIdle()) {
+        } else if (known == null && context.shard().isOverLimit() && !stamps.giveWay() && !replaceLongIdle()) {
             refuse(client, ErrorCode.QUOTA_EXCEEDED, StateHeap.refusal("close producers or use their names again"));
         } else if (known == null && !makeRoom()) {
             refuse(client, ErrorCode.QUOTA_EXCEEDED, most());
@@ -200,6 +203,7 @@ final class Producers implements IdleProducers {
 
     /** The group is gone. */
     void forgetAll() {
+        stamps.forgetAll();
         List.copyOf(byName.values()).forEach(this::remove);
     }
 
@@ -228,13 +232,7 @@ final class Producers implements IdleProducers {
 
     /** The group of the tenant that has the producer that is idle for longest; this one where there is none. */
     private IdleProducers longestIdle() {
-        IdleProducers longest = this;
-        for (IdleProducers next : context.ledger().producers().values()) {
-            if (next.longestIdleMs() < longest.longestIdleMs()) {
-                longest = next;
-            }
-        }
-        return longest;
+        return IdleProducers.longest(this, context.ledger().producers().values());
     }
 
     @Override
@@ -263,12 +261,17 @@ final class Producers implements IdleProducers {
 
     /** Forgets idle producers. */
     void tick(WorkBudget budget) {
-        while (nextDueMs() <= context.nowMs() && budget.take(1)) {
+        stamps.tick(budget);
+        while (idleDueMs() <= context.nowMs() && budget.take(1)) {
             forgetLongestIdle();
         }
     }
 
     long nextDueMs() {
+        return Math.min(idleDueMs(), stamps.nextDueMs());
+    }
+
+    private long idleDueMs() {
         return idle.isEmpty()
                 ? Run.NEVER
                 : idle.first().lastUsedMs() + context.limits().producerExpiryMs();
@@ -288,6 +291,7 @@ final class Producers implements IdleProducers {
 
     /** Tells the ledger, which has forgotten it, what is here. */
     void count() {
+        stamps.count();
         context.ledger().remember(bytes());
         if (!byName.isEmpty()) {
             context.ledger().producers().put(context.groupId(), this);
@@ -299,6 +303,7 @@ final class Producers implements IdleProducers {
     }
 
     void verify() {
+        stamps.verify();
         int clients = 0;
         int withoutOwner = 0;
         for (Producer producer : byName.values()) {
@@ -317,11 +322,15 @@ final class Producers implements IdleProducers {
     }
 
     void write(StateWriter out) {
+        stamps.write(out);
         out.varint(byName.size());
         byName.values().forEach(producer -> producer.write(out));
     }
 
-    void read(StateReader in) {
+    void read(StateReader in, boolean hasStamps) {
+        if (hasStamps) {
+            stamps.read(in);
+        }
         for (int left = in.count(); left > 0; left--) {
             Producer producer = add(Producer.read(in));
             if (producer.owner() == null) {

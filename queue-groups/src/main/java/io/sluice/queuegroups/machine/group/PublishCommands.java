@@ -4,6 +4,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.OverflowPolicy;
+import io.sluice.protocol.Stamp;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.queuegroups.api.ShardCommand;
@@ -41,12 +42,14 @@ final class PublishCommands {
     private final Queues queues;
     private final Producers producers;
     private final Presences presences;
+    private final StampedBatches batches;
 
     PublishCommands(GroupContext context, Queues queues, Producers producers, Presences presences) {
         this.presences = presences;
         this.context = context;
         this.queues = queues;
         this.producers = producers;
+        this.batches = new StampedBatches(queues, producers.stamps);
     }
 
     /** New messages for one queue; {@code queue} is null where there is none, or their sender is fenced. */
@@ -73,7 +76,11 @@ final class PublishCommands {
         int known = (int) Math.min(last - first + 1, Math.max(0, producer.lastSequence() - first + 1));
         MessageScanner scanner = queues.partitions().scanner(command, area, firstOrdinal);
         List<Part> parts = publish.isRouted() ? List.of() : parts(client.origin(), publish, scanner, known);
-        repeat(client, producer, first, first + known - 1);
+        Stamp stamp = publish.stamp();
+        long knownOffset = stamp == null || known == 0
+                ? 0
+                : producers.stamps.offsetOf(publish.sections().get(0).queueId(), stamp, known);
+        repeat(client, producer, first, first + known - 1, knownOffset);
         if (first + known <= last && publish.isRouted()) {
             new RoutingCommands(context, queues, command)
                     .publish(
@@ -84,6 +91,8 @@ final class PublishCommands {
             int postponed = select(parts, command.entry(), budget);
             if (publish.atomic() && postponed > 0) {
                 outcomes.overBudget(last - first + 1 - known, budget);
+            } else if (stamp != null) {
+                batches.append(parts.get(0), stamp, command.entry(), outcomes);
             } else if (publish.atomic() && context.shard().has(FormatFeature.SHARD_TRANSACTIONS)) {
                 transact(client, acks, parts, command, outcomes);
             } else if (!publish.atomic() || canDoAll(acks, parts, command.entry(), outcomes)) {
@@ -102,7 +111,7 @@ final class PublishCommands {
         checkSequences(sequence, sequence);
         Producer producer = admit(client, command.type(), publish.epoch(), sequence, sequence);
         if (producer != null && sequence <= producer.lastSequence()) {
-            repeat(client, producer, sequence, sequence);
+            repeat(client, producer, sequence, sequence, 0);
         } else if (producer != null) {
             Outcomes outcomes = new Outcomes(context, producers, client, producer, sequence);
             transaction.accept(outcomes);
@@ -119,7 +128,7 @@ final class PublishCommands {
         Producer producer = admit(client, command.type(), skip.epoch(), first, last);
         if (producer != null) {
             long known = Math.min(last, producer.lastSequence());
-            repeat(client, producer, first, known);
+            repeat(client, producer, first, known, 0);
             if (known < last) {
                 long from = Math.max(first, known + 1);
                 Outcomes outcomes = new Outcomes(context, producers, client, producer, from);
@@ -159,8 +168,8 @@ final class PublishCommands {
         context.emit(client, new ShardEvent.Rejected(client.sender(), first, last, code, message));
     }
 
-    /** Tells again what became of sequences that have an outcome. */
-    private void repeat(ClientKey client, Producer producer, long first, long last) {
+    /** Tells again what became of sequences that have an outcome. @param firstOffset of a batch with a stamp, or 0 */
+    private void repeat(ClientKey client, Producer producer, long first, long last, long firstOffset) {
         long next = first;
         long floor = Math.min(last, producer.outcomeFloor());
         if (next <= floor) {
@@ -174,16 +183,16 @@ final class PublishCommands {
             }
             long from = Math.max(next, range.first());
             long to = Math.min(last, range.last());
-            confirmAgain(client, next, from - 1);
+            confirmAgain(client, next, from - 1, 0);
             refuse(client, from, to, range.code(), "rejected when it was first sent");
             next = to + 1;
         }
-        confirmAgain(client, next, last);
+        confirmAgain(client, next, last, firstOffset);
     }
 
-    private void confirmAgain(ClientKey client, long first, long last) {
+    private void confirmAgain(ClientKey client, long first, long last, long firstOffset) {
         if (first <= last) {
-            context.emit(client, new ShardEvent.Confirmed(client.sender(), first, last));
+            context.emit(client, new ShardEvent.Confirmed(client.sender(), first, last, firstOffset));
         }
     }
 

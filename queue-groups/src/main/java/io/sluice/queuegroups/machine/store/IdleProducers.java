@@ -7,4 +7,15 @@ public interface IdleProducers {
 
     /** Forgets that one. @return false where there is none */
     boolean forgetLongestIdle();
+
+    /** The group whose producer is idle for longest; {@code own} where there is none. */
+    static IdleProducers longest(IdleProducers own, Iterable<IdleProducers> all) {
+        IdleProducers longest = own;
+        for (IdleProducers next : all) {
+            if (next.longestIdleMs() < longest.longestIdleMs()) {
+                longest = next;
+            }
+        }
+        return longest;
+    }
 }

@@ -15,6 +15,10 @@ public final class Ledger implements Storage {
     /** Of each group that has any, by its id: where one must go, it may be another group's. */
     private final TreeMap<Long, IdleProducers> producers = new TreeMap<>();
 
+    /** The same for the stamps of streams. */
+    private final TreeMap<Long, IdleProducers> stamps = new TreeMap<>();
+
+    private long stampBytes;
     private long storageBytes;
     private long keptBytes;
     private long keptHeapBytes;
@@ -77,6 +81,19 @@ public final class Ledger implements Storage {
         return producers;
     }
 
+    /** Stamps take so much more memory, or less. */
+    public void rememberStamps(long moreBytes) {
+        stampBytes += moreBytes;
+    }
+
+    public Map<Long, IdleProducers> stamps() {
+        return stamps;
+    }
+
+    public long stampBytes() {
+        return stampBytes;
+    }
+
     public long producerBytes() {
         return producerBytes;
     }
@@ -118,6 +135,8 @@ public final class Ledger implements Storage {
     public void forgetBounded() {
         producers.clear();
         producerBytes = 0;
+        stamps.clear();
+        stampBytes = 0;
         loosen(-looseRuns);
         subscriptions = 0;
         dedupeIds = 0;
@@ -152,7 +171,7 @@ public final class Ledger implements Storage {
                 tenantId,
                 Math.max(0, storageBytes - keptBytes),
                 unacked,
-                producerBytes,
+                producerBytes + stampBytes,
                 looseRuns,
                 subscriptions,
                 dedupeIds,

@@ -120,11 +120,13 @@ public final class EventOutbox {
         return last;
     }
 
-    /** Confirms that follow on each other become one range. */
+    /** Confirms that follow on each other become one range, unless they have offsets. */
     private static boolean joinsLast(List<ShardEvent> events, Confirmed next) {
         if (!events.isEmpty()
                 && events.get(events.size() - 1) instanceof Confirmed before
                 && before.sender() == next.sender()
+                && before.firstOffset() == 0
+                && next.firstOffset() == 0
                 && before.lastSequence() + 1 == next.firstSequence()) {
             events.set(events.size() - 1, new Confirmed(next.sender(), before.firstSequence(), next.lastSequence()));
             return true;

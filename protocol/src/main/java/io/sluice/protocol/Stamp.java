@@ -1,0 +1,26 @@
+package io.sluice.protocol;
+
+/**
+ * Names a batch for a stream, so that the stream stores it once and in order, over whichever connection it comes. Unlike
+ * the sequences of a producer, a stamp is not used up by a refusal.
+ *
+ * @param epoch a higher one begins at sequence 0, and fences the lower ones
+ * @param sequence of the first message; sequences wrap from 2^31 - 1 to 0
+ * @param leads whether no earlier batch is known to be missing. Only then may a stream that does not know the producer
+ *     begin at another sequence than 0
+ */
+public record Stamp(long producerId, int epoch, int sequence, boolean leads) {
+    /** A stream recognizes so many of a producer's last batches. */
+    public static final int REMEMBERED_BATCHES = 5;
+
+    /** The sequence that follows a batch. */
+    public static int next(int sequence, int count) {
+        return (sequence + count) & Integer.MAX_VALUE;
+    }
+
+    /** Whether it comes after that batch of the same producer and epoch. */
+    public boolean follows(Stamp other) {
+        int distance = (sequence - other.sequence) & Integer.MAX_VALUE;
+        return producerId == other.producerId && epoch == other.epoch && distance > 0 && distance < 1 << 30;
+    }
+}

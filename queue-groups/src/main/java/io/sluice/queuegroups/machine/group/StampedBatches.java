@@ -1,0 +1,99 @@
+package io.sluice.queuegroups.machine.group;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Stamp;
+import io.sluice.queuegroups.api.RefusalCause;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.queue.PartitionOutboxes;
+import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.queue.Queues;
+import io.sluice.queuegroups.machine.queue.Unwanted;
+import io.sluice.queuegroups.machine.queue.messages.NewRun;
+import io.sluice.queuegroups.machine.state.Check;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Appends batches with a {@link Stamp} to the streams of one group: each whole, once, and in its producer's order. */
+final class StampedBatches {
+    private final Queues queues;
+    private final Stamps stamps;
+
+    private record Refused(ErrorCode code, String message) {}
+
+    StampedBatches(Queues queues, Stamps stamps) {
+        this.queues = queues;
+        this.stamps = stamps;
+    }
+
+    void append(PublishCommands.Part batch, Stamp stamp, ByteBuffer entry, Outcomes outcomes) {
+        Queue queue = batch.queue();
+        int count = batch.count();
+        if (queue == null) {
+            outcomes.reject(count, ErrorCode.NOT_FOUND, RefusalCause.NO_QUEUE.text());
+            return;
+        }
+        long queueId = queue.definition().queueId();
+        long knownOffset = stamps.offsetOf(queueId, stamp, count);
+        if (knownOffset != 0) {
+            outcomes.confirmAt(count, knownOffset);
+            return;
+        }
+        queues.touch(queue);
+        Refused refused = checkQueue(queue, batch.newRuns(), entry);
+        refused = refused == null ? checkOrder(stamps.find(queueId, stamp), stamp) : refused;
+        if (refused != null) {
+            outcomes.reject(count, refused.code, refused.message);
+            return;
+        }
+        Check.same(count, queues.offer(queue, batch.newRuns(), entry), "messages that a stream took of a batch");
+        long firstOffset =
+                Objects.requireNonNull(queue.named()).all().wholeLine().ready.end() - count;
+        stamps.stored(queueId, stamp, count, firstOffset);
+        outcomes.confirmAt(count, firstOffset);
+    }
+
+    private @Nullable Refused checkQueue(Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
+        QueueDefinition definition = queue.definition();
+        if (!definition.isStream() || definition.dedupes() || PartitionOutboxes.anyLeaves(queue, newRuns)) {
+            return new Refused(
+                    ErrorCode.FORBIDDEN,
+                    "queue " + definition.name()
+                            + " cannot number a batch: use one partition of a stream without dedupeHeader");
+        }
+        if (queues.outboxes().has(definition.queueId())) {
+            return new Refused(
+                    ErrorCode.THROTTLED, "stream " + definition.name() + " is changing its form; retry later");
+        }
+        if (queue.foundUnwanted()) {
+            return new Refused(Unwanted.TOO_COSTLY.code(), Unwanted.TOO_COSTLY.message(queue));
+        }
+        // A batch may exceed the retention, and then pushes out its own first messages.
+        if (!queue.canTake(newRuns, entry)
+                && !NewRun.singles(newRuns, entry).stream().allMatch(one -> queue.canTake(List.of(one), entry))) {
+            return new Refused(
+                    ErrorCode.QUOTA_EXCEEDED,
+                    "a message exceeds the " + definition.maxBytes() + " bytes that stream " + definition.name()
+                            + " retains: raise that bound");
+        }
+        return null;
+    }
+
+    private @Nullable Refused checkOrder(@Nullable StampHistory history, Stamp stamp) {
+        if (history != null && stamp.epoch() < history.epoch) {
+            return new Refused(
+                    ErrorCode.ALREADY_EXISTS, "epoch " + history.epoch + " has replaced epoch " + stamp.epoch());
+        }
+        int due = history != null && stamp.epoch() == history.epoch ? history.nextSequence() : 0;
+        if (stamp.sequence() != due && (history != null || !stamp.leads())) {
+            return new Refused(ErrorCode.CONFLICT, "sequence " + stamp.sequence() + " came where " + due + " is due");
+        }
+        if (history == null && !stamps.makeRoom()) {
+            return new Refused(
+                    ErrorCode.THROTTLED,
+                    "too many producers wrote within a minute (groups.maxProducerBytesPerTenant): use fewer");
+        }
+        return null;
+    }
+}
