@@ -5235,10 +5235,19 @@ components:
           description: Keys whose later messages wait for one of these.
         firstOffset:
           type: integer
-          description: Of a stream, the offset of its oldest message.
+          description: Of a stream, the offset of its oldest message. Compaction does not raise it.
         nextOffset:
           type: integer
           description: Of a stream, the offset that its next message gets.
+        gaps:
+          type: integer
+          description: Of a stream, the offsets between these two that have no message. Absent if none.
+        uncompacted:
+          type: integer
+          description: Of a compacted stream, the messages that compaction has yet to look at.
+        compactionDeferred:
+          type: integer
+          description: Partitions whose compaction is incomplete, since the tenant is short of heap. Absent if none.
         forwarding:
           type: integer
           description: Confirmed messages that wait in partition 0 for their own partition. Absent if none.

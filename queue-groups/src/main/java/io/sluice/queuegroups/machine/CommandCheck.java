@@ -1,5 +1,7 @@
 package io.sluice.queuegroups.machine;
 
+import io.sluice.queuegroups.api.command.TruncateCommand;
+import io.sluice.queuegroups.api.command.DropCommand;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.AdoptGroupCommand;
@@ -122,7 +124,7 @@ public final class CommandCheck {
             case KEEP_DELETED -> KeepDeletedCommand.read(in);
             case PURGE_QUEUE -> PurgeQueueCommand.read(in);
             case REDRIVE -> RedriveCommand.read(in);
-            case SEEK -> SeekCommand.read(in);
+            case SEEK, TRUNCATE, DROP -> readForStream(type, in);
             case CHANGE_SUBSCRIPTION -> ChangeSubscriptionCommand.read(in);
             case PICK_MESSAGES -> PickMessagesCommand.read(in);
             case RESTORE_MESSAGES, RESTORE_PRODUCER, RESTORE_COUNTERS -> readRestore(type, in);
@@ -163,7 +165,16 @@ public final class CommandCheck {
         };
     }
 
-    private static Payload readRestore(CommandType type, PayloadReader in) {
+    private static Payload readForStream(CommandType type, PayloadReader in) {
+return switch (type) {
+case SEEK -> SeekCommand.read(in);
+case TRUNCATE -> TruncateCommand.read(in);
+case DROP -> DropCommand.read(in);
+default -> throw new IllegalArgumentException(type + " is not for a stream");
+};
+}
+
+private static Payload readRestore(CommandType type, PayloadReader in) {
         return switch (type) {
             case RESTORE_MESSAGES -> checkRestore(RestoreMessagesCommand.read(in));
             case RESTORE_PRODUCER -> RestoreProducerCommand.read(in);

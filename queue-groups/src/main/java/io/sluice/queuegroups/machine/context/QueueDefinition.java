@@ -182,7 +182,9 @@ public record QueueDefinition(
         return form() == GroupForm.STREAM;
     }
 
-    /** Name of the subscription of consumers that name none, or empty. */
+    public boolean compacts() { return isStream() && options.get(QueueOption.COMPACT); }
+
+/** Name of the subscription of consumers that name none, or empty. */
     public String defaultSubscription() {
         return options.get(QueueOption.DEFAULT_SUBSCRIPTION);
     }

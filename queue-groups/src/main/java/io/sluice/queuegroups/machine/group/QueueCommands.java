@@ -1,5 +1,8 @@
 package io.sluice.queuegroups.machine.group;
 
+import io.sluice.queuegroups.api.command.TruncateCommand;
+import io.sluice.queuegroups.machine.queue.TopicQueue;
+import io.sluice.queuegroups.api.command.DropCommand;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.Origin;
@@ -71,7 +74,25 @@ final class QueueCommands {
         }
     }
 
-    void delete(DeleteQueueCommand delete) {
+    void truncate(CommandReader command) {
+TruncateCommand truncate = TruncateCommand.read(command.payload());
+if (queues.find(truncate.queueId()) instanceof TopicQueue stream && stream.definition().isStream()) {
+stream.changeStream(line -> answer(command, line.truncate(truncate.offset(), releases)));
+queues.touch(stream);
+} else {
+refuse(command, "the stream was deleted, or has another form now");
+}
+}
+
+void drop(CommandReader command) {
+DropCommand drop = DropCommand.read(command.payload());
+if (queues.find(drop.queueId()) instanceof TopicQueue stream && stream.compaction() != null) {
+stream.changeStream(line -> line.drop(drop));
+queues.touch(stream);
+}
+}
+
+void delete(DeleteQueueCommand delete) {
         Queue queue = queues.remove(delete.queueId(), delete.controlIndex());
         if (queue != null) {
             close(queue, "queue " + queue.definition().name() + " was deleted");

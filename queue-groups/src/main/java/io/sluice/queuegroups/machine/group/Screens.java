@@ -1,5 +1,7 @@
 package io.sluice.queuegroups.machine.group;
 
+import io.sluice.queuegroups.machine.queue.TopicQueue;
+import io.sluice.queuegroups.machine.queue.topic.Compaction;
 import io.sluice.queuegroups.machine.context.ScreenRequests;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.subscription.ScreenTask;
@@ -7,7 +9,7 @@ import io.sluice.queuegroups.machine.subscription.Subscription;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the leader which messages wait for a SCREEN. Changes no state. */
+/** Tells the leader which messages it must read, for a SCREEN or a DROP. Changes no state. */
 public final class Screens {
     private final Groups groups;
     private final ScreenRequests requests;
@@ -43,4 +45,11 @@ public final class Screens {
         }
         return task;
     }
+
+/** Null unless that is a compacted stream whose group takes commands now. */
+public @Nullable Compaction compaction(long groupId, long queueId) {
+GroupMachine group = groups.find(groupId);
+if (group == null || group.isStill() || group.deleted() || group.isKept()) { return null; }
+return group.queues().find(queueId) instanceof TopicQueue stream ? stream.compaction() : null;
+}
 }

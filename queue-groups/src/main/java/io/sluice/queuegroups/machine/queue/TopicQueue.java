@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.queue;
 
+import io.sluice.queuegroups.machine.queue.topic.Compaction;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
@@ -138,7 +139,18 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
         }
     }
 
-    /** A new one takes over from a work queue. @param name for its subscription */
+    /** Null unless it is a compacted stream. */
+public @Nullable Compaction compaction() { return definition().compacts() ? subscriptions.wholeLine().compaction() : null; }
+
+/** Removes messages from the line of a stream. */
+public void changeStream(Consumer<TopicLine> change) {
+TopicLine line = lines.changing(subscriptions.wholeLine());
+change.accept(line);
+subscriptions.wake(line);
+noteDue(line);
+}
+
+/** A new one takes over from a work queue. @param name for its subscription */
     void inherit(QueueHandover from, String name) {
         positions.restore(from.nextPosition());
         subscriptions.inherit(from, name);
@@ -450,11 +462,7 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
         if (retainedMessages != null) {
             return details.with("retained", retainedMessages.table().keyCount());
         }
-        if (!definition().isStream()) {
-            return details;
-        }
-        Line retained = subscriptions.wholeLine().ready;
-        return details.with("firstOffset", retained.front()).with("nextOffset", retained.end());
+        return definition().isStream() ? subscriptions.wholeLine().describe(details) : details;
     }
 
     @Override

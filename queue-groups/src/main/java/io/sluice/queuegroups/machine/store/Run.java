@@ -161,7 +161,11 @@ public record Run(
                 overheadEach);
     }
 
-    public Run inLane(int newLane) {
+    Run sized(long newBytes) {
+return new Run(position, index, ordinal, count, newBytes, expiryMs, publishedMs, readyMs, key, idleKey, lane, priorityLane, origin, overheadEach);
+}
+
+public Run inLane(int newLane) {
         return newLane == lane
                 ? this
                 : new Run(

@@ -1,5 +1,8 @@
 package io.sluice.queuegroups.machine.queue.topic;
 
+import io.sluice.queuegroups.api.command.TruncateCommand;
+import io.sluice.queuegroups.api.QueueDetails;
+import io.sluice.queuegroups.api.command.DropCommand;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.SessionEntries;
@@ -66,6 +69,8 @@ public final class TopicLine {
     /** Whether ticks have yet to bring it within the bounds of the last definition. */
     private boolean shrinking;
 
+private @Nullable Compaction compaction;
+
     private TopicLine(
             long id, LineMatch match, Shared shared, Line ready, DelayedRuns delayed, @Nullable SessionLine session) {
         this.session = session;
@@ -80,8 +85,8 @@ public final class TopicLine {
         this.ready = ready;
         this.delayed = delayed;
         if (session != null) {
-            ready.sealEvery(SESSION_CHUNK_RUNS);
-        }
+            ready.sealEvery(SESSION_CHUNK_RUNS); }
+followCompaction();
     }
 
     TopicLine(long id, LineMatch match, Shared shared, @Nullable SessionLine session) {
@@ -322,12 +327,41 @@ public final class TopicLine {
     }
 
     public void redefined() {
+followCompaction();
         delayed.redefine(context.nowMs(), definition().delayMs());
         shrinking = context.shard().has(FormatFeature.STEPWISE_SHRINKING) && drops();
         shrinking &= exceedsRetention();
     }
 
-    /** Releases what all subscriptions have read. */
+    private void followCompaction() {
+if (!retains() || !definition().compacts()) { compaction = null; }
+else if (compaction == null) { compaction = new Compaction(ready, totals); }
+}
+
+public @Nullable Compaction compaction() { return compaction; }
+
+public void drop(DropCommand drop) {
+Objects.requireNonNull(compaction).apply(drop, context.nowMs(), () -> readers.apply(this));
+}
+
+/** Returns the answer to a {@link TruncateCommand}. As with retention, only unread messages count as dropped. */
+public long truncate(long offset, PendingReleases releases) {
+if (offset > ready.end()) { return TruncateCommand.BEYOND_END; }
+long unread = ready.unreadCount();
+releases.releaseLater(ready.takeBefore(offset == TruncateCommand.END ? ready.end() : Math.max(0, offset)));
+totals.dropped(unread - ready.unreadCount(), DropReason.PURGED);
+return ready.front();
+}
+
+/** Adds the figures of a stream. */
+public QueueDetails describe(QueueDetails details) {
+long gaps = ready.end() - ready.front() - ready.messages();
+QueueDetails all = details.with("firstOffset", ready.front()).with("nextOffset", ready.end());
+all = gaps == 0 ? all : all.with("gaps", gaps);
+return compaction == null ? all : compaction.describe(all);
+}
+
+/** Releases what all subscriptions have read. */
     public void trim() {
         if (hasRead()) {
             ready.trim(new WorkBudget(STEPS));
@@ -442,7 +476,7 @@ public final class TopicLine {
     }
 
     long heapBytes() {
-        return ready.heapBytes() + delayed.heapBytes();
+        return ready.heapBytes() + delayed.heapBytes() + (compaction == null ? 0 : Compaction.HEAP_BYTES);
     }
 
     public void forEachDelayed(Consumer<Run> visitor) {
@@ -451,6 +485,7 @@ public final class TopicLine {
 
     public void verify(List<LineReader> readers) {
         ready.verify(readers);
+if (compaction != null) { compaction.verify(); }
         long[] sums = {ready.messages(), ready.bytes()};
         forEachDelayed(run -> {
             sums[0] += run.count();
@@ -472,8 +507,8 @@ public final class TopicLine {
         ready.write(out);
         delayed.write(out);
         if (out.has(FormatFeature.STEPWISE_SHRINKING)) {
-            out.bool(shrinking);
-        }
+            out.bool(shrinking); }
+if (compaction != null) { compaction.write(out); }
     }
 
     static TopicLine read(StateReader in, Shared shared) {
@@ -488,6 +523,7 @@ public final class TopicLine {
         delayed.buckets().forEach(bucket -> bucket.forEach(shared.context().ledger()::hold));
         TopicLine line = new TopicLine(id, match, shared, ready, delayed, session);
         line.shrinking = in.has(FormatFeature.STEPWISE_SHRINKING) && in.bool();
-        return line;
+        if (line.compaction != null) { line.compaction.read(in); }
+return line;
     }
 }
