@@ -27,7 +27,7 @@ public enum CommandType {
     KEEP_DELETED(14, 4),
     HOLD_EXPIRY(44, 4),
     EXPECT_LOCKOUT(15, 4),
-TRUNCATE(62, 4),
+    TRUNCATE(62, 4),
     /** From an archive of tenants. */
     RESTORE_MESSAGES(9, 2),
     RESTORE_PRODUCER(10, 2),
@@ -64,7 +64,7 @@ TRUNCATE(62, 4),
     FORGET_USAGE(46, 3),
     OUTAGE(40, 4),
     SUSPEND_GROUP(41, 4),
-DROP(47, 4),
+    DROP(47, 4),
     /** A group's way to another shard: the first two at the shard it leaves, the others at the one it comes to. */
     HOLD_GROUP(48),
     LEAVE_GROUP(49),

@@ -1,7 +1,5 @@
 package io.sluice.queuegroups.machine;
 
-import io.sluice.queuegroups.api.command.TruncateCommand;
-import io.sluice.queuegroups.api.command.DropCommand;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.AdoptGroupCommand;
@@ -17,6 +15,7 @@ import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.DeleteGroupCommand;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.DetachConsumerCommand;
+import io.sluice.queuegroups.api.command.DropCommand;
 import io.sluice.queuegroups.api.command.EndPresenceCommand;
 import io.sluice.queuegroups.api.command.ExpectLockoutCommand;
 import io.sluice.queuegroups.api.command.ForgetImportCommand;
@@ -56,6 +55,7 @@ import io.sluice.queuegroups.api.command.SortLanesCommand;
 import io.sluice.queuegroups.api.command.StateHashCommand;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
 import io.sluice.queuegroups.api.command.SuspendGroupCommand;
+import io.sluice.queuegroups.api.command.TruncateCommand;
 import io.sluice.queuegroups.api.command.UnsubscribeCommand;
 import io.sluice.queuegroups.machine.context.MachineLimits;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
@@ -166,15 +166,15 @@ public final class CommandCheck {
     }
 
     private static Payload readForStream(CommandType type, PayloadReader in) {
-return switch (type) {
-case SEEK -> SeekCommand.read(in);
-case TRUNCATE -> TruncateCommand.read(in);
-case DROP -> DropCommand.read(in);
-default -> throw new IllegalArgumentException(type + " is not for a stream");
-};
-}
+        return switch (type) {
+            case SEEK -> SeekCommand.read(in);
+            case TRUNCATE -> TruncateCommand.read(in);
+            case DROP -> DropCommand.read(in);
+            default -> throw new IllegalArgumentException(type + " is not for a stream");
+        };
+    }
 
-private static Payload readRestore(CommandType type, PayloadReader in) {
+    private static Payload readRestore(CommandType type, PayloadReader in) {
         return switch (type) {
             case RESTORE_MESSAGES -> checkRestore(RestoreMessagesCommand.read(in));
             case RESTORE_PRODUCER -> RestoreProducerCommand.read(in);

@@ -21,6 +21,7 @@ import io.sluice.queuegroups.shard.append.FairQueue;
 import io.sluice.queuegroups.shard.append.Outages;
 import io.sluice.queuegroups.shard.append.Pending;
 import io.sluice.queuegroups.shard.append.Proposer;
+import io.sluice.queuegroups.shard.compaction.Compactor;
 import io.sluice.queuegroups.shard.dispatch.Bodies;
 import io.sluice.queuegroups.shard.dispatch.BodyFailures;
 import io.sluice.queuegroups.shard.dispatch.DepartureReader;
@@ -81,6 +82,7 @@ final class ShardParts {
     private final Relocator relocator;
     private final SelectorScanner selectorScanner;
     private final Forwarder forwarder;
+    private final Compactor compactor;
     private final Lockouts lockouts;
     private final VersionRaiser versions;
     private final ShardRequests requests;
@@ -121,6 +123,7 @@ final class ShardParts {
                 new GroupDispatch(verticles, internalAnswers, dropped, departures, forwarder::opened, headers::ask);
         this.relocator = newRelocator();
         this.selectorScanner = newSelectorScanner(name);
+        this.compactor = new Compactor(context, machine, reads(name), figures, leader::propose, clock);
         this.versions = newVersionRaiser();
         this.leaveCensus = figures.census().add(shard, machine::counts);
         this.requests = new ShardRequests(context, replica, node, leader, internalAnswers);
@@ -155,6 +158,7 @@ final class ShardParts {
         forwarder.scan();
         if (leader.leads()) {
             relocate();
+            compactor.step(shardFigures.compactable());
         }
         raiseVersion();
         lookAround();
@@ -222,10 +226,12 @@ final class ShardParts {
                 context, leader, new ForwardRounds(context, leader, reader, node.router(), env, figures), figures);
     }
 
+    private SelectorScanner.Reads reads(String name) {
+        return new SelectorScanner.Reads(messages, damage -> env.fatal().onFatal(name, damage));
+    }
+
     private SelectorScanner newSelectorScanner(String name) {
-        SelectorScanner.Reads reads =
-                new SelectorScanner.Reads(messages, damage -> env.fatal().onFatal(name, damage));
-        SelectorScanner made = new SelectorScanner(context, machine, reads, node.figures(), leader::propose);
+        SelectorScanner made = new SelectorScanner(context, machine, reads(name), node.figures(), leader::propose);
         leader.afterEachEntry(made::screenIfDue);
         return made;
     }
@@ -258,6 +264,7 @@ final class ShardParts {
 
     /** Closes the log, then the verticles; blocks. Nothing is applied any more after it. */
     void close() {
+        compactor.close();
         log.close();
         leaveCensus.run();
         verticles.undeployAll();

@@ -73,7 +73,9 @@ public final class ContentCounter {
         QueueStats stats = queue.stats();
         Long streamEnd = queue.figures().get("nextOffset");
         return streamEnd != null
-                ? streamEnd - queue.figures().getOrDefault("firstOffset", 0L) - queue.figures().getOrDefault("gaps", 0L)
+                ? streamEnd
+                        - queue.figures().getOrDefault("firstOffset", 0L)
+                        - queue.figures().getOrDefault("gaps", 0L)
                 : stats.ready()
                         + stats.delayed()
                         + stats.unacked()

@@ -1,10 +1,11 @@
 package io.sluice.queuegroups.api.command;
 
-import org.jspecify.annotations.Nullable;
-import java.util.List;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.CommandType;
 import java.util.ArrayList;
-import io.sluice.protocol.FormatFeature;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /**
  * One step of a round of compaction: removes the messages from {@code start} to before {@code end}, except the kept.
  *
@@ -15,70 +16,93 @@ import io.sluice.protocol.FormatFeature;
  * @param kept in order. Each has its true size, since the parts of a run are otherwise charged by their number
  * @param result only in the last step of a round
  */
-public record DropCommand(long queueId, Step step, long start, long end, List<Kept> kept, @Nullable Result result) implements Payload {
-public static final int MOST_KEPT = 1_024;
+public record DropCommand(
+        long queueId,
+        Step step,
+        long start,
+        long end,
+        List<Kept> kept,
+        @Nullable Result result) implements Payload {
+    public static final int MOST_KEPT = 1_024;
 
-private static final int ENDS = 1;
-private static final int HAS_TOMBSTONES = 2;
-private static final int DEFERRED = 4;
+    private static final int ENDS = 1;
+    private static final int HAS_TOMBSTONES = 2;
+    private static final int DEFERRED = 4;
 
-/**
- * A step applies only under the definition that its round saw, and only if all earlier steps of the round did.
- *
- * @param number from 0
- */
-public record Step(long controlIndex, long round, int number) {
-public Step next() { return new Step(controlIndex, round, number + 1); }
-}
+    /**
+     * A step applies only under the definition that its round saw, and only if all earlier steps of the round did.
+     *
+     * @param number from 0
+     */
+    public record Step(long controlIndex, long round, int number) {
+        public Step next() {
+            return new Step(controlIndex, round, number + 1);
+        }
+    }
 
-/** Adjacent messages that stay. */
-public record Kept(long start, int count, int bytes) {
-public long end() { return start + count; }
-}
+    /** Adjacent messages that stay. */
+    public record Kept(long start, int count, int bytes) {
+        public long end() {
+            return start + count;
+        }
+    }
 
-/**
- * What a round has achieved.
- *
- * @param cleanEnd before this offset, no key has two messages
- * @param sweptEnd before this offset, there is no tombstone
- * @param hasTombstones whether it met new ones
- * @param deferred whether it left replaced messages, because the tenant is short of heap
- */
-public record Result(long cleanEnd, long sweptEnd, boolean hasTombstones, boolean deferred) {}
+    /**
+     * What a round has achieved.
+     *
+     * @param cleanEnd before this offset, no key has two messages
+     * @param sweptEnd before this offset, there is no tombstone
+     * @param hasTombstones whether it met new ones
+     * @param deferred whether it left replaced messages, because the tenant is short of heap
+     */
+    public record Result(long cleanEnd, long sweptEnd, boolean hasTombstones, boolean deferred) {}
 
-@Override public CommandType type() { return CommandType.DROP; }
+    @Override
+    public CommandType type() {
+        return CommandType.DROP;
+    }
 
-@Override public int layout() { return FormatFeature.KAFKA.since(); }
+    @Override
+    public int layout() {
+        return FormatFeature.KAFKA.since();
+    }
 
-@Override public void write(PayloadWriter out) {
-out.i64(queueId).i64(step.controlIndex).i64(step.round).i32(step.number);
-out.i64(start).i64(end).u16(kept.size());
-kept.forEach(span -> out.i64(span.start).i32(span.count).i32(span.bytes));
-if (result == null) { out.u8(0); } else {
-out.u8(ENDS | (result.hasTombstones ? HAS_TOMBSTONES : 0) | (result.deferred ? DEFERRED : 0));
-out.i64(result.cleanEnd).i64(result.sweptEnd);
-}
-}
+    @Override
+    public void write(PayloadWriter out) {
+        out.i64(queueId).i64(step.controlIndex).i64(step.round).i32(step.number);
+        out.i64(start).i64(end).u16(kept.size());
+        kept.forEach(span -> out.i64(span.start).i32(span.count).i32(span.bytes));
+        if (result == null) {
+            out.u8(0);
+        } else {
+            out.u8(ENDS | (result.hasTombstones ? HAS_TOMBSTONES : 0) | (result.deferred ? DEFERRED : 0));
+            out.i64(result.cleanEnd).i64(result.sweptEnd);
+        }
+    }
 
-public static DropCommand read(PayloadReader in) {
-long queueId = in.i64();
-Step step = new Step(in.i64(), in.i64(), in.i32());
-long start = in.i64();
-long end = in.i64();
-if (start < 0 || end < start) { throw in.malformed("offsets " + start + " to " + end); }
-List<Kept> kept = new ArrayList<>();
-long reached = start;
-for (int left = in.u16(); left > 0; left--) {
-Kept span = new Kept(in.i64(), in.i32(), in.i32());
-if (span.start < reached || span.count < 1 || span.count > end - span.start || span.bytes < span.count) {
-throw in.malformed(span + " does not fit between " + reached + " and " + end);
-}
-reached = span.end();
-kept.add(span);
-}
-int bits = in.u8();
-Result result = (bits & ENDS) == 0 ? null : new Result(in.i64(), in.i64(), (bits & HAS_TOMBSTONES) != 0, (bits & DEFERRED) != 0);
-in.end();
-return new DropCommand(queueId, step, start, end, kept, result);
-}
+    public static DropCommand read(PayloadReader in) {
+        long queueId = in.i64();
+        Step step = new Step(in.i64(), in.i64(), in.i32());
+        long start = in.i64();
+        long end = in.i64();
+        if (start < 0 || end < start) {
+            throw in.malformed("offsets " + start + " to " + end);
+        }
+        List<Kept> kept = new ArrayList<>();
+        long reached = start;
+        for (int left = in.u16(); left > 0; left--) {
+            Kept span = new Kept(in.i64(), in.i32(), in.i32());
+            if (span.start < reached || span.count < 1 || span.count > end - span.start || span.bytes < span.count) {
+                throw in.malformed(span + " does not fit between " + reached + " and " + end);
+            }
+            reached = span.end();
+            kept.add(span);
+        }
+        int bits = in.u8();
+        Result result = (bits & ENDS) == 0
+                ? null
+                : new Result(in.i64(), in.i64(), (bits & HAS_TOMBSTONES) != 0, (bits & DEFERRED) != 0);
+        in.end();
+        return new DropCommand(queueId, step, start, end, kept, result);
+    }
 }

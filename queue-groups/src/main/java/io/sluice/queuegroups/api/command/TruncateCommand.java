@@ -2,26 +2,36 @@ package io.sluice.queuegroups.api.command;
 
 import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.CommandType;
+
 /**
  * Removes the messages of a stream before an offset. The answer is its first offset, or {@link #BEYOND_END}.
  *
  * <p>Layout 4: {@code u64 queueId, u64 offset}.
  */
 public record TruncateCommand(long queueId, long offset) implements Payload {
-/** As the offset: that of the next message. */
-public static final long END = -1;
+    /** As the offset: that of the next message. */
+    public static final long END = -1;
 
-public static final long BEYOND_END = 0;
+    public static final long BEYOND_END = 0;
 
-@Override public CommandType type() { return CommandType.TRUNCATE; }
+    @Override
+    public CommandType type() {
+        return CommandType.TRUNCATE;
+    }
 
-@Override public int layout() { return FormatFeature.KAFKA.since(); }
+    @Override
+    public int layout() {
+        return FormatFeature.KAFKA.since();
+    }
 
-@Override public void write(PayloadWriter out) { out.i64(queueId).i64(offset); }
+    @Override
+    public void write(PayloadWriter out) {
+        out.i64(queueId).i64(offset);
+    }
 
-public static TruncateCommand read(PayloadReader in) {
-TruncateCommand command = new TruncateCommand(in.i64(), in.i64());
-in.end();
-return command;
-}
+    public static TruncateCommand read(PayloadReader in) {
+        TruncateCommand command = new TruncateCommand(in.i64(), in.i64());
+        in.end();
+        return command;
+    }
 }

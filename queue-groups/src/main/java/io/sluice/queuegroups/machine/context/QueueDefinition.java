@@ -182,9 +182,11 @@ public record QueueDefinition(
         return form() == GroupForm.STREAM;
     }
 
-    public boolean compacts() { return isStream() && options.get(QueueOption.COMPACT); }
+    public boolean compacts() {
+        return isStream() && options.get(QueueOption.COMPACT);
+    }
 
-/** Name of the subscription of consumers that name none, or empty. */
+    /** Name of the subscription of consumers that name none, or empty. */
     public String defaultSubscription() {
         return options.get(QueueOption.DEFAULT_SUBSCRIPTION);
     }

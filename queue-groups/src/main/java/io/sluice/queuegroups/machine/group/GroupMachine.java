@@ -256,8 +256,8 @@ public final class GroupMachine {
             case CHANGE_SUBSCRIPTION -> queueCommands.changeSubscription(command);
             case CHANGE_ROUTING -> new RoutingCommands(context, queues, command).change(releases, queueCommands::close);
             case SEEK -> queueCommands.seek(command);
-case TRUNCATE -> queueCommands.truncate(command);
-case DROP -> queueCommands.drop(command);
+            case TRUNCATE -> queueCommands.truncate(command);
+            case DROP -> queueCommands.drop(command);
             case SCREEN -> subscribers.screen(command);
             case FAN_OUT -> queues.touchWaiting();
             case PICK_MESSAGES -> queueCommands.pick(command);

@@ -1,8 +1,5 @@
 package io.sluice.queuegroups.machine.group;
 
-import io.sluice.queuegroups.api.command.TruncateCommand;
-import io.sluice.queuegroups.machine.queue.TopicQueue;
-import io.sluice.queuegroups.api.command.DropCommand;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.Origin;
@@ -12,6 +9,7 @@ import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
+import io.sluice.queuegroups.api.command.DropCommand;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.ForwardedCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
@@ -22,6 +20,7 @@ import io.sluice.queuegroups.api.command.RedriveCommand;
 import io.sluice.queuegroups.api.command.RelocateCommand;
 import io.sluice.queuegroups.api.command.SeekCommand;
 import io.sluice.queuegroups.api.command.SortLanesCommand;
+import io.sluice.queuegroups.api.command.TruncateCommand;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.entry.CommandReader;
@@ -29,6 +28,7 @@ import io.sluice.queuegroups.machine.entry.MessageArea;
 import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
+import io.sluice.queuegroups.machine.queue.TopicQueue;
 import io.sluice.queuegroups.machine.queue.messages.MessageScanner;
 import io.sluice.queuegroups.machine.queue.routing.DeadLetterForward;
 import io.sluice.queuegroups.machine.queue.work.WorkBacklog;
@@ -75,24 +75,25 @@ final class QueueCommands {
     }
 
     void truncate(CommandReader command) {
-TruncateCommand truncate = TruncateCommand.read(command.payload());
-if (queues.find(truncate.queueId()) instanceof TopicQueue stream && stream.definition().isStream()) {
-stream.changeStream(line -> answer(command, line.truncate(truncate.offset(), releases)));
-queues.touch(stream);
-} else {
-refuse(command, "the stream was deleted, or has another form now");
-}
-}
+        TruncateCommand truncate = TruncateCommand.read(command.payload());
+        if (queues.find(truncate.queueId()) instanceof TopicQueue stream
+                && stream.definition().isStream()) {
+            stream.changeStream(line -> answer(command, line.truncate(truncate.offset(), releases)));
+            queues.touch(stream);
+        } else {
+            refuse(command, "the stream was deleted, or has another form now");
+        }
+    }
 
-void drop(CommandReader command) {
-DropCommand drop = DropCommand.read(command.payload());
-if (queues.find(drop.queueId()) instanceof TopicQueue stream && stream.compaction() != null) {
-stream.changeStream(line -> line.drop(drop));
-queues.touch(stream);
-}
-}
+    void drop(CommandReader command) {
+        DropCommand drop = DropCommand.read(command.payload());
+        if (queues.find(drop.queueId()) instanceof TopicQueue stream && stream.compaction() != null) {
+            stream.changeStream(line -> line.drop(drop));
+            queues.touch(stream);
+        }
+    }
 
-void delete(DeleteQueueCommand delete) {
+    void delete(DeleteQueueCommand delete) {
         Queue queue = queues.remove(delete.queueId(), delete.controlIndex());
         if (queue != null) {
             close(queue, "queue " + queue.definition().name() + " was deleted");

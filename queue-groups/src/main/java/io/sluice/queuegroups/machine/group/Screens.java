@@ -1,9 +1,9 @@
 package io.sluice.queuegroups.machine.group;
 
-import io.sluice.queuegroups.machine.queue.TopicQueue;
-import io.sluice.queuegroups.machine.queue.topic.Compaction;
 import io.sluice.queuegroups.machine.context.ScreenRequests;
 import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.queue.TopicQueue;
+import io.sluice.queuegroups.machine.queue.topic.Compaction;
 import io.sluice.queuegroups.machine.subscription.ScreenTask;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import java.util.List;
@@ -46,10 +46,12 @@ public final class Screens {
         return task;
     }
 
-/** Null unless that is a compacted stream whose group takes commands now. */
-public @Nullable Compaction compaction(long groupId, long queueId) {
-GroupMachine group = groups.find(groupId);
-if (group == null || group.isStill() || group.deleted() || group.isKept()) { return null; }
-return group.queues().find(queueId) instanceof TopicQueue stream ? stream.compaction() : null;
-}
+    /** Null unless that is a compacted stream whose group takes commands now. */
+    public @Nullable Compaction compaction(long groupId, long queueId) {
+        GroupMachine group = groups.find(groupId);
+        if (group == null || group.isStill() || group.deleted() || group.isKept()) {
+            return null;
+        }
+        return group.queues().find(queueId) instanceof TopicQueue stream ? stream.compaction() : null;
+    }
 }

@@ -1,6 +1,5 @@
 package io.sluice.queuegroups.machine.queue;
 
-import io.sluice.queuegroups.machine.queue.topic.Compaction;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
@@ -22,6 +21,7 @@ import io.sluice.queuegroups.machine.queue.messages.QueueHandover;
 import io.sluice.queuegroups.machine.queue.messages.RedriveTarget;
 import io.sluice.queuegroups.machine.queue.messages.RoutingBudget;
 import io.sluice.queuegroups.machine.queue.messages.StoredMessage;
+import io.sluice.queuegroups.machine.queue.topic.Compaction;
 import io.sluice.queuegroups.machine.queue.topic.Positions;
 import io.sluice.queuegroups.machine.queue.topic.RetainedMessages;
 import io.sluice.queuegroups.machine.queue.topic.TopicFigures;
@@ -37,7 +37,6 @@ import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.Chunk;
 import io.sluice.queuegroups.machine.store.DelayedRuns;
-import io.sluice.queuegroups.machine.store.Line;
 import io.sluice.queuegroups.machine.store.LineReader;
 import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Run;
@@ -140,17 +139,19 @@ public final class TopicQueue implements Queue, NamedSubscriptions {
     }
 
     /** Null unless it is a compacted stream. */
-public @Nullable Compaction compaction() { return definition().compacts() ? subscriptions.wholeLine().compaction() : null; }
+    public @Nullable Compaction compaction() {
+        return definition().compacts() ? subscriptions.wholeLine().compaction() : null;
+    }
 
-/** Removes messages from the line of a stream. */
-public void changeStream(Consumer<TopicLine> change) {
-TopicLine line = lines.changing(subscriptions.wholeLine());
-change.accept(line);
-subscriptions.wake(line);
-noteDue(line);
-}
+    /** Removes messages from the line of a stream. */
+    public void changeStream(Consumer<TopicLine> change) {
+        TopicLine line = lines.changing(subscriptions.wholeLine());
+        change.accept(line);
+        subscriptions.wake(line);
+        noteDue(line);
+    }
 
-/** A new one takes over from a work queue. @param name for its subscription */
+    /** A new one takes over from a work queue. @param name for its subscription */
     void inherit(QueueHandover from, String name) {
         positions.restore(from.nextPosition());
         subscriptions.inherit(from, name);

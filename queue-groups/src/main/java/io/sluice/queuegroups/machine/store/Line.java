@@ -241,19 +241,25 @@ public final class Line {
     }
 
     /** About the bytes of the messages from a position on. Decodes nothing. */
-public long bytesFrom(long position) {
-long sum = 0;
-for (Chunk chunk : sealed.tailMap(position, false).values()) {
-double part = (double) (chunk.endPosition() - position) / (chunk.endPosition() - chunk.startPosition());
-sum += (long) (chunk.bytes() * Math.min(1, part));
-}
-return sum + tail.stream().filter(run -> run.endPosition() > position).mapToLong(Run::bytes).sum();
-}
+    public long bytesFrom(long position) {
+        long sum = 0;
+        for (Chunk chunk : sealed.tailMap(position, false).values()) {
+            double part = (double) (chunk.endPosition() - position) / (chunk.endPosition() - chunk.startPosition());
+            sum += (long) (chunk.bytes() * Math.min(1, part));
+        }
+        return sum
+                + tail.stream()
+                        .filter(run -> run.endPosition() > position)
+                        .mapToLong(Run::bytes)
+                        .sum();
+    }
 
-/** Messages that some reader has yet to read. */
-public long unreadCount() { return countFrom(needed()); }
+    /** Messages that some reader has yet to read. */
+    public long unreadCount() {
+        return countFrom(needed());
+    }
 
-/** Position of the first message that entered at that time or later, else the end. */
+    /** Position of the first message that entered at that time or later, else the end. */
     public long positionAt(long timeMs) {
         long low = front;
         long high = end;
@@ -367,38 +373,41 @@ public long unreadCount() { return countFrom(needed()); }
     }
 
     /** Removes messages anywhere, and leaves the front where it is. They count as never added. */
-public void remove(DropCommand drop, List<LineReader> readers) {
-edits++;
-RunThinning thinning = new RunThinning(drop, storage);
-List<Run> kept = rewritten(takeAround(drop.start(), drop.end()), thinning);
-int chunkCount = (kept.size() + chunkRuns - 1) / chunkRuns;
-for (int i = 0; i < chunkCount; i++) {
-Chunk chunk = Chunk.seal(kept.subList(kept.size() * i / chunkCount, kept.size() * (i + 1) / chunkCount));
-sealed.put(chunk.endPosition(), chunk);
-}
-long count = thinning.removedBefore(end);
-added -= count;
-bytes -= thinning.removedBytes();
-for (LineReader reader : readers) {
-long read = thinning.removedBefore(reader.position());
-reader.removed(read, count - read);
-}
-}
+    public void remove(DropCommand drop, List<LineReader> readers) {
+        edits++;
+        RunThinning thinning = new RunThinning(drop, storage);
+        List<Run> kept = rewritten(takeAround(drop.start(), drop.end()), thinning);
+        int chunkCount = (kept.size() + chunkRuns - 1) / chunkRuns;
+        for (int i = 0; i < chunkCount; i++) {
+            Chunk chunk = Chunk.seal(kept.subList(kept.size() * i / chunkCount, kept.size() * (i + 1) / chunkCount));
+            sealed.put(chunk.endPosition(), chunk);
+        }
+        long count = thinning.removedBefore(end);
+        added -= count;
+        bytes -= thinning.removedBytes();
+        for (LineReader reader : readers) {
+            long read = thinning.removedBefore(reader.position());
+            reader.removed(read, count - read);
+        }
+    }
 
-/** Takes out the parts that have these positions, and a small chunk before them, so that small ones merge. */
-private List<Run> takeAround(long from, long to) {
-Map.Entry<Long, Chunk> before = sealed.floorEntry(from);
-Chunk next = before != null && before.getValue().runs() < chunkRuns / 2 ? before.getValue() : chunk(from);
-List<Run> runs = new ArrayList<>();
-for (; next != null && next.startPosition() < to; next = chunk(from)) {
-sealed.remove(next.endPosition());
-next.forEach(runs::add);
-}
-if (next == null) { runs.addAll(tail); tail.clear(); }
-return runs;
-}
+    /** Takes out the parts that have these positions, and a small chunk before them, so that small ones merge. */
+    private List<Run> takeAround(long from, long to) {
+        Map.Entry<Long, Chunk> before = sealed.floorEntry(from);
+        Chunk next = before != null && before.getValue().runs() < chunkRuns / 2 ? before.getValue() : chunk(from);
+        List<Run> runs = new ArrayList<>();
+        for (; next != null && next.startPosition() < to; next = chunk(from)) {
+            sealed.remove(next.endPosition());
+            next.forEach(runs::add);
+        }
+        if (next == null) {
+            runs.addAll(tail);
+            tail.clear();
+        }
+        return runs;
+    }
 
-/** The part of the run that is held. */
+    /** The part of the run that is held. */
     private Run live(Run run) {
         int gone = (int) Math.max(0, front - run.position());
         return gone == 0 ? run : run.part(gone, run.count() - gone);

@@ -162,10 +162,24 @@ public record Run(
     }
 
     Run sized(long newBytes) {
-return new Run(position, index, ordinal, count, newBytes, expiryMs, publishedMs, readyMs, key, idleKey, lane, priorityLane, origin, overheadEach);
-}
+        return new Run(
+                position,
+                index,
+                ordinal,
+                count,
+                newBytes,
+                expiryMs,
+                publishedMs,
+                readyMs,
+                key,
+                idleKey,
+                lane,
+                priorityLane,
+                origin,
+                overheadEach);
+    }
 
-public Run inLane(int newLane) {
+    public Run inLane(int newLane) {
         return newLane == lane
                 ? this
                 : new Run(

@@ -1,72 +1,92 @@
 package io.sluice.queuegroups.machine.store;
 
+import io.sluice.queuegroups.api.command.DropCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.TreeMap;
-import io.sluice.queuegroups.api.command.DropCommand;
+import java.util.function.Consumer;
+
 /** Says what a DROP leaves of each run, and releases the rest. It must see the runs in order. Use it once. */
 final class RunThinning implements RunDeque.Rewriter {
-private final DropCommand drop;
-private final Storage storage;
+    private final DropCommand drop;
+    private final Storage storage;
 
-/** By their first position. */
-private final TreeMap<Long, Gap> gaps = new TreeMap<>();
+    /** By their first position. */
+    private final TreeMap<Long, Gap> gaps = new TreeMap<>();
 
-private int nextKept;
-private long removedCount;
-private long removedBytes;
+    private int nextKept;
+    private long removedCount;
+    private long removedBytes;
 
-private record Gap(long count, long earlierCount) {}
+    private record Gap(long count, long earlierCount) {}
 
-RunThinning(DropCommand drop, Storage storage) { this.drop = drop; this.storage = storage; }
+    RunThinning(DropCommand drop, Storage storage) {
+        this.drop = drop;
+        this.storage = storage;
+    }
 
-@Override
-public void rewrite(Run run, Consumer<Run> replacement) {
-if (run.endPosition() <= drop.start() || run.position() >= drop.end()) { replacement.accept(run); return; }
-long reached = run.position();
-for (Run part : keptParts(run)) {
-noteGap(reached, part.position());
-reached = part.endPosition();
-storage.hold(part);
-removedBytes -= part.bytes();
-replacement.accept(part);
-}
-noteGap(reached, run.endPosition());
-storage.release(run);
-removedBytes += run.bytes();
-}
+    @Override
+    public void rewrite(Run run, Consumer<Run> replacement) {
+        if (run.endPosition() <= drop.start() || run.position() >= drop.end()) {
+            replacement.accept(run);
+            return;
+        }
+        long reached = run.position();
+        for (Run part : keptParts(run)) {
+            noteGap(reached, part.position());
+            reached = part.endPosition();
+            storage.hold(part);
+            removedBytes -= part.bytes();
+            replacement.accept(part);
+        }
+        noteGap(reached, run.endPosition());
+        storage.release(run);
+        removedBytes += run.bytes();
+    }
 
-private List<Run> keptParts(Run run) {
-List<Run> parts = new ArrayList<>(2);
-if (run.position() < drop.start()) { parts.add(within(run, 0, drop.start())); }
-for (; nextKept < drop.kept().size(); nextKept++) {
-DropCommand.Kept span = drop.kept().get(nextKept);
-if (span.end() > run.position() && span.start() < run.endPosition()) {
-// Retention or a relocation may have cut the run since the leader read it.
-Run part = within(run, span.start(), span.end());
-parts.add(part.count() == span.count() ? part.sized(span.bytes()) : part);
-}
-if (span.end() > run.endPosition()) { break; }
-}
-if (run.endPosition() > drop.end()) { parts.add(within(run, drop.end(), Long.MAX_VALUE)); }
-return parts;
-}
+    private List<Run> keptParts(Run run) {
+        List<Run> parts = new ArrayList<>(2);
+        if (run.position() < drop.start()) {
+            parts.add(within(run, 0, drop.start()));
+        }
+        for (; nextKept < drop.kept().size(); nextKept++) {
+            DropCommand.Kept span = drop.kept().get(nextKept);
+            if (span.end() > run.position() && span.start() < run.endPosition()) {
+                // Retention or a relocation may have cut the run since the leader read it.
+                Run part = within(run, span.start(), span.end());
+                parts.add(part.count() == span.count() ? part.sized(span.bytes()) : part);
+            }
+            if (span.end() > run.endPosition()) {
+                break;
+            }
+        }
+        if (run.endPosition() > drop.end()) {
+            parts.add(within(run, drop.end(), Long.MAX_VALUE));
+        }
+        return parts;
+    }
 
-private static Run within(Run run, long start, long end) {
-long from = Math.max(start, run.position());
-return run.part((int) (from - run.position()), (int) (Math.min(end, run.endPosition()) - from));
-}
+    private static Run within(Run run, long start, long end) {
+        long from = Math.max(start, run.position());
+        return run.part((int) (from - run.position()), (int) (Math.min(end, run.endPosition()) - from));
+    }
 
-private void noteGap(long start, long end) {
-if (start < end) { gaps.put(start, new Gap(end - start, removedCount)); removedCount += end - start; }
-}
+    private void noteGap(long start, long end) {
+        if (start < end) {
+            gaps.put(start, new Gap(end - start, removedCount));
+            removedCount += end - start;
+        }
+    }
 
-long removedBefore(long position) {
-Map.Entry<Long, Gap> last = gaps.lowerEntry(position);
-return last == null ? 0 : last.getValue().earlierCount + Math.min(last.getValue().count, position - last.getKey());
-}
+    long removedBefore(long position) {
+        Map.Entry<Long, Gap> last = gaps.lowerEntry(position);
+        return last == null
+                ? 0
+                : last.getValue().earlierCount + Math.min(last.getValue().count, position - last.getKey());
+    }
 
-long removedBytes() { return removedBytes; }
+    long removedBytes() {
+        return removedBytes;
+    }
 }

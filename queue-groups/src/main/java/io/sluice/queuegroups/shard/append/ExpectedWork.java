@@ -30,8 +30,8 @@ final class ExpectedWork {
     private static final int MOST_RUNS = 1 << 16;
     private static final int STEPS_PER_BYTE = 2;
 
-/** However small, a DROP may decode and seal some chunks. */
-private static final int DROP_BYTES = 8 << 10;
+    /** However small, a DROP may decode and seal some chunks. */
+    private static final int DROP_BYTES = 8 << 10;
 
     private final Long2IntOpenHashMap runs = new Long2IntOpenHashMap();
 
@@ -42,8 +42,10 @@ private static final int DROP_BYTES = 8 << 10;
         if (command.type() == CommandType.PUBLISH) {
             return routingBytes.get(command.tenantId());
         }
-        if (command.type() == CommandType.DROP) { return DROP_BYTES; }
-if (!command.type().movesMessages()) {
+        if (command.type() == CommandType.DROP) {
+            return DROP_BYTES;
+        }
+        if (!command.type().movesMessages()) {
             return 0;
         }
         int most = runs.get(command.tenantId());

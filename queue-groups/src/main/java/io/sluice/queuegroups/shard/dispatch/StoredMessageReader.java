@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +57,24 @@ public final class StoredMessageReader {
         Request request = new Request(wanted, mode, receiver, Promise.promise());
         proceed(request, 0, false);
         return request.done.future();
+    }
+
+    /** Does short work in a turn of the tenant, and charges its time. Completes on any thread. */
+    public <T> Future<T> compute(long tenantId, Supplier<T> work) {
+        Promise<Void> turn = Promise.promise();
+        Future<T> done = turn.future().map(began -> {
+            long startNs = System.nanoTime();
+            T result = work.get();
+            worked(tenantId, System.nanoTime() - startNs);
+            return result;
+        });
+        inTurn(tenantId, BodyReaders.UNCOUNTED, unused -> turn.complete());
+        return done;
+    }
+
+    /** Charges the time that a {@link Receiver} took. */
+    public void worked(long tenantId, long workNs) {
+        readers.charge(tenantId, 0, workNs);
     }
 
     /** For work that cannot go on without what it read. */

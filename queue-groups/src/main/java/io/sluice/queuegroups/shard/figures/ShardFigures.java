@@ -4,11 +4,13 @@ import io.sluice.config.HeapAccount;
 import io.sluice.config.HeapUse;
 import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.LocalQueueIds;
+import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.machine.ChangeVisitor;
 import io.sluice.queuegroups.machine.ShardMachine;
+import io.sluice.queuegroups.machine.queue.topic.Compaction;
 import io.sluice.queuegroups.machine.state.StateHeap;
 import io.sluice.queuegroups.machine.store.KeptLoad;
 import it.unimi.dsi.fastutil.longs.Long2LongOpenHashMap;
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * One snapshot of what a shard's queues and tenants hold, brought up to date from what changed since. Every replica
  * keeps one, so that a new leader does not have to look at all queues.
  *
- * <p><em>Confined to:</em> the reader of the machine, but for {@link #liveBytes}.
+ * <p><em>Confined to:</em> the reader of the machine, but for {@link #liveBytes} and {@link #compactable}.
  */
 public final class ShardFigures implements ChangeVisitor {
     /** A consumer as the machine has it. */
@@ -51,6 +53,8 @@ public final class ShardFigures implements ChangeVisitor {
     private final Long2ObjectOpenHashMap<TenantTotals> queueSums = new Long2ObjectOpenHashMap<>();
     private final ConcurrentHashMap<Long, TenantTotals> tenants = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, SubscriptionLags.Topic> topics = new ConcurrentHashMap<>();
+    private final Map<Long, Set<QueueId>> compactable = new ConcurrentHashMap<>();
+
     /** By queue. */
     private final Long2ObjectOpenHashMap<QueueLevels> levels = new Long2ObjectOpenHashMap<>();
 
@@ -81,6 +85,11 @@ public final class ShardFigures implements ChangeVisitor {
     /** Message bytes that the state refers to. Any thread. */
     public long liveBytes() {
         return liveBytes.get();
+    }
+
+    /** The streams that have something left to compact, by tenant. Any thread. */
+    public Map<Long, Set<QueueId>> compactable() {
+        return compactable;
     }
 
     public void leading() {
@@ -124,6 +133,7 @@ public final class ShardFigures implements ChangeVisitor {
         tenants.forEach((tenantId, held) -> charge(tenantId, TenantTotals.NONE.minus(held)));
         tenants.clear();
         topics.clear();
+        compactable.clear();
         quarantined.clear();
         List.copyOf(kept.keySet()).forEach(tenantId -> keep(tenantId, KeptLoad.NONE));
         keptQueues.clear();
@@ -173,6 +183,18 @@ public final class ShardFigures implements ChangeVisitor {
         List<Held> held = new ArrayList<>();
         machine().forEachConsumer(groupId, queueId, (state, origin) -> held.add(new Held(origin, state)));
         consumers.put(queueId, held);
+        noteCompaction(tenantId, new QueueId(groupId, queueId));
+    }
+
+    private void noteCompaction(long tenantId, QueueId id) {
+        Compaction compaction = machine().screens().compaction(id.groupId(), id.queueId());
+        if (compaction != null && compaction.hasWork()) {
+            compactable
+                    .computeIfAbsent(tenantId, any -> ConcurrentHashMap.newKeySet())
+                    .add(id);
+        } else {
+            compactable.computeIfPresent(tenantId, (any, ids) -> ids.remove(id) && ids.isEmpty() ? null : ids);
+        }
     }
 
     private QueueTraffic.Place place(long tenantId, long groupId, long queueId) {

@@ -86,6 +86,14 @@ public final class TenantShardFigures {
         selectorSteps.add(steps);
     }
 
+    /** Only tenants that compact get these series. */
+    public void compacted(long count, long readBytes) {
+        meters.counter("sluice_compacted_total", "Messages that compaction removed")
+                .add(count);
+        meters.counter("sluice_compaction_read_bytes_total", "Bytes of messages that compaction read")
+                .add(readBytes);
+    }
+
     public void screened(long count) {
         screened.add(count);
     }

@@ -138,9 +138,12 @@ class CommandLayoutsTest {
     }
 
     static Stream<Payload> ofDeletions() {
-        return Stream.of(new TruncateCommand(1, 2),
-new DropCommand(1, new DropCommand.Step(2, 3, 4), 5, 9, List.of(new DropCommand.Kept(6, 2, 30)), null),
-new DropCommand(1, new DropCommand.Step(2, 3, 4), 0, 0, List.of(), new DropCommand.Result(6, 5, true, true)),new KeepDeletedCommand(1, 2));
+        return Stream.of(
+                new TruncateCommand(1, 2),
+                new DropCommand(1, new DropCommand.Step(2, 3, 4), 5, 9, List.of(new DropCommand.Kept(6, 2, 30)), null),
+                new DropCommand(
+                        1, new DropCommand.Step(2, 3, 4), 0, 0, List.of(), new DropCommand.Result(6, 5, true, true)),
+                new KeepDeletedCommand(1, 2));
     }
 
     static Stream<Payload> ofLockouts() {

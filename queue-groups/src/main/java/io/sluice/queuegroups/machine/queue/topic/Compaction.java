@@ -1,22 +1,23 @@
 package io.sluice.queuegroups.machine.queue.topic;
 
 import io.sluice.protocol.QueueOption;
-import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.api.QueueDetails;
+import io.sluice.queuegroups.api.command.DropCommand;
+import io.sluice.queuegroups.api.command.MalformedCommandException;
+import io.sluice.queuegroups.machine.context.QueueTotals;
+import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
-import org.jspecify.annotations.Nullable;
+import io.sluice.queuegroups.machine.store.Line;
+import io.sluice.queuegroups.machine.store.LineCursor;
 import io.sluice.queuegroups.machine.store.LineReader;
+import io.sluice.queuegroups.machine.store.Run;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import io.sluice.queuegroups.machine.context.QueueTotals;
-import java.util.ArrayDeque;
-import io.sluice.queuegroups.machine.store.LineCursor;
-import io.sluice.queuegroups.machine.state.Check;
 import java.util.function.Supplier;
-import io.sluice.queuegroups.machine.store.Line;
-import io.sluice.queuegroups.api.QueueDetails;
-import io.sluice.queuegroups.api.command.MalformedCommandException;
-import io.sluice.queuegroups.api.command.DropCommand;
+import org.jspecify.annotations.Nullable;
+
 /**
  * How far a stream is compacted, and when the leader is to go on (docs/adr/0171).
  *
@@ -24,158 +25,197 @@ import io.sluice.queuegroups.api.command.DropCommand;
  * that part for {@code tombstoneMs}.
  */
 public final class Compaction {
-/** Younger messages are left alone, so that a reader which keeps up sees all of them. */
-public static final long LEAST_LAG_MS = 10_000;
+    /** Younger messages are left alone, so that a reader which keeps up sees all of them. */
+    public static final long LEAST_LAG_MS = 10_000;
 
-static final int HEAP_BYTES = 700;
+    static final int HEAP_BYTES = 700;
 
-private static final int MOST_MARKS = 16;
-private static final int MARKS_IN_RETENTION = 8;
-private static final int WINDOW_RUNS = 1_024;
-private static final int WINDOW_MESSAGES = 16_384;
+    private static final int MOST_MARKS = 16;
+    private static final int MARKS_IN_RETENTION = 8;
+    private static final int WINDOW_RUNS = 1_024;
+    private static final int WINDOW_MESSAGES = 16_384;
 
-/** A round is worth its reads if the clean part is at most so many times the new one. */
-private static final int BUSY_RATIO = 2;
+    /** A round is worth its reads if the clean part is at most so many times the new one. */
+    private static final int BUSY_RATIO = 2;
 
-/** The same for a stream that gets no more messages. Its tenant's quota may be full. */
-private static final int QUIET_RATIO = 16;
+    /** The same for a stream that gets no more messages. Its tenant's quota may be full. */
+    private static final int QUIET_RATIO = 16;
 
-/** Other rounds are so rare that they read this much on average. */
-private static final int IDLE_BYTES_PER_MS = 16;
+    /** Other rounds are so rare that they read this much on average. */
+    private static final int IDLE_BYTES_PER_MS = 16;
 
-private static final int DEFERRED_BYTES_PER_MS = 1_000;
-private static final long LEAST_DEFERRAL_MS = 60_000;
+    private static final int DEFERRED_BYTES_PER_MS = 1_000;
+    private static final long LEAST_DEFERRAL_MS = 60_000;
 
-private final Line line;
-private final QueueTotals totals;
+    private final Line line;
+    private final QueueTotals totals;
 
-/** Of the rounds that met tombstones which are still there, the oldest first. */
-private final ArrayDeque<Mark> marks = new ArrayDeque<>(2);
+    /** Of the rounds that met tombstones which are still there, the oldest first. */
+    private final ArrayDeque<Mark> marks = new ArrayDeque<>(2);
 
-private long cleanEnd;
-private long sweptEnd;
-private long lastRoundMs;
-private boolean deferred;
-private long round;
-private int nextStep;
+    private long cleanEnd;
+    private long sweptEnd;
+    private long lastRoundMs;
+    private boolean deferred;
+    private long round;
+    private int nextStep;
 
-/** The messages before {@code end} have been clean since that time. */
-private record Mark(long end, long timeMs) {}
+    /** The messages before {@code end} have been clean since that time. */
+    private record Mark(long end, long timeMs) {}
 
-/**
- * The work of one round.
- *
- * @param count of the messages from {@code cleanEnd} to {@code end}
- * @param tombstoneEnd tombstones before this offset may go
- */
-public record Plan(long controlIndex, long cleanEnd, long end, long count, long tombstoneEnd) {}
+    /**
+     * The work of one round.
+     *
+     * @param count of the messages from {@code cleanEnd} to {@code end}
+     * @param tombstoneEnd tombstones before this offset may go
+     */
+    public record Plan(long controlIndex, long cleanEnd, long end, long count, long tombstoneEnd) {}
 
-Compaction(Line line, QueueTotals totals) { this.line = line; this.totals = totals; }
+    Compaction(Line line, QueueTotals totals) {
+        this.line = line;
+        this.totals = totals;
+    }
 
-private long cleanEnd() { return Math.max(cleanEnd, line.front()); }
+    private long cleanEnd() {
+        return Math.max(cleanEnd, line.front());
+    }
 
-private long option(QueueOption<Long> option) { return totals.definition().options().get(option); }
+    private long option(QueueOption<Long> option) {
+        return totals.definition().options().get(option);
+    }
 
-/** Whether time alone can make a round due. */
-public boolean hasWork() { return cleanEnd() < line.end() || !marks.isEmpty() && sweptEnd < line.end() - 1; }
+    /** Whether time alone can make a round due. */
+    public boolean hasWork() {
+        return cleanEnd() < line.end() || !marks.isEmpty() && sweptEnd < line.end() - 1;
+    }
 
-/** Null unless a round is due. Changes nothing. */
-public @Nullable Plan plan(long nowMs) {
-long restedMs = nowMs - lastRoundMs;
-if (deferred && restedMs < Math.max(LEAST_DEFERRAL_MS, line.bytes() / DEFERRED_BYTES_PER_MS)) { return null; }
-long start = cleanEnd();
-long oldMs = nowMs - Math.max(LEAST_LAG_MS, option(QueueOption.COMPACTION_LAG_MS));
-Run last = start == line.end() ? null : new LineCursor(line).at(line.end() - 1);
-long lastMs = last == null ? 0 : Line.enteredMs(last);
-long end = last != null && lastMs <= oldMs || start == line.end() ? line.end() : Math.max(start, line.positionAt(oldMs + 1));
-long uncompacted = line.countFrom(start);
-long count = uncompacted - line.countFrom(end);
-int ratio = nowMs - lastMs >= LEAST_LAG_MS ? QUIET_RATIO : BUSY_RATIO;
-boolean pays = count * ratio >= line.messages() - uncompacted
-|| (line.bytesFrom(start) - line.bytesFrom(end)) * ratio >= line.bytes() - line.bytesFrom(start);
-long tombstoneEnd = tombstoneEnd(nowMs);
-boolean due = (end > start || tombstoneEnd > sweptEnd) && (pays || restedMs >= line.bytes() / IDLE_BYTES_PER_MS);
-return due ? new Plan(totals.definition().controlIndex(), start, end, count, tombstoneEnd) : null;
-}
+    /** Null unless a round is due. Changes nothing. */
+    public @Nullable Plan plan(long nowMs) {
+        long restedMs = nowMs - lastRoundMs;
+        if (deferred && restedMs < Math.max(LEAST_DEFERRAL_MS, line.bytes() / DEFERRED_BYTES_PER_MS)) {
+            return null;
+        }
+        long start = cleanEnd();
+        long oldMs = nowMs - Math.max(LEAST_LAG_MS, option(QueueOption.COMPACTION_LAG_MS));
+        Run last = start == line.end() ? null : new LineCursor(line).at(line.end() - 1);
+        long lastMs = last == null ? 0 : Line.enteredMs(last);
+        long end = last != null && lastMs <= oldMs || start == line.end()
+                ? line.end()
+                : Math.max(start, line.positionAt(oldMs + 1));
+        long uncompacted = line.countFrom(start);
+        long count = uncompacted - line.countFrom(end);
+        int ratio = nowMs - lastMs >= LEAST_LAG_MS ? QUIET_RATIO : BUSY_RATIO;
+        boolean pays = count * ratio >= line.messages() - uncompacted
+                || (line.bytesFrom(start) - line.bytesFrom(end)) * ratio >= line.bytes() - line.bytesFrom(start);
+        long tombstoneEnd = tombstoneEnd(nowMs);
+        boolean due =
+                (end > start || tombstoneEnd > sweptEnd) && (pays || restedMs >= line.bytes() / IDLE_BYTES_PER_MS);
+        return due ? new Plan(totals.definition().controlIndex(), start, end, count, tombstoneEnd) : null;
+    }
 
-/** The last message always stays, so that readers reach the end. */
-private long tombstoneEnd(long nowMs) {
-long end = 0;
-for (Mark mark : marks) {
-end = nowMs - mark.timeMs >= option(QueueOption.TOMBSTONE_MS) ? mark.end : end;
-}
-return totals.definition().ttl().pause().isInForce() ? 0 : Math.min(end, line.end() - 1);
-}
+    /** The last message always stays, so that readers reach the end. */
+    private long tombstoneEnd(long nowMs) {
+        long end = 0;
+        for (Mark mark : marks) {
+            end = nowMs - mark.timeMs >= option(QueueOption.TOMBSTONE_MS) ? mark.end : end;
+        }
+        return totals.definition().ttl().pause().isInForce() ? 0 : Math.min(end, line.end() - 1);
+    }
 
-/** The next runs that have messages between these offsets, as many as one DROP may concern. Changes nothing. */
-public List<Run> window(long start, long end) {
-List<Run> runs = new ArrayList<>();
-long[] count = {0};
-line.visit(start, run -> {
-long from = Math.max(start, run.position());
-long to = Math.min(end, run.endPosition());
-if (from < to) {
-runs.add(run.part((int) (from - run.position()), (int) (to - from)));
-count[0] += to - from;
-}
-return to < end && runs.size() < WINDOW_RUNS && count[0] < WINDOW_MESSAGES;
-});
-return runs;
-}
+    /** The next runs that have messages between these offsets, as many as one DROP may concern. Changes nothing. */
+    public List<Run> window(long start, long end) {
+        List<Run> runs = new ArrayList<>();
+        long[] count = {0};
+        line.visit(start, run -> {
+            long from = Math.max(start, run.position());
+            long to = Math.min(end, run.endPosition());
+            if (from < to) {
+                runs.add(run.part((int) (from - run.position()), (int) (to - from)));
+                count[0] += to - from;
+            }
+            return to < end && runs.size() < WINDOW_RUNS && count[0] < WINDOW_MESSAGES;
+        });
+        return runs;
+    }
 
-public boolean accepts(DropCommand.Step step) {
-return step.controlIndex() == totals.definition().controlIndex()
-&& (step.number() == 0 || step.round() == round && step.number() == nextStep);
-}
+    public boolean accepts(DropCommand.Step step) {
+        return step.controlIndex() == totals.definition().controlIndex()
+                && (step.number() == 0 || step.round() == round && step.number() == nextStep);
+    }
 
-void apply(DropCommand drop, long nowMs, Supplier<List<LineReader>> readers) {
-if (!accepts(drop.step())) { return; }
-DropCommand.Result result = drop.result();
-if (drop.end() > line.end() || result != null && (result.cleanEnd() > line.end() || result.sweptEnd() > cleanEnd)) {
-throw new MalformedCommandException("a DROP reaches beyond its stream");
-}
-round = drop.step().round();
-nextStep = drop.step().number() + 1;
-if (drop.start() < drop.end()) { line.remove(drop, readers.get()); }
-if (result != null) { finish(result, nowMs); }
-}
+    void apply(DropCommand drop, long nowMs, Supplier<List<LineReader>> readers) {
+        if (!accepts(drop.step())) {
+            return;
+        }
+        DropCommand.Result result = drop.result();
+        if (drop.end() > line.end()
+                || result != null && (result.cleanEnd() > line.end() || result.sweptEnd() > cleanEnd)) {
+            throw new MalformedCommandException("a DROP reaches beyond its stream");
+        }
+        round = drop.step().round();
+        nextStep = drop.step().number() + 1;
+        if (drop.start() < drop.end()) {
+            line.remove(drop, readers.get());
+        }
+        if (result != null) {
+            finish(result, nowMs);
+        }
+    }
 
-private void finish(DropCommand.Result result, long nowMs) {
-sweptEnd = Math.max(sweptEnd, result.sweptEnd());
-marks.removeIf(mark -> mark.end <= sweptEnd);
-if (result.hasTombstones() && result.cleanEnd() > cleanEnd) {
-// The later of two marks stands for both. That only keeps tombstones longer.
-long periodMs = Math.max(1, option(QueueOption.TOMBSTONE_MS) / MARKS_IN_RETENTION);
-if (marks.size() == MOST_MARKS || !marks.isEmpty() && marks.getLast().timeMs / periodMs == nowMs / periodMs) { marks.removeLast(); }
-marks.addLast(new Mark(result.cleanEnd(), nowMs));
-}
-cleanEnd = Math.max(cleanEnd, result.cleanEnd());
-deferred = result.deferred();
-lastRoundMs = nowMs;
-}
+    private void finish(DropCommand.Result result, long nowMs) {
+        sweptEnd = Math.max(sweptEnd, result.sweptEnd());
+        marks.removeIf(mark -> mark.end <= sweptEnd);
+        if (result.hasTombstones() && result.cleanEnd() > cleanEnd) {
+            // The later of two marks stands for both. That only keeps tombstones longer.
+            long periodMs = Math.max(1, option(QueueOption.TOMBSTONE_MS) / MARKS_IN_RETENTION);
+            if (marks.size() == MOST_MARKS
+                    || !marks.isEmpty() && marks.getLast().timeMs / periodMs == nowMs / periodMs) {
+                marks.removeLast();
+            }
+            marks.addLast(new Mark(result.cleanEnd(), nowMs));
+        }
+        cleanEnd = Math.max(cleanEnd, result.cleanEnd());
+        deferred = result.deferred();
+        lastRoundMs = nowMs;
+    }
 
-QueueDetails describe(QueueDetails details) {
-QueueDetails all = details.with("uncompacted", line.countFrom(cleanEnd()));
-return deferred && hasWork() ? all.with("compactionDeferred", 1) : all;
-}
+    QueueDetails describe(QueueDetails details) {
+        QueueDetails all = details.with("uncompacted", line.countFrom(cleanEnd()));
+        return deferred && hasWork() ? all.with("compactionDeferred", 1) : all;
+    }
 
-void verify() {
-long reached = sweptEnd;
-for (Mark mark : marks) {
-Check.that(mark.end > reached, "the marks of tombstones are out of order");
-reached = mark.end;
-}
-Check.that(reached <= cleanEnd && cleanEnd <= line.end(), "compaction is ahead of its stream");
-}
+    void verify() {
+        long reached = sweptEnd;
+        for (Mark mark : marks) {
+            Check.that(mark.end > reached, "the marks of tombstones are out of order");
+            reached = mark.end;
+        }
+        Check.that(reached <= cleanEnd && cleanEnd <= line.end(), "compaction is ahead of its stream");
+    }
 
-void write(StateWriter out) {
-out.varint(cleanEnd); out.varint(sweptEnd); out.varint(lastRoundMs); out.bool(deferred); out.i64(round); out.i32(nextStep);
-out.varint(marks.size());
-for (Mark mark : marks) { out.varint(mark.end); out.varint(mark.timeMs); }
-}
+    void write(StateWriter out) {
+        out.varint(cleanEnd);
+        out.varint(sweptEnd);
+        out.varint(lastRoundMs);
+        out.bool(deferred);
+        out.i64(round);
+        out.i32(nextStep);
+        out.varint(marks.size());
+        for (Mark mark : marks) {
+            out.varint(mark.end);
+            out.varint(mark.timeMs);
+        }
+    }
 
-void read(StateReader in) {
-cleanEnd = in.varint(); sweptEnd = in.varint(); lastRoundMs = in.varint(); deferred = in.bool(); round = in.i64(); nextStep = in.i32();
-for (int left = in.count(); left > 0; left--) { marks.addLast(new Mark(in.varint(), in.varint())); }
-}
+    void read(StateReader in) {
+        cleanEnd = in.varint();
+        sweptEnd = in.varint();
+        lastRoundMs = in.varint();
+        deferred = in.bool();
+        round = in.i64();
+        nextStep = in.i32();
+        for (int left = in.count(); left > 0; left--) {
+            marks.addLast(new Mark(in.varint(), in.varint()));
+        }
+    }
 }

@@ -1,12 +1,12 @@
 package io.sluice.queuegroups.machine.queue.topic;
 
-import io.sluice.queuegroups.api.command.TruncateCommand;
-import io.sluice.queuegroups.api.QueueDetails;
-import io.sluice.queuegroups.api.command.DropCommand;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.SessionEntries;
 import io.sluice.queuegroups.api.DropReason;
+import io.sluice.queuegroups.api.QueueDetails;
+import io.sluice.queuegroups.api.command.DropCommand;
+import io.sluice.queuegroups.api.command.TruncateCommand;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.context.QueueTotals;
@@ -69,7 +69,7 @@ public final class TopicLine {
     /** Whether ticks have yet to bring it within the bounds of the last definition. */
     private boolean shrinking;
 
-private @Nullable Compaction compaction;
+    private @Nullable Compaction compaction;
 
     private TopicLine(
             long id, LineMatch match, Shared shared, Line ready, DelayedRuns delayed, @Nullable SessionLine session) {
@@ -85,8 +85,9 @@ private @Nullable Compaction compaction;
         this.ready = ready;
         this.delayed = delayed;
         if (session != null) {
-            ready.sealEvery(SESSION_CHUNK_RUNS); }
-followCompaction();
+            ready.sealEvery(SESSION_CHUNK_RUNS);
+        }
+        followCompaction();
     }
 
     TopicLine(long id, LineMatch match, Shared shared, @Nullable SessionLine session) {
@@ -327,41 +328,48 @@ followCompaction();
     }
 
     public void redefined() {
-followCompaction();
+        followCompaction();
         delayed.redefine(context.nowMs(), definition().delayMs());
         shrinking = context.shard().has(FormatFeature.STEPWISE_SHRINKING) && drops();
         shrinking &= exceedsRetention();
     }
 
     private void followCompaction() {
-if (!retains() || !definition().compacts()) { compaction = null; }
-else if (compaction == null) { compaction = new Compaction(ready, totals); }
-}
+        if (!retains() || !definition().compacts()) {
+            compaction = null;
+        } else if (compaction == null) {
+            compaction = new Compaction(ready, totals);
+        }
+    }
 
-public @Nullable Compaction compaction() { return compaction; }
+    public @Nullable Compaction compaction() {
+        return compaction;
+    }
 
-public void drop(DropCommand drop) {
-Objects.requireNonNull(compaction).apply(drop, context.nowMs(), () -> readers.apply(this));
-}
+    public void drop(DropCommand drop) {
+        Objects.requireNonNull(compaction).apply(drop, context.nowMs(), () -> readers.apply(this));
+    }
 
-/** Returns the answer to a {@link TruncateCommand}. As with retention, only unread messages count as dropped. */
-public long truncate(long offset, PendingReleases releases) {
-if (offset > ready.end()) { return TruncateCommand.BEYOND_END; }
-long unread = ready.unreadCount();
-releases.releaseLater(ready.takeBefore(offset == TruncateCommand.END ? ready.end() : Math.max(0, offset)));
-totals.dropped(unread - ready.unreadCount(), DropReason.PURGED);
-return ready.front();
-}
+    /** Returns the answer to a {@link TruncateCommand}. As with retention, only unread messages count as dropped. */
+    public long truncate(long offset, PendingReleases releases) {
+        if (offset > ready.end()) {
+            return TruncateCommand.BEYOND_END;
+        }
+        long unread = ready.unreadCount();
+        releases.releaseLater(ready.takeBefore(offset == TruncateCommand.END ? ready.end() : Math.max(0, offset)));
+        totals.dropped(unread - ready.unreadCount(), DropReason.PURGED);
+        return ready.front();
+    }
 
-/** Adds the figures of a stream. */
-public QueueDetails describe(QueueDetails details) {
-long gaps = ready.end() - ready.front() - ready.messages();
-QueueDetails all = details.with("firstOffset", ready.front()).with("nextOffset", ready.end());
-all = gaps == 0 ? all : all.with("gaps", gaps);
-return compaction == null ? all : compaction.describe(all);
-}
+    /** Adds the figures of a stream. */
+    public QueueDetails describe(QueueDetails details) {
+        long gaps = ready.end() - ready.front() - ready.messages();
+        QueueDetails all = details.with("firstOffset", ready.front()).with("nextOffset", ready.end());
+        all = gaps == 0 ? all : all.with("gaps", gaps);
+        return compaction == null ? all : compaction.describe(all);
+    }
 
-/** Releases what all subscriptions have read. */
+    /** Releases what all subscriptions have read. */
     public void trim() {
         if (hasRead()) {
             ready.trim(new WorkBudget(STEPS));
@@ -485,7 +493,9 @@ return compaction == null ? all : compaction.describe(all);
 
     public void verify(List<LineReader> readers) {
         ready.verify(readers);
-if (compaction != null) { compaction.verify(); }
+        if (compaction != null) {
+            compaction.verify();
+        }
         long[] sums = {ready.messages(), ready.bytes()};
         forEachDelayed(run -> {
             sums[0] += run.count();
@@ -507,8 +517,11 @@ if (compaction != null) { compaction.verify(); }
         ready.write(out);
         delayed.write(out);
         if (out.has(FormatFeature.STEPWISE_SHRINKING)) {
-            out.bool(shrinking); }
-if (compaction != null) { compaction.write(out); }
+            out.bool(shrinking);
+        }
+        if (compaction != null) {
+            compaction.write(out);
+        }
     }
 
     static TopicLine read(StateReader in, Shared shared) {
@@ -523,7 +536,9 @@ if (compaction != null) { compaction.write(out); }
         delayed.buckets().forEach(bucket -> bucket.forEach(shared.context().ledger()::hold));
         TopicLine line = new TopicLine(id, match, shared, ready, delayed, session);
         line.shrinking = in.has(FormatFeature.STEPWISE_SHRINKING) && in.bool();
-        if (line.compaction != null) { line.compaction.read(in); }
-return line;
+        if (line.compaction != null) {
+            line.compaction.read(in);
+        }
+        return line;
     }
 }
