@@ -1,28 +1,29 @@
 package io.sluice.gatewaykafka.records;
 
+import io.sluice.gatewaykafka.wire.KafkaError;
 import java.util.Objects;
 
 /** A batch is refused as a whole. It has no stack trace, since clients cause it. */
 public final class BadBatch extends Exception {
     private static final long serialVersionUID = 1;
 
-    private final short errorCode;
+    private final KafkaError error;
     private final int inflatedBytes;
 
-    private BadBatch(int errorCode, String message, int inflatedBytes) {
+    private BadBatch(KafkaError error, String message, int inflatedBytes) {
         super(message, null, false, false);
-        this.errorCode = (short) errorCode;
+        this.error = error;
         this.inflatedBytes = inflatedBytes;
     }
 
     /** Damage on the way. Clients send the batch again. */
     static BadBatch corrupt(String cause) {
-        return new BadBatch(2, cause + ": send the batch again", 0);
+        return new BadBatch(KafkaError.CORRUPT_MESSAGE, cause + ": send the batch again", 0);
     }
 
     /** The client wrote this, so a retry would not help. */
     static BadBatch invalid(String message) {
-        return new BadBatch(87, message, 0);
+        return new BadBatch(KafkaError.INVALID_RECORD, message, 0);
     }
 
     static BadBatch malformed(String cause) {
@@ -34,19 +35,19 @@ public final class BadBatch extends Exception {
     }
 
     static BadBatch tooLarge(String message) {
-        return new BadBatch(10, message, 0);
+        return new BadBatch(KafkaError.MESSAGE_TOO_LARGE, message, 0);
     }
 
     static BadBatch unsupportedCompression(String message) {
-        return new BadBatch(76, message, 0);
+        return new BadBatch(KafkaError.UNSUPPORTED_COMPRESSION_TYPE, message, 0);
     }
 
     static BadBatch transactional() {
-        return new BadBatch(53, "Kafka's transactions are not supported: remove transactional.id", 0);
+        return new BadBatch(KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, "Kafka's transactions are not supported: remove transactional.id", 0);
     }
 
     BadBatch afterInflating(int bytes) {
-        return new BadBatch(errorCode, getMessage(), bytes);
+        return new BadBatch(error, getMessage(), bytes);
     }
 
     @Override
@@ -56,8 +57,9 @@ public final class BadBatch extends Exception {
 
     /** Kafka's code. */
     public short errorCode() {
-        return errorCode;
-    }
+        return (short) error.code; }
+
+public KafkaError error() { return error; }
 
     /** The most bytes that were produced before the refusal, which the tenant's turn pays for. */
     public int inflatedBytes() {
