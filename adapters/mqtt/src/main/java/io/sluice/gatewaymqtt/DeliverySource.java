@@ -24,6 +24,9 @@ final class DeliverySource {
     @Nullable
     AdapterConsumer consumer;
 
+/** Whether it reads from a {@link StreamPlace}, which no other session shares. */
+private boolean keepsPlace;
+
     DeliverySource(@Nullable SessionFilter filter) {
         this.filter = filter;
         this.name = filter == null ? "" : filter.name();
@@ -38,7 +41,8 @@ final class DeliverySource {
     }
 
     Future<?> open(SessionContext context, SubscriptionSpec spec, OutboundMessages outbound) {
-        int most = outbound.mostPrefetch(this);
+        keepsPlace = isQueue() && spec.durable();
+int most = outbound.mostPrefetch(this);
         String queue = (filter == null ? TopicRules.QUEUE : filter.queue).toString();
         return context.gateway()
                 .subscribe(queue, spec, Math.min(context.link().connection.firstPrefetch(), most), PREFETCH_BYTES)
@@ -46,7 +50,7 @@ final class DeliverySource {
                     consumer = opened;
                     opened.listen(run -> outbound.add(this, run), end -> closed(context, end));
                     opened.growPrefetch(most);
-                    if (!isOwn()) {
+                    if (!isOwn() && !keepsPlace) {
                         opened.failUnsettledAtEnd();
                     }
                     return opened;
@@ -63,7 +67,7 @@ final class DeliverySource {
     Future<?> close() {
         AdapterConsumer closing = consumer;
         consumer = null;
-        return closing == null ? Future.succeededFuture() : closing.close(false);
+        return closing == null ? Future.succeededFuture() : closing.close(keepsPlace);
     }
 
     /** @param tag 0 for none */

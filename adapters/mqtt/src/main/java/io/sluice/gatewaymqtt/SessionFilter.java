@@ -31,6 +31,8 @@ final class SessionFilter {
 
     /** Its place among the {@link RemovedFilters}. */
     long removalNumber;
+/** Whether an earlier connection made it. */
+boolean resumed;
 
     /** Null unless it has a consumer of its own. */
     @Nullable
@@ -108,7 +110,7 @@ final class SessionFilter {
     /** @param retained whether it gets the retained messages now */
     SubscriptionSpec spec(boolean retained) {
         if (isQueue()) {
-            return SubscriptionSpec.NONE;
+            return StreamPlace.spec(context, queue, resumed);
         }
         boolean owned = context.isKept() || !own;
         SubscriptionSpec spec = new SubscriptionSpec(name(), keys, owned);

@@ -1,0 +1,49 @@
+package io.sluice.gatewaymqtt;
+
+import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.QueueOption;
+import io.sluice.tenantmanager.api.QueueView;
+import io.sluice.tenantmanager.api.GroupView;
+import io.sluice.tenantmanager.api.TenantView;
+import io.sluice.protocol.StartPosition;
+import io.sluice.protocol.MappedNames;
+import io.sluice.tenantmanager.api.Principal;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.SubscriptionSpec;
+
+/**
+ * The subscription in which a session keeps its place in a stream that it reads as {@code $queue/GROUP/QUEUE}.
+ *
+ * <p>A presence cannot own subscriptions in other groups, so this one expires by itself. It is named after the client,
+ * so that a client that often starts a new session leaves only one behind. Stateless.
+ */
+final class StreamPlace {
+    private static final long LEAST_EXPIRY_MS = 60_000;
+    private static final long MOST_EXPIRY_MS = 30L * 24 * 3_600_000;
+
+    private StreamPlace() {}
+
+    /**
+     * {@link SubscriptionSpec#NONE} for other forms, and for a session that lasts only as long as this connection.
+     *
+     * @param resumed whether an earlier connection made the filter; a new filter begins with the next message
+     */
+    static SubscriptionSpec spec(SessionContext context, QueueAddress queue, boolean resumed) {
+        if (!(context.isKept() || resumed) || !isReadAlone(context, queue)) {
+            return SubscriptionSpec.NONE;
+        }
+        Principal principal = context.access().principal;
+        String name = MappedNames.subscription(String.join("\0", "mqtt." + context.request().clientId(), principal.keyName(), principal.subject(), queue.group()));
+        long expiryMs = Math.max(LEAST_EXPIRY_MS, Math.min(MOST_EXPIRY_MS, context.request().expiryMs()));
+        return new SubscriptionSpec(name, "", true).withExpireAfterMs(expiryMs).withStart(StartPosition.LATEST).withSeek(!resumed);
+    }
+
+    /** The consumers of a stream with a default subscription share that one. */
+    private static boolean isReadAlone(SessionContext context, QueueAddress address) {
+        TenantView tenant = context.link().loop.directory.tenant(context.access().principal.tenantId());
+        GroupView group = tenant == null ? null : tenant.group(address.group());
+        QueueView queue = group == null ? null : group.queues().get(address.queue());
+        return queue != null && queue.options().get(QueueOption.FORM) == GroupForm.STREAM
+                && queue.options().get(QueueOption.DEFAULT_SUBSCRIPTION).isEmpty();
+    }
+}
