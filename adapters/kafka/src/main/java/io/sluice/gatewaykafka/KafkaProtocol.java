@@ -6,14 +6,18 @@ import io.sluice.gateway.spi.LoopProtocol;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gatewaykafka.brokers.KafkaCluster;
 import io.sluice.gatewaykafka.link.KafkaNode;
+import io.sluice.gatewaykafka.records.RecordDecoder;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Kafka's protocol over TCP. Safe for any thread. */
 public final class KafkaProtocol implements GatewayProtocol {
     static final String NAME = "kafka";
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaProtocol.class);
 
     private final List<Endpoint> endpoints;
     private final KafkaHandlers handlers;
@@ -21,6 +25,12 @@ public final class KafkaProtocol implements GatewayProtocol {
     /** @param nowMs the cluster's time */
     public KafkaProtocol(
             List<Endpoint> endpoints, Directory directory, QueueAdmin admin, KafkaCluster cluster, LongSupplier nowMs) {
+        String problem = endpoints.isEmpty() ? null : RecordDecoder.loadZstd();
+        if (problem != null) {
+            LOG.warn(
+                    "Kafka's batches with zstd are refused. Allow writing and execution in java.io.tmpdir: {}",
+                    problem);
+        }
         this.endpoints = List.copyOf(endpoints);
         this.handlers = new KafkaHandlers(new KafkaNode(directory, admin, cluster, nowMs));
     }

@@ -24,8 +24,8 @@ final class DeliverySource {
     @Nullable
     AdapterConsumer consumer;
 
-/** Whether it reads from a {@link StreamPlace}, which no other session shares. */
-private boolean keepsPlace;
+    /** Whether it reads from a {@link StreamPlace}, which no other session shares. */
+    private boolean keepsPlace;
 
     DeliverySource(@Nullable SessionFilter filter) {
         this.filter = filter;
@@ -42,7 +42,7 @@ private boolean keepsPlace;
 
     Future<?> open(SessionContext context, SubscriptionSpec spec, OutboundMessages outbound) {
         keepsPlace = isQueue() && spec.durable();
-int most = outbound.mostPrefetch(this);
+        int most = outbound.mostPrefetch(this);
         String queue = (filter == null ? TopicRules.QUEUE : filter.queue).toString();
         return context.gateway()
                 .subscribe(queue, spec, Math.min(context.link().connection.firstPrefetch(), most), PREFETCH_BYTES)

@@ -31,8 +31,8 @@ final class SessionFilter {
 
     /** Its place among the {@link RemovedFilters}. */
     long removalNumber;
-/** Whether an earlier connection made it. */
-boolean resumed;
+    /** Whether an earlier connection made it. */
+    boolean resumed;
 
     /** Null unless it has a consumer of its own. */
     @Nullable

@@ -94,7 +94,7 @@ final class SessionFilters {
                 SessionFilter filter =
                         new SessionFilter(context, name.substring(SessionEntries.FILTER_PREFIX.length()));
                 filter.options = Math.max(0, SessionEntries.number(value));
-filter.resumed = true;
+                filter.resumed = true;
                 table.add(filter);
                 (filter.problem() == null && context.access().maySubscribe(filter) ? kept : lost).add(filter);
             }

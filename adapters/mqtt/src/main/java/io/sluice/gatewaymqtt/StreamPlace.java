@@ -1,15 +1,15 @@
 package io.sluice.gatewaymqtt;
 
 import io.sluice.protocol.GroupForm;
-import io.sluice.protocol.QueueOption;
-import io.sluice.tenantmanager.api.QueueView;
-import io.sluice.tenantmanager.api.GroupView;
-import io.sluice.tenantmanager.api.TenantView;
-import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.MappedNames;
-import io.sluice.tenantmanager.api.Principal;
 import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.tenantmanager.api.GroupView;
+import io.sluice.tenantmanager.api.Principal;
+import io.sluice.tenantmanager.api.QueueView;
+import io.sluice.tenantmanager.api.TenantView;
 
 /**
  * The subscription in which a session keeps its place in a stream that it reads as {@code $queue/GROUP/QUEUE}.
@@ -33,17 +33,24 @@ final class StreamPlace {
             return SubscriptionSpec.NONE;
         }
         Principal principal = context.access().principal;
-        String name = MappedNames.subscription(String.join("\0", "mqtt." + context.request().clientId(), principal.keyName(), principal.subject(), queue.group()));
-        long expiryMs = Math.max(LEAST_EXPIRY_MS, Math.min(MOST_EXPIRY_MS, context.request().expiryMs()));
-        return new SubscriptionSpec(name, "", true).withExpireAfterMs(expiryMs).withStart(StartPosition.LATEST).withSeek(!resumed);
+        String name = MappedNames.subscription(String.join(
+                "\0", "mqtt." + context.request().clientId(), principal.keyName(), principal.subject(), queue.group()));
+        long expiryMs = Math.max(
+                LEAST_EXPIRY_MS, Math.min(MOST_EXPIRY_MS, context.request().expiryMs()));
+        return new SubscriptionSpec(name, "", true)
+                .withExpireAfterMs(expiryMs)
+                .withStart(StartPosition.LATEST)
+                .withSeek(!resumed);
     }
 
     /** The consumers of a stream with a default subscription share that one. */
     private static boolean isReadAlone(SessionContext context, QueueAddress address) {
-        TenantView tenant = context.link().loop.directory.tenant(context.access().principal.tenantId());
+        TenantView tenant =
+                context.link().loop.directory.tenant(context.access().principal.tenantId());
         GroupView group = tenant == null ? null : tenant.group(address.group());
         QueueView queue = group == null ? null : group.queues().get(address.queue());
-        return queue != null && queue.options().get(QueueOption.FORM) == GroupForm.STREAM
+        return queue != null
+                && queue.options().get(QueueOption.FORM) == GroupForm.STREAM
                 && queue.options().get(QueueOption.DEFAULT_SUBSCRIPTION).isEmpty();
     }
 }

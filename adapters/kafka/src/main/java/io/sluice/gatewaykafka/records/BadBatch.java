@@ -43,7 +43,10 @@ public final class BadBatch extends Exception {
     }
 
     static BadBatch transactional() {
-        return new BadBatch(KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, "Kafka's transactions are not supported: remove transactional.id", 0);
+        return new BadBatch(
+                KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+                "Kafka's transactions are not supported: remove transactional.id",
+                0);
     }
 
     BadBatch afterInflating(int bytes) {
@@ -57,9 +60,12 @@ public final class BadBatch extends Exception {
 
     /** Kafka's code. */
     public short errorCode() {
-        return (short) error.code; }
+        return (short) error.code;
+    }
 
-public KafkaError error() { return error; }
+    public KafkaError error() {
+        return error;
+    }
 
     /** The most bytes that were produced before the refusal, which the tenant's turn pays for. */
     public int inflatedBytes() {

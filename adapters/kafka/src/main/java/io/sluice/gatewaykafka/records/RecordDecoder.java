@@ -1,7 +1,9 @@
 package io.sluice.gatewaykafka.records;
 
+import com.github.luben.zstd.util.Native;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the batches of producers, and turns each record into one message.
@@ -17,6 +19,16 @@ public final class RecordDecoder {
     private final ScratchBytes arrived = new ScratchBytes();
     private final ScratchBytes inflated = new ScratchBytes();
     private final ScratchBytes messages = new ScratchBytes();
+
+    /** Loads the native library of zstd, so that no event loop has to. Returns why that failed, or null. */
+    public static @Nullable String loadZstd() {
+        try {
+            Native.load();
+            return null;
+        } catch (LinkageError e) {
+            return e.toString();
+        }
+    }
 
     /** Whether the batch says that it is compressed with zstd. */
     public static boolean isZstd(ByteBuffer records) {

@@ -1,40 +1,41 @@
 package io.sluice.gatewaykafka.records;
 
-import java.nio.ByteBuffer;
-import java.util.Map;
-import java.util.Random;
-import java.util.HexFormat;
-import java.util.zip.GZIPOutputStream;
-import java.io.ByteArrayOutputStream;
-import org.jspecify.annotations.Nullable;
-import net.jpountz.lz4.LZ4FrameOutputStream;
+import static io.sluice.gatewaykafka.records.ReferenceBatches.MAX_BYTES;
+import static io.sluice.gatewaykafka.records.ReferenceBatches.batch;
+import static io.sluice.gatewaykafka.records.ReferenceBatches.fetched;
+import static io.sluice.gatewaykafka.records.ReferenceBatches.messages;
+import static io.sluice.gatewaykafka.records.ReferenceBatches.randomRecords;
+import static io.sluice.gatewaykafka.records.ReferenceBatches.sealed;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import com.github.luben.zstd.Zstd;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.internals.RecordHeader;
+import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.KafkaOrigin;
+import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageReader;
 import io.sluice.protocol.MessageWriter;
-import io.sluice.protocol.Message;
 import io.sluice.protocol.OriginSection;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Random;
+import java.util.zip.GZIPOutputStream;
+import net.jpountz.lz4.LZ4FrameOutputStream;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.record.internal.CompressionType;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import io.sluice.gatewaykafka.wire.KafkaError;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.xerial.snappy.Snappy;
-import static io.sluice.gatewaykafka.records.ReferenceBatches.batch;
-import static io.sluice.gatewaykafka.records.ReferenceBatches.sealed;
-import static io.sluice.gatewaykafka.records.ReferenceBatches.messages;
-import static io.sluice.gatewaykafka.records.ReferenceBatches.fetched;
-import static io.sluice.gatewaykafka.records.ReferenceBatches.randomRecords;
-import static io.sluice.gatewaykafka.records.ReferenceBatches.MAX_BYTES;
 
 class RecordDecoderTest {
     private static final SimpleRecord SMALL = new SimpleRecord(5, bytes("k"), bytes("v"));
@@ -50,7 +51,9 @@ class RecordDecoderTest {
     }
 
     private void assertRefused(ByteBuffer batch, KafkaError error) {
-        assertThatThrownBy(() -> messages(decoder, batch)).isInstanceOfSatisfying(BadBatch.class, bad -> assertThat(bad.error()).isEqualTo(error));
+        assertThatThrownBy(() -> messages(decoder, batch))
+                .isInstanceOfSatisfying(
+                        BadBatch.class, bad -> assertThat(bad.error()).isEqualTo(error));
     }
 
     @ParameterizedTest
@@ -59,9 +62,12 @@ class RecordDecoderTest {
         for (int seed = 0; seed < 150; seed++) {
             SimpleRecord[] records = randomRecords(new Random(seed * 7919L + type.id));
             ByteBuffer sent = batch(type, records);
-            ByteBuffer request = ByteBuffer.allocate(sent.limit() + 3).position(3).put(sent).position(3);
+            ByteBuffer request =
+                    ByteBuffer.allocate(sent.limit() + 3).position(3).put(sent).position(3);
             ByteBuffer messages = messages(decoder, seed % 2 == 0 ? request : request.asReadOnlyBuffer());
-            assertThat(fetched(seed % 3 == 0 ? messages.asReadOnlyBuffer() : messages)).as("seed %d", seed).containsExactly(records);
+            assertThat(fetched(seed % 3 == 0 ? messages.asReadOnlyBuffer() : messages))
+                    .as("seed %d", seed)
+                    .containsExactly(records);
             assertThat(KafkaOrigin.key(messages, 0)).isEqualTo(records[0].key());
             assertThat(KafkaOrigin.isTombstone(messages, 0)).isEqualTo(records[0].value() == null);
         }
@@ -75,7 +81,9 @@ class RecordDecoderTest {
         for (int round = 0; round < 40; round++) {
             ByteBuffer whole = batch(type, randomRecords(random));
             for (int i = 0; i < 25; i++) {
-                ByteBuffer sent = ByteBuffer.allocate(whole.limit()).put(whole.duplicate()).flip();
+                ByteBuffer sent = ByteBuffer.allocate(whole.limit())
+                        .put(whole.duplicate())
+                        .flip();
                 int room = sent.limit() - BatchLayout.HEADER_BYTES;
                 int at = BatchLayout.HEADER_BYTES + random.nextInt(i % 2 == 0 ? room : Math.min(30, room));
                 sealed(i % 5 == 0 ? sent.limit(at) : sent.put(at, (byte) random.nextInt()));
@@ -110,9 +118,14 @@ class RecordDecoderTest {
         byte[] plain = new byte[whole.limit() - BatchLayout.HEADER_BYTES];
         whole.get(BatchLayout.HEADER_BYTES, plain);
         ByteArrayOutputStream lz4 = new ByteArrayOutputStream();
-        try (var out = new LZ4FrameOutputStream(lz4, LZ4FrameOutputStream.BLOCKSIZE.SIZE_64KB, plain.length,
-                LZ4FrameOutputStream.FLG.Bits.BLOCK_INDEPENDENCE, LZ4FrameOutputStream.FLG.Bits.BLOCK_CHECKSUM,
-                LZ4FrameOutputStream.FLG.Bits.CONTENT_SIZE, LZ4FrameOutputStream.FLG.Bits.CONTENT_CHECKSUM)) {
+        try (var out = new LZ4FrameOutputStream(
+                lz4,
+                LZ4FrameOutputStream.BLOCKSIZE.SIZE_64KB,
+                plain.length,
+                LZ4FrameOutputStream.FLG.Bits.BLOCK_INDEPENDENCE,
+                LZ4FrameOutputStream.FLG.Bits.BLOCK_CHECKSUM,
+                LZ4FrameOutputStream.FLG.Bits.CONTENT_SIZE,
+                LZ4FrameOutputStream.FLG.Bits.CONTENT_CHECKSUM)) {
             out.write(plain);
         }
         ByteArrayOutputStream gzip = new ByteArrayOutputStream();
@@ -124,7 +137,10 @@ class RecordDecoderTest {
         byte[][] byCodec = {plain, gzip.toByteArray(), Snappy.compress(plain), lz4.toByteArray(), Zstd.compress(plain)};
         for (short codec = 0; codec < byCodec.length; codec++) {
             ByteBuffer sent = ByteBuffer.allocate(BatchLayout.HEADER_BYTES + byCodec[codec].length)
-                    .put(whole.slice(0, BatchLayout.HEADER_BYTES)).put(byCodec[codec]).putShort(BatchLayout.ATTRIBUTES_AT, codec).flip();
+                    .put(whole.slice(0, BatchLayout.HEADER_BYTES))
+                    .put(byCodec[codec])
+                    .putShort(BatchLayout.ATTRIBUTES_AT, codec)
+                    .flip();
             assertThat(fetched(messages(decoder, sealed(sent)))).containsExactly(record);
         }
     }
@@ -133,7 +149,9 @@ class RecordDecoderTest {
     void aZstdFrameMayAskForAWindowFarBeyondTheLimit() throws BadBatch {
         int windowAt = BatchLayout.HEADER_BYTES + 5;
         byte gigabyte = (byte) (20 << 3);
-        assertThat(fetched(messages(decoder, sealed(batch(CompressionType.ZSTD, SMALL).put(windowAt, gigabyte))))).containsExactly(SMALL);
+        assertThat(fetched(messages(
+                        decoder, sealed(batch(CompressionType.ZSTD, SMALL).put(windowAt, gigabyte)))))
+                .containsExactly(SMALL);
     }
 
     private static ByteBuffer changed(int at, int value) {
@@ -151,15 +169,24 @@ class RecordDecoderTest {
         assertRefused(changed(BatchLayout.PRODUCER_AT, 0), KafkaError.INVALID_RECORD);
         assertRefused(ByteBuffer.allocate(0), KafkaError.INVALID_RECORD);
         ByteBuffer one = batch(CompressionType.NONE, SMALL);
-        assertRefused(ByteBuffer.allocate(2 * one.limit()).put(one.duplicate()).put(one.duplicate()).flip(), KafkaError.INVALID_RECORD);
+        assertRefused(
+                ByteBuffer.allocate(2 * one.limit())
+                        .put(one.duplicate())
+                        .put(one.duplicate())
+                        .flip(),
+                KafkaError.INVALID_RECORD);
         assertRefused(one.putInt(BatchLayout.CRC_AT, 0), KafkaError.CORRUPT_MESSAGE);
-        assertRefused(batch(CompressionType.NONE, new SimpleRecord(new byte[OriginSection.MAX_METADATA_BYTES], bytes("v"))), KafkaError.MESSAGE_TOO_LARGE);
+        assertRefused(
+                batch(CompressionType.NONE, new SimpleRecord(new byte[OriginSection.MAX_METADATA_BYTES], bytes("v"))),
+                KafkaError.MESSAGE_TOO_LARGE);
     }
 
     @Test
     void tellsTheProducerAndTheFirstRecordWithoutAKey() throws BadBatch {
         SimpleRecord keyless = new SimpleRecord(3, bytes("v"));
-        ByteBuffer sent = MemoryRecords.withIdempotentRecords(Compression.NONE, 77, (short) 2, 9, SMALL, keyless, keyless).buffer();
+        ByteBuffer sent = MemoryRecords.withIdempotentRecords(
+                        Compression.NONE, 77, (short) 2, 9, SMALL, keyless, keyless)
+                .buffer();
         ProducedBatch got = decoder.decode(sent, MAX_BYTES, RecordDecoder.CREATE_TIME);
         assertThat(got).isEqualTo(new ProducedBatch(got.messages(), 3, 28, 77, (short) 2, 9, 1, 3, 5));
     }
@@ -175,8 +202,15 @@ class RecordDecoderTest {
 
     @Test
     void otherProtocolsSeeTheLastHeaderOfANameIfItIsText() throws BadBatch {
-        ByteBuffer message = stored(null, null, new RecordHeader("long", bytes("x".repeat(16_370))), new RecordHeader("a", bytes("1")), new RecordHeader("gone", bytes("1")),
-                new RecordHeader("a", bytes("2")), new RecordHeader("gone", null), new RecordHeader("binary", new byte[] {-1}),
+        ByteBuffer message = stored(
+                null,
+                null,
+                new RecordHeader("long", bytes("x".repeat(16_370))),
+                new RecordHeader("a", bytes("1")),
+                new RecordHeader("gone", bytes("1")),
+                new RecordHeader("a", bytes("2")),
+                new RecordHeader("gone", null),
+                new RecordHeader("binary", new byte[] {-1}),
                 new RecordHeader("sluice-subscription", bytes("s")));
         assertThat(MessageReader.headers(message, 0)).isEqualTo(Map.of("a", "2"));
     }

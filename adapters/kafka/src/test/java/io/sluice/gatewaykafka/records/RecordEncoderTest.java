@@ -1,30 +1,30 @@
 package io.sluice.gatewaykafka.records;
 
-import java.nio.ByteBuffer;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Random;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import net.jpountz.lz4.LZ4Factory;
-import org.junit.jupiter.api.Test;
-import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.internals.RecordHeader;
-import io.sluice.protocol.KafkaOrigin;
-import io.sluice.protocol.MessageWriter;
-import io.sluice.protocol.Message;
-import io.sluice.protocol.OriginSection;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.record.internal.CompressionType;
-import org.apache.kafka.common.record.internal.RecordBatch;
-import static org.assertj.core.api.Assertions.assertThat;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static io.sluice.gatewaykafka.records.ReferenceBatches.batch;
-import static io.sluice.gatewaykafka.records.ReferenceBatches.messages;
-import static io.sluice.gatewaykafka.records.ReferenceBatches.fetched;
 import static io.sluice.gatewaykafka.records.ReferenceBatches.MAX_BYTES;
 import static io.sluice.gatewaykafka.records.ReferenceBatches.PUBLISHED_MS;
+import static io.sluice.gatewaykafka.records.ReferenceBatches.batch;
+import static io.sluice.gatewaykafka.records.ReferenceBatches.fetched;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.sluice.protocol.KafkaOrigin;
+import io.sluice.protocol.Message;
+import io.sluice.protocol.MessageWriter;
+import io.sluice.protocol.OriginSection;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import net.jpountz.lz4.LZ4Factory;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Test;
 
 class RecordEncoderTest {
     private static final byte[] BODY = "body ".repeat(200).getBytes(UTF_8);
@@ -52,7 +52,8 @@ class RecordEncoderTest {
         encoder.add(message, 0, 900, 10);
         encoder.add(message, 0, 5_000_000_000L, 30);
         encoder.skipTo(5_000_000_009L);
-        assertThat(written()).containsExactly("CreateTime [3@20, 900@10] next 901", "CreateTime [5000000000@30] next 5000000009");
+        assertThat(written())
+                .containsExactly("CreateTime [3@20, 900@10] next 901", "CreateTime [5000000000@30] next 5000000009");
     }
 
     @Test
@@ -72,17 +73,25 @@ class RecordEncoderTest {
         for (int i = 0; i < times.length; i++) {
             encoder.add(new RecordDecoder().decode(sent, MAX_BYTES, times[i]).messages(), 0, i, PUBLISHED_MS);
         }
-        assertThat(written()).containsExactly("LogAppendTime [0@70, 1@70] next 2", "LogAppendTime [2@71] next 3", "CreateTime [3@5] next 4");
+        assertThat(written())
+                .containsExactly(
+                        "LogAppendTime [0@70, 1@70] next 2", "LogAppendTime [2@71] next 3", "CreateTime [3@5] next 4");
     }
 
     @Test
     void aMessageOfAnotherProtocolKeepsKeyHeadersAndPlainBody() {
-        Message message = Message.of(BODY).withKey("k").withHeader("a", "1").withTtlMs(5).withPriority(2)
+        Message message = Message.of(BODY)
+                .withKey("k")
+                .withHeader("a", "1")
+                .withTtlMs(5)
+                .withPriority(2)
                 .withCompressedBody(LZ4Factory.safeInstance().fastCompressor().compress(BODY), BODY.length)
                 .withOrigin(new OriginSection(OriginSection.MQTT, BODY));
         Header[] headers = {new RecordHeader("a", new byte[] {'1'})};
-        assertThat(fetched(MessageWriter.toBuffer(message))).containsExactly(new SimpleRecord(PUBLISHED_MS, new byte[] {'k'}, BODY, headers));
-        assertThat(fetched(MessageWriter.toBuffer(Message.of("")))).containsExactly(new SimpleRecord(PUBLISHED_MS, new byte[0]));
+        assertThat(fetched(MessageWriter.toBuffer(message)))
+                .containsExactly(new SimpleRecord(PUBLISHED_MS, new byte[] {'k'}, BODY, headers));
+        assertThat(fetched(MessageWriter.toBuffer(Message.of(""))))
+                .containsExactly(new SimpleRecord(PUBLISHED_MS, new byte[0]));
     }
 
     @Test
@@ -91,9 +100,11 @@ class RecordEncoderTest {
         for (int round = 0; round < 5_000; round++) {
             byte[] metadata = new byte[random.nextInt(20)];
             for (int i = 0; i < metadata.length; i++) {
-                metadata[i] = (byte) (i == 0 || random.nextInt(6) == 0 ? random.nextInt() : 2 * (random.nextInt(4) / 3));
+                metadata[i] =
+                        (byte) (i == 0 || random.nextInt(6) == 0 ? random.nextInt() : 2 * (random.nextInt(4) / 3));
             }
-            ByteBuffer message = MessageWriter.toBuffer(Message.of("v").withOrigin(new OriginSection(OriginSection.KAFKA, metadata)));
+            ByteBuffer message = MessageWriter.toBuffer(
+                    Message.of("v").withOrigin(new OriginSection(OriginSection.KAFKA, metadata)));
             assertThat(fetched(message).get(0).key()).isEqualTo(KafkaOrigin.key(message, 0));
         }
     }

@@ -1,25 +1,26 @@
 package io.sluice.gatewaykafka.records;
 
-import java.nio.ByteBuffer;
-import java.util.Arrays;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Random;
-import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.sluice.protocol.MessageFormat;
+import io.sluice.protocol.MessageValidator;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
-import io.sluice.protocol.MessageFormat;
-import io.sluice.protocol.MessageValidator;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.stream.Stream;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.jspecify.annotations.Nullable;
 
 /** Batches as kafka-clients writes and reads them. */
 final class ReferenceBatches {
@@ -36,13 +37,15 @@ final class ReferenceBatches {
     static ByteBuffer sealed(ByteBuffer batch) {
         CRC32C crc = new CRC32C();
         crc.update(batch.duplicate().position(BatchLayout.ATTRIBUTES_AT));
-        return batch.putInt(BatchLayout.LENGTH_AT, batch.limit() - BatchLayout.LEADER_EPOCH_AT).putInt(BatchLayout.CRC_AT, (int) crc.getValue());
+        return batch.putInt(BatchLayout.LENGTH_AT, batch.limit() - BatchLayout.LEADER_EPOCH_AT)
+                .putInt(BatchLayout.CRC_AT, (int) crc.getValue());
     }
 
     /** Checks that the gateway and the clients of every release take the messages. */
     static ByteBuffer messages(RecordDecoder decoder, ByteBuffer batch) throws BadBatch {
         ProducedBatch produced = decoder.decode(batch, MAX_BYTES, RecordDecoder.CREATE_TIME);
-        var checked = new MessageValidator(MAX_BYTES).check(produced.messages(), 0, produced.messages().limit(), produced.count());
+        var checked = new MessageValidator(MAX_BYTES)
+                .check(produced.messages(), 0, produced.messages().limit(), produced.count());
         assertThat(checked.problem()).isNull();
         assertThat(produced.largestBytes()).isEqualTo(checked.largestBytes());
         return produced.messages();
@@ -68,24 +71,30 @@ final class ReferenceBatches {
     }
 
     static SimpleRecord[] randomRecords(Random random) {
-        return Stream.generate(() -> randomRecord(random)).limit(1 + random.nextInt(6)).toArray(SimpleRecord[]::new);
+        return Stream.generate(() -> randomRecord(random))
+                .limit(1 + random.nextInt(6))
+                .toArray(SimpleRecord[]::new);
     }
 
     private static SimpleRecord randomRecord(Random random) {
         List<String> names = List.of("", "a", "größe", "sluice-subscription", "n".repeat(1025));
         Header[] headers = new Header[random.nextInt(20) == 0 ? 62 + random.nextInt(5) : random.nextInt(4)];
-        Arrays.setAll(headers, i -> new RecordHeader(random.nextBoolean() ? "h" + i : names.get(random.nextInt(names.size())), field(random)));
+        Arrays.setAll(
+                headers,
+                i -> new RecordHeader(
+                        random.nextBoolean() ? "h" + i : names.get(random.nextInt(names.size())), field(random)));
         long timestampMs = random.nextInt(10) == 0 ? -1 : random.nextLong() >>> (1 + random.nextInt(63));
         return new SimpleRecord(timestampMs, field(random), field(random), headers);
     }
 
     private static byte @Nullable [] field(Random random) {
-        byte[] bytes = new byte[switch (random.nextInt(20)) {
-            case 0 -> 16_370 + random.nextInt(10);
-            case 1, 2 -> 1023 + random.nextInt(3);
-            case 3, 4 -> 0;
-            default -> random.nextInt(70);
-        }];
+        byte[] bytes = new byte
+                [switch (random.nextInt(20)) {
+                    case 0 -> 16_370 + random.nextInt(10);
+                    case 1, 2 -> 1023 + random.nextInt(3);
+                    case 3, 4 -> 0;
+                    default -> random.nextInt(70);
+                }];
         random.nextBytes(bytes);
         if (random.nextBoolean()) {
             int period = 1 + random.nextInt(20);
