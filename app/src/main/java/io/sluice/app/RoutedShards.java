@@ -4,6 +4,7 @@ import io.sluice.config.SluiceConfig.GroupSettings;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.GroupImages;
 import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.ConsumerGroupPage;
 import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.ExportAsk;
 import io.sluice.queuegroups.api.ExportPart;
@@ -209,6 +210,11 @@ final class RoutedShards implements DataShards {
     @Override
     public Future<UsagePage> usage(int shard, UsagePage.Query query) {
         return ask(router -> router.usage(shard, query));
+    }
+
+    @Override
+    public Future<ConsumerGroupPage> consumerGroups(int shard, ConsumerGroupPage.Query query) {
+        return ask(router -> router.consumerGroups(shard, query));
     }
 
     @Override

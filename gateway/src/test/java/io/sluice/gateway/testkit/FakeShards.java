@@ -3,6 +3,7 @@ package io.sluice.gateway.testkit;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ConsumerAsk;
+import io.sluice.queuegroups.api.ConsumerGroupPage;
 import io.sluice.queuegroups.api.Contention;
 import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.ExportAsk;
@@ -352,6 +353,11 @@ public final class FakeShards implements ShardRouter {
     @Override
     public Future<UsagePage> usage(int shard, UsagePage.Query query) {
         return Future.succeededFuture(UsagePage.empty(query));
+    }
+
+    @Override
+    public Future<ConsumerGroupPage> consumerGroups(int shard, ConsumerGroupPage.Query query) {
+        return Future.succeededFuture(ConsumerGroupPage.EMPTY);
     }
 
     @Override

@@ -53,6 +53,9 @@ public interface ShardRouter {
     /** Presences or local queues of a group. */
     Future<LocalsPage> locals(int shard, LocalsPage.Query query);
 
+    /** Kafka's consumer groups in a group. Only from format version 4 on. */
+    Future<ConsumerGroupPage> consumerGroups(int shard, ConsumerGroupPage.Query query);
+
     /** What is past its time in a group. Only from format version 4 on. */
     Future<ExpiryPage> expiry(int shard, ExpiryPage.Query query);
 

@@ -24,6 +24,7 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
     private static final byte ROUTE = 11;
     private static final byte ROUTINGS = 12;
     private static final byte POLICIES = 13;
+    private static final byte CONSUMER_GROUPS = 15;
     private static final byte LOCALS = 8;
     private static final byte USED = 20;
     private static final byte EXPORTING = 21;
@@ -48,6 +49,8 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
             RecordWire.ROUTING_WANTED.write(target.appendByte(ROUTINGS), routings.wanted());
         } else if (ask instanceof ShardAsk.OfPolicies policies) {
             RecordWire.POLICY_QUERY.write(target.appendByte(POLICIES), policies.query());
+        } else if (ask instanceof ShardAsk.OfConsumerGroups groups) {
+            RecordWire.CONSUMER_GROUPS_QUERY.write(target.appendByte(CONSUMER_GROUPS), groups.query());
         } else if (ask instanceof ShardAsk.Exporting exporting) {
             RecordWire.EXPORT_ASK.write(target.appendByte(EXPORTING), exporting.step());
         } else if (ask instanceof ShardAsk.Overdue overdue) {
@@ -85,6 +88,8 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
             case LOCALS -> new ShardAsk.Locals(RecordWire.LOCALS_QUERY.read(source, position + 2));
             case ROUTE -> new ShardAsk.OfRoute(RecordWire.ROUTE_PROBE.read(source, position + 2));
             case ROUTINGS -> new ShardAsk.Routings(RecordWire.ROUTING_WANTED.read(source, position + 2));
+            case CONSUMER_GROUPS ->
+                new ShardAsk.OfConsumerGroups(RecordWire.CONSUMER_GROUPS_QUERY.read(source, position + 2));
             case POLICIES -> new ShardAsk.OfPolicies(RecordWire.POLICY_QUERY.read(source, position + 2));
             case EXPORTING -> new ShardAsk.Exporting(RecordWire.EXPORT_ASK.read(source, position + 2));
             case OVERDUE -> new ShardAsk.Overdue(RecordWire.EXPIRY_QUERY.read(source, position + 2));

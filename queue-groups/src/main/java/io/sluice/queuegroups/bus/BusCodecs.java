@@ -18,6 +18,7 @@ public final class BusCodecs {
     private static final String ROUTE = "sluice.route";
     private static final String ROUTING = "sluice.routing";
     private static final String LOCALS = "sluice.locals";
+    private static final String CONSUMER_GROUPS = "sluice.consumer-groups";
     private static final String USAGE = "sluice.usage-page";
     private static final String EXPIRY = "sluice.expiry-page";
     private static final String EXPORT = "sluice.export";
@@ -38,6 +39,7 @@ public final class BusCodecs {
         bus.registerCodec(new LocalCodec<>(ROUTE, RecordWire.ROUTE));
         bus.registerCodec(new LocalCodec<>(ROUTING, RecordWire.ROUTING));
         bus.registerCodec(new LocalCodec<>(LOCALS, RecordWire.LOCALS));
+        bus.registerCodec(new LocalCodec<>(CONSUMER_GROUPS, RecordWire.CONSUMER_GROUPS));
         bus.registerCodec(new LocalCodec<>(USAGE, RecordWire.USAGE));
         bus.registerCodec(new LocalCodec<>(EXPIRY, RecordWire.EXPIRY));
         bus.registerCodec(new LocalCodec<>(EXPORT, RecordWire.EXPORT_PART));
@@ -60,6 +62,7 @@ public final class BusCodecs {
                         PEEKED,
                         EXPORT,
                         LOCALS,
+                        CONSUMER_GROUPS,
                         USAGE,
                         EXPIRY,
                         SUBSCRIPTIONS)
@@ -119,6 +122,11 @@ public final class BusCodecs {
     /** Options for a reply of {@link io.sluice.queuegroups.api.LocalsPage}. */
     public static DeliveryOptions forLocals() {
         return new DeliveryOptions().setCodecName(LOCALS);
+    }
+
+    /** Options for a reply of {@link io.sluice.queuegroups.api.ConsumerGroupPage}. */
+    public static DeliveryOptions forConsumerGroups() {
+        return new DeliveryOptions().setCodecName(CONSUMER_GROUPS);
     }
 
     /** Options for a reply of {@link io.sluice.queuegroups.api.RouteProbe.Result}. */

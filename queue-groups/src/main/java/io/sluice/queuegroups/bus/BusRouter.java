@@ -2,6 +2,7 @@ package io.sluice.queuegroups.bus;
 
 import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.queuegroups.api.ConsumerGroupPage;
 import io.sluice.queuegroups.api.Contention;
 import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.ExportAsk;
@@ -134,6 +135,14 @@ public final class BusRouter implements ShardRouter {
         return ask(
                 shard,
                 new ShardAsk.Used(query),
+                nowMs() + (ShardNumbers.isMemoryShard(shard) ? 0 : REQUEST_TIMEOUT_MS));
+    }
+
+    @Override
+    public Future<ConsumerGroupPage> consumerGroups(int shard, ConsumerGroupPage.Query query) {
+        return ask(
+                shard,
+                new ShardAsk.OfConsumerGroups(query),
                 nowMs() + (ShardNumbers.isMemoryShard(shard) ? 0 : REQUEST_TIMEOUT_MS));
     }
 

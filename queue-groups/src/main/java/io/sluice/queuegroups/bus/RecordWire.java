@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.bus;
 
+import io.sluice.queuegroups.api.ConsumerGroupPage;
 import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.ExportAsk;
 import io.sluice.queuegroups.api.ExportPart;
@@ -21,6 +22,9 @@ final class RecordWire<T> implements LocalCodec.WireForm<T> {
     static final RecordWire<QueueSurvey> SURVEY = new RecordWire<>(QueueSurvey.class);
     static final RecordWire<LocalsPage.Query> LOCALS_QUERY = new RecordWire<>(LocalsPage.Query.class);
     static final RecordWire<LocalsPage> LOCALS = new RecordWire<>(LocalsPage.class);
+    static final RecordWire<ConsumerGroupPage.Query> CONSUMER_GROUPS_QUERY =
+            new RecordWire<>(ConsumerGroupPage.Query.class);
+    static final RecordWire<ConsumerGroupPage> CONSUMER_GROUPS = new RecordWire<>(ConsumerGroupPage.class);
     static final RecordWire<ExportAsk> EXPORT_ASK = new RecordWire<>(ExportAsk.class);
     static final RecordWire<ExportPart> EXPORT_PART = new RecordWire<>(ExportPart.class);
     static final RecordWire<UsagePage.Query> USAGE_QUERY = new RecordWire<>(UsagePage.Query.class);

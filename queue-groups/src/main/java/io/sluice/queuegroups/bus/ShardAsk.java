@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.bus;
 
+import io.sluice.queuegroups.api.ConsumerGroupPage;
 import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.ExportAsk;
 import io.sluice.queuegroups.api.LocalsPage;
@@ -49,6 +50,9 @@ public sealed interface ShardAsk {
 
     /** The reply is an {@link ExpiryPage}. */
     record Overdue(ExpiryPage.Query query) implements ShardAsk {}
+
+    /** The reply is a {@link ConsumerGroupPage}. */
+    record OfConsumerGroups(ConsumerGroupPage.Query query) implements ShardAsk {}
 
     /** The reply is a {@link LocalsPage}. */
     record Locals(LocalsPage.Query query) implements ShardAsk {}

@@ -24,6 +24,7 @@ import io.sluice.queuegroups.bus.BusCodecs;
 import io.sluice.queuegroups.bus.CommandBatch;
 import io.sluice.queuegroups.bus.LoopReport;
 import io.sluice.queuegroups.bus.ShardAsk;
+import io.sluice.queuegroups.machine.ConsumerGroupQueries;
 import io.sluice.queuegroups.machine.RouteProbes;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.machine.entry.ShardEntry;
@@ -111,6 +112,11 @@ final class ShardRequests {
             survey(surveying.query(), message);
         } else if (body instanceof ShardAsk.Locals locals) {
             answer(message, BusCodecs.forLocals(), machine -> machine.locals(locals.query()));
+        } else if (body instanceof ShardAsk.OfConsumerGroups groups) {
+            answer(
+                    message,
+                    BusCodecs.forConsumerGroups(),
+                    machine -> ConsumerGroupQueries.answer(machine, groups.query()));
         } else if (body instanceof ShardAsk.Overdue overdue) {
             expiry(overdue.query(), message);
         } else if (body instanceof ShardAsk.Used used) {

@@ -13,6 +13,7 @@ import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.Golden;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ConsumerAsk;
+import io.sluice.queuegroups.api.ConsumerGroupPage;
 import io.sluice.queuegroups.api.InspectedMessage;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
@@ -120,6 +121,15 @@ class WireTest {
                 new Sharing(true, 5),
                 List.of(new ShardEvent.RoutingApplied(1), new ShardEvent.Returned(1, 2, 3, 4)));
         assertThat(roundTrip(new EventWire(), sent)).isEqualTo(sent);
+    }
+
+    @Test
+    void consumerGroupsArriveAsTheyWereSent() {
+        ShardAsk sent = new ShardAsk.OfConsumerGroups(new ConsumerGroupPage.Query(1, "é", ":a", 2, true));
+        var commit = new ConsumerGroupPage.Commit("q", 1, -2, 3, 4);
+        var page = new ConsumerGroupPage(List.of(new ConsumerGroupPage.Row("é", "consumer", 2, List.of(commit))), ":é");
+        assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
+        assertThat(roundTrip(RecordWire.CONSUMER_GROUPS, page)).isEqualTo(page);
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.RedriveState;
 import io.vertx.core.Future;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -95,4 +96,15 @@ public interface QueueAdmin {
 
     /** Only counts the operation: the caller lists the queues that the {@link Directory} has. */
     Verdict admitList(Caller caller);
+
+    /** Kafka's consumer groups; none unless the verdict is {@link Verdict#ADMITTED}. */
+    record ConsumerGroupList(Verdict verdict, List<Row> groups) {
+        /** One of them. */
+        public record Row(String groupId, String protocolType, boolean hasMembers) {}
+    }
+
+    /** Lists all consumer groups of a queue group, which need not exist. The caller checks permissions. */
+    default Future<ConsumerGroupList> consumerGroups(Caller caller, String group) {
+        return Future.succeededFuture(new ConsumerGroupList(Verdict.ADMITTED, List.of()));
+    }
 }

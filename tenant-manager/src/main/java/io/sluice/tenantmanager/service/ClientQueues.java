@@ -6,7 +6,9 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.Names;
 import io.sluice.protocol.QueueAddress;
+import io.sluice.queuegroups.api.ConsumerGroupPage;
 import io.sluice.tenantmanager.admission.OpenOperations;
+import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import io.sluice.tenantmanager.api.QueueAdmin.LastRedrive;
 import io.sluice.tenantmanager.api.QueueAdmin.Settings;
@@ -21,6 +23,7 @@ import io.sluice.tenantmanager.directory.TenantDirectory;
 import io.sluice.tenantmanager.rest.request.Caller;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -182,6 +185,36 @@ public final class ClientQueues implements QueueAdmin {
     @Override
     public Verdict admitList(Caller caller) {
         return operations.take(caller.key().tenantId());
+    }
+
+    @Override
+    public Future<ConsumerGroupList> consumerGroups(Caller caller, String group) {
+        TenantView tenant = directory.tenant(caller.key().tenantId());
+        GroupView home = tenant == null ? null : tenant.group(group);
+        if (home == null) {
+            return Future.succeededFuture(new ConsumerGroupList(Verdict.ADMITTED, List.of()));
+        }
+        Function<Verdict, ConsumerGroupList> none = refused -> new ConsumerGroupList(refused, List.of());
+        return charged(
+                caller,
+                none,
+                () -> consumerGroupsAfter(home, "", new ArrayList<>())
+                        .otherwise(silent ->
+                                none.apply(refused(ErrorCode.UNAVAILABLE, "group " + group + " did not answer"))));
+    }
+
+    private Future<ConsumerGroupList> consumerGroupsAfter(
+            GroupView home, String after, List<ConsumerGroupList.Row> rows) {
+        return shards.consumerGroups(
+                        home.shard(), new ConsumerGroupPage.Query(home.groupId(), "", after, Integer.MAX_VALUE, false))
+                .compose(page -> {
+                    page.rows()
+                            .forEach(row -> rows.add(
+                                    new ConsumerGroupList.Row(row.id(), row.protocolType(), row.memberCount() > 0)));
+                    return page.next().isEmpty()
+                            ? Future.succeededFuture(new ConsumerGroupList(Verdict.ADMITTED, rows))
+                            : consumerGroupsAfter(home, page.next(), rows);
+                });
     }
 
     private static Counts none(Verdict refused) {

@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.spi;
 
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.RoutingChange;
+import io.sluice.queuegroups.api.ConsumerGroupPage;
 import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.ExportAsk;
 import io.sluice.queuegroups.api.ExportPart;
@@ -110,6 +111,9 @@ public interface DataShards {
 
     /** Presences or local queues of a group. */
     Future<LocalsPage> locals(int shard, LocalsPage.Query query);
+
+    /** Kafka's consumer groups in a group. Only from format version 4 on. */
+    Future<ConsumerGroupPage> consumerGroups(int shard, ConsumerGroupPage.Query query);
 
     /** What is past its time in a group. Only from format version 4 on. */
     Future<ExpiryPage> expiry(int shard, ExpiryPage.Query query);

@@ -13,6 +13,7 @@ import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RedriveState;
 import io.sluice.protocol.RoutingChange;
+import io.sluice.queuegroups.api.ConsumerGroupPage;
 import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.ExportAsk;
 import io.sluice.queuegroups.api.ExportPart;
@@ -306,6 +307,11 @@ public final class RecordingShards implements DataShards {
     @Override
     public Future<UsagePage> usage(int shard, UsagePage.Query query) {
         return Future.succeededFuture(UsagePage.empty(query));
+    }
+
+    @Override
+    public Future<ConsumerGroupPage> consumerGroups(int shard, ConsumerGroupPage.Query query) {
+        return Future.succeededFuture(ConsumerGroupPage.EMPTY);
     }
 
     @Override

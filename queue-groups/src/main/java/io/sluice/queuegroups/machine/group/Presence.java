@@ -93,6 +93,10 @@ final class Presence {
         return new TreeMap<>(state);
     }
 
+    Map<String, String> stateView() {
+        return Collections.unmodifiableMap(state);
+    }
+
     /** Whether these entries leave the state within the bound, or no larger than it is. */
     boolean fits(Map<String, String> entries, int maxBytes) {
         long more = growth(entries, "");

@@ -98,6 +98,13 @@ public final class Presences {
         return find(byClientId.getOrDefault(clientId, 0L));
     }
 
+    /** The one with the next greater client id. */
+    @Nullable
+    Presence after(String clientId) {
+        String next = byClientId.higherKey(clientId);
+        return next == null ? null : find(next);
+    }
+
     /** A connection must be attached next. */
     Presence make(String clientId, String keyName) {
         Presence presence = new Presence(++lastId, clientId, keyName);

@@ -1,0 +1,68 @@
+package io.sluice.queuegroups.machine.group;
+
+import io.sluice.protocol.ConsumerGroupEntries;
+import io.sluice.queuegroups.api.ConsumerGroupPage;
+import io.sluice.queuegroups.api.ConsumerGroupPage.Commit;
+import io.sluice.queuegroups.api.ConsumerGroupPage.Row;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Lists the presences that are consumer groups. Changes nothing. */
+public final class ConsumerGroupPages {
+    /** A page ends with the group that exceeds this much stored state, since the shard waits meanwhile. */
+    private static final int MOST_BYTES = 512 << 10;
+
+    private static final int ROW_BYTES = 512;
+
+    private ConsumerGroupPages() {}
+
+    public static ConsumerGroupPage of(GroupMachine group, ConsumerGroupPage.Query query) {
+        if (query.onlyId().isEmpty()) {
+            return page(group.presences(), query);
+        }
+        Presence only = group.presences().find(ConsumerGroupEntries.clientId(query.onlyId()));
+        Row row = only == null ? null : row(only, query.withOffsets());
+        return row == null ? ConsumerGroupPage.EMPTY : new ConsumerGroupPage(List.of(row), "");
+    }
+
+    private static ConsumerGroupPage page(Presences presences, ConsumerGroupPage.Query query) {
+        String prefix = ConsumerGroupEntries.CLIENT_ID_PREFIX;
+        List<Row> rows = new ArrayList<>();
+        String last = prefix + query.after();
+        long bytes = 0;
+        for (Presence next = presences.after(last);
+                next != null && next.clientId.startsWith(prefix);
+                next = presences.after(last)) {
+            if (rows.size() >= query.most() || bytes >= MOST_BYTES) {
+                return new ConsumerGroupPage(rows, last.substring(prefix.length()));
+            }
+            Row row = row(next, query.withOffsets());
+            if (row != null) {
+                rows.add(row);
+                bytes += row.id().length() + row.protocolType().length();
+            }
+            bytes += query.withOffsets() ? next.heapBytes() : ROW_BYTES;
+            last = next.clientId;
+        }
+        return new ConsumerGroupPage(rows, "");
+    }
+
+    private static @Nullable Row row(Presence presence, boolean withOffsets) {
+        Map<String, String> state = presence.stateView();
+        ConsumerGroupEntries.Head head = presence.isConsumerGroup() ? ConsumerGroupEntries.head(state) : null;
+        if (head == null) {
+            return null;
+        }
+        List<Commit> commits = ConsumerGroupEntries.offsets(withOffsets ? state : Map.of()).stream()
+                .map(each ->
+                        new Commit(each.queue(), each.partition(), each.topicId(), each.offset(), each.committedMs()))
+                .toList();
+        return new Row(
+                ConsumerGroupEntries.groupId(presence.clientId, state),
+                head.protocolType(),
+                presence.client == null ? 0 : head.memberCount(),
+                commits);
+    }
+}
