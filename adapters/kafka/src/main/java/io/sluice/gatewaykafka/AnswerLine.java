@@ -47,6 +47,11 @@ final class AnswerLine {
             this.flexible = api.has(version) && api.isFlexible(version);
             this.correlationId = correlationId;
         }
+
+        /** Records are paced on their way to and from the shard. */
+        boolean hasRecords() {
+            return api == KafkaApi.PRODUCE || api == KafkaApi.FETCH;
+        }
     }
 
     AnswerLine(FrameOutput output, Listener listener) {

@@ -1,5 +1,7 @@
 package io.sluice.gatewaykafka;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.sluice.gateway.spi.Backlog;
@@ -29,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,14 +42,27 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
     private static final int ENVELOPE_BYTES = 1024;
 
     private static final int TLS_HANDSHAKE = 0x1603;
+    private static final int MOST_REQUESTS_BEFORE_LOGIN = 8;
+    private static final int MOST_CLIENT_ID_CHARS = 512;
+
+    /** A consumer takes a step of its login only when its application polls. */
+    private static final int LOGIN_STEPS = 6;
+
+    /** Time in a handler counts as bytes in the tenant's turn. The bound spares requests that meet a cold or busy node. */
+    private static final int NS_PER_BYTE = 100;
+
+    private static final int MOST_TIMED_BYTES = 64 * 1024;
 
     /** The heap of an open request, and of each entry in its arrays. */
     private static final int REQUEST_BYTES = 400;
 
     private static final int ENTRY_BYTES = 100;
 
+    /** What the open requests of a connection may hold whatever its tenant holds. */
+    private static final int FREE_BYTES = 16 * 1024;
+
     /** How long the last records of a client that has gone may wait for their outcomes. */
-    private static final int DRAIN_MS = 30_000;
+    private static final int DRAIN_SECONDS = 30;
 
     private final KafkaLoop loop;
     private final Wire wire;
@@ -60,7 +74,8 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
     private final KafkaLogin login = new KafkaLogin(this);
     private final Map<Class<?>, Object> states = new IdentityHashMap<>(2);
     private final List<Runnable> closeTasks = new ArrayList<>(0);
-    private @Nullable TenantView tenant;
+    private long openBytes;
+    private int requestsBeforeLogin;
     private String clientId = "";
 
     /** Whether the next request waits for earlier ones, or for the client to read. */
@@ -100,6 +115,9 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
         if (gateway.isLoggedIn()) {
             disconnect("a request has more than " + most + " bytes: send less at once, or raise gateway.maxFrameBytes");
         } else if (size >>> Short.SIZE == TLS_HANDSHAKE) {
+            // A TLS library fails at once on text, whereas its client would retry a closed connection for ever.
+            output.begin().writeCharSequence("This port has no TLS.\n", UTF_8);
+            output.end(false);
             disconnect("it began TLS at the plain port: connect to kafka.tlsPort, or use SASL_PLAINTEXT");
         } else {
             disconnect("it speaks another protocol, or its login has more than " + most + " bytes");
@@ -109,7 +127,9 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
 
     @Override
     public boolean isDue(ByteBuf bytes) {
-        if (!blocked && !(line.admits(bytes.getShort(bytes.readerIndex() + Integer.BYTES)) && wire.writable())) {
+        boolean hasRoom = openBytes <= FREE_BYTES || heap().hasRoomFor(0);
+        if (!blocked
+                && !(hasRoom && line.admits(bytes.getShort(bytes.readerIndex() + Integer.BYTES)) && wire.writable())) {
             blocked = true;
             input.pause(true);
         }
@@ -156,12 +176,15 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
             throw new MalformedRequest("version " + version + " of request " + (api == null ? key : api)
                     + " is not served: let the client ask for the versions");
         }
-        if (gateway.isLoggedIn() || !loop.handlers.containsKey(api) || login.withoutSasl()) {
+        if (!gateway.isLoggedIn() && ++requestsBeforeLogin > MOST_REQUESTS_BEFORE_LOGIN) {
+            disconnect("it sent more than " + MOST_REQUESTS_BEFORE_LOGIN + " requests without a login");
+        } else if (gateway.isLoggedIn() || !loop.handlers.containsKey(api) || login.withoutSasl()) {
             serve(line.add(api, version, correlationId), version, frame);
         }
     }
 
-    private void rename(String id) {
+    private void rename(String name) {
+        String id = name.substring(0, Math.min(name.length(), MOST_CLIENT_ID_CHARS));
         if (gateway.isLoggedIn() && id.length() != clientId.length()) {
             heap().add(2L * (id.length() - clientId.length()));
         }
@@ -172,14 +195,27 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
         // Records are charged as input, until they have their outcome.
         int keptBytes = place.api == KafkaApi.PRODUCE ? 0 : frame.readableBytes();
         KafkaReader body = new KafkaReader(frame, place.flexible);
+        long startNs = loop.services.timers().nowNs();
         Future<KafkaAnswer> answer = handle(place.api, version, body);
+        if (!place.hasRecords()) {
+            worked((int) Math.min(MOST_TIMED_BYTES, (loop.services.timers().nowNs() - startNs) / NS_PER_BYTE));
+        }
         if (answer.failed()) {
             input.stop();
         } else if (!answer.isComplete() && gateway.isLoggedIn()) {
-            place.heapBytes = REQUEST_BYTES + keptBytes + (long) ENTRY_BYTES * body.entryCount();
-            heap().add(place.heapBytes);
+            charge(place, REQUEST_BYTES + keptBytes + (long) ENTRY_BYTES * body.entryCount());
         }
         answer.onComplete(outcome -> line.complete(place, outcome));
+    }
+
+    private void charge(AnswerLine.Place place, long bytes) {
+        String refusal = bytes > FREE_BYTES ? heap().refusal(bytes) : null;
+        place.heapBytes = bytes;
+        openBytes += bytes;
+        heap().add(bytes);
+        if (refusal != null) {
+            failed(place.api, new GatewayRefusal(ErrorCode.QUOTA_EXCEEDED, refusal, 0));
+        }
     }
 
     private Future<KafkaAnswer> handle(KafkaApi api, int version, KafkaReader body) {
@@ -199,9 +235,10 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
     @Override
     public void answered(AnswerLine.Place place, int answerBytes) {
         if (place.heapBytes > 0) {
+            openBytes -= place.heapBytes;
             heap().add(-place.heapBytes);
         }
-        if (place.api != KafkaApi.PRODUCE && place.api != KafkaApi.FETCH) {
+        if (!place.hasRecords()) {
             worked(answerBytes);
         }
         unblock();
@@ -223,7 +260,7 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
 
     @Override
     public void loggedIn() {
-        tenant = gateway.core.tenant();
+
         wire.readToEnd();
         heap().add(2L * clientId.length());
         login.granted();
@@ -320,8 +357,13 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
     @Override
     public void ended() {
         gone = true;
-        if (line.awaited() == KafkaApi.PRODUCE) {
-            gateway.after(DRAIN_MS, this::closeSoon);
+        drain(DRAIN_SECONDS);
+    }
+
+    /** In short steps, since a timer keeps the connection in memory. */
+    private void drain(int seconds) {
+        if (seconds > 0 && line.awaited() == KafkaApi.PRODUCE) {
+            gateway.after(1_000, () -> drain(seconds - 1));
         } else {
             closeSoon();
         }
@@ -330,6 +372,11 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
     @Override
     public String protocol() {
         return KafkaProtocol.NAME;
+    }
+
+    @Override
+    public int loginSteps() {
+        return LOGIN_STEPS;
     }
 
     @Override
@@ -364,11 +411,8 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
 
     @Override
     public TenantView tenant() {
-        TenantView now = gateway.core.tenant();
-        if (now != null) {
-            tenant = now;
-        }
-        return Objects.requireNonNull(tenant);
+        TenantView now = loop.node.directory().tenant(principal().tenantId());
+        return now == null ? TenantView.gone(principal()) : now;
     }
 
     @Override
@@ -408,7 +452,14 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
 
     @Override
     public void report(String text) {
-        loop.services.reportRefusal(
-                gateway.isLoggedIn() ? principal().tenant() : "", wire.remoteHost(), "Kafka: " + text);
+        if (gateway.isLoggedIn()) {
+            loop.report(principal().tenant(), clientId.isEmpty() ? wire.remoteHost() : clientId, text);
+        } else {
+            reportTo("", text);
+        }
+    }
+
+    void reportTo(String tenant, String text) {
+        loop.report(tenant, wire.remoteHost(), text);
     }
 }

@@ -45,6 +45,7 @@ final class KafkaLogin {
     /** Completes with the reason of a failure, or with an empty string. */
     private @Nullable Promise<String> pending;
 
+    private boolean byCertificate;
     private boolean turnedAway;
 
     KafkaLogin(KafkaLink link) {
@@ -88,9 +89,16 @@ final class KafkaLogin {
         return out -> {
             out.error(error).string(message).bytes(new byte[0]);
             if (version >= 1) {
-                out.int64(0);
+                out.int64(error == KafkaError.NONE ? lifetimeMs() : 0);
             }
         };
+    }
+
+    /** Clients log in again shortly before it ends; 0 for never. They count it in nanoseconds, so it is bounded. */
+    private long lifetimeMs() {
+        return byCertificate
+                ? 0
+                : Math.min(Integer.MAX_VALUE, link.gateway().core.loginLeftMs());
     }
 
     /** Completes with what the client is told of a failure, or with an empty string. A refusal ends the connection. */
@@ -118,7 +126,9 @@ final class KafkaLogin {
             return "the authorization id differs from the user name";
         }
         int slash = token[1].indexOf('/');
-        return slash < 0 ? null : Names.problem("group name", token[1].substring(slash + 1));
+        return slash < 0 || Names.isValid(token[1].substring(slash + 1))
+                ? null
+                : "the group in the user name must have 1 to 64 of a-z 0-9 . _ -";
     }
 
     /** The client asks for something without a login. Returns whether its certificate has logged it in. */
@@ -151,15 +161,17 @@ final class KafkaLogin {
             link.report("a login was put off: not all nodes know this protocol yet; finish their upgrade");
             end("");
         } else {
+            Credential shown = new Credential.Key(parts[0], secret).orCertificate(link.peer()::certificates);
+            byCertificate = shown instanceof Credential.Certificate;
             link.pause(true);
-            link.gateway()
-                    .core
-                    .open(new Login(new Credential.Key(parts[0], secret), link.clientId(), IDLE_MS, 0, new byte[0]));
+            link.gateway().core.open(new Login(shown, link.clientId(), IDLE_MS, 0, new byte[0]));
         }
     }
 
     private void renew(String name, String secret) {
-        if (!name.equals(user)) {
+        if (byCertificate) {
+            end("");
+        } else if (!name.equals(user)) {
             refused(ErrorCode.UNAUTHENTICATED, "the user name of a connection cannot change");
         } else if (link.gateway().core.renew(secret) instanceof Verdict.Refused no) {
             // A valid secret with other permissions works on the next connection.
@@ -177,6 +189,9 @@ final class KafkaLogin {
     /** The gateway refuses the login, perhaps before the client has sent it. */
     void refused(ErrorCode code, String reason) {
         turnedAway = true;
+        if (code == ErrorCode.QUOTA_EXCEEDED) {
+            link.reportTo(user.split("/", 2)[0], "a login was put off: " + reason);
+        }
         if (pending != null) {
             end(
                     switch (code) {

@@ -4,6 +4,7 @@ import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.LoopProtocol;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Wire;
+import io.sluice.gateway.spi.session.RefusalTexts;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.link.KafkaNode;
@@ -23,17 +24,28 @@ final class KafkaLoop implements LoopProtocol {
     final LoopServices services;
     final LinkMeters meters;
     final Map<KafkaApi, KafkaHandler> handlers;
+    private final RefusalTexts texts;
 
     KafkaLoop(KafkaNode node, LoopServices services, Map<KafkaApi, KafkaHandler> handlers) {
         this.node = node;
         this.services = services;
         this.meters = services.meters(KafkaProtocol.NAME);
         this.handlers = handlers;
+        this.texts = new RefusalTexts(services.timers());
     }
 
     @Override
     public void accept(Wire wire) {
         new KafkaLink(this, wire).open();
+    }
+
+    /** @param tenant empty for a client that has shown no valid key */
+    void report(String tenant, String client, String what) {
+        String text = "Kafka client: " + RefusalTexts.printable(what) + ".";
+        services.reportRefusal(
+                tenant,
+                RefusalTexts.printable(client),
+                texts.admits(tenant, text) ? text : "Kafka clients were refused for further reasons.");
     }
 
     boolean serves(KafkaApi api) {

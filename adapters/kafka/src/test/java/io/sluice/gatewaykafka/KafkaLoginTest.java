@@ -1,16 +1,41 @@
 package io.sluice.gatewaykafka;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.Unpooled;
+import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gatewaykafka.wire.KafkaApi;
+import io.sluice.gatewaykafka.wire.KafkaError;
+import io.sluice.protocol.FormatVersion;
+import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateResponseData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 final class KafkaLoginTest {
+    private static final HeartbeatRequestData BEAT = new HeartbeatRequestData();
+
     private final KafkaRig rig = new KafkaRig();
+    private final List<String> served = new ArrayList<>();
+
+    KafkaLoginTest() {
+        rig.handle(KafkaApi.HEARTBEAT, request -> {
+            served.add(request.client().group());
+            return Future.succeededFuture(out -> out.int32(0).error(KafkaError.NONE));
+        });
+    }
 
     @Test
     void listsItsVersionsBeforeAndAfterTheLogin() {
@@ -23,5 +48,155 @@ final class KafkaLoginTest {
                         .isOne();
             }
         }
+    }
+
+    @Test
+    void aNewerClientGetsTheListInVersionZero() {
+        KafkaRig.Client client = rig.connect();
+        client.send(new ApiVersionsRequestData(), 4);
+        ApiVersionsResponseData answer = new ApiVersionsResponseData(
+                new ByteBufferAccessor(client.socket.in.skipBytes(8).nioBuffer()), (short) 0);
+        assertThat(answer.errorCode()).isEqualTo(Errors.UNSUPPORTED_VERSION.code());
+        assertThat(answer.apiKeys().find(ApiKeys.API_VERSIONS.id).maxVersion()).isEqualTo((short) 3);
+        assertThat(client.isClosed()).isFalse();
+    }
+
+    @Test
+    void keysAndErrorsHaveKafkasNumbers() {
+        for (KafkaError error : KafkaError.values()) {
+            assertThat(Errors.forCode((short) error.code).name()).isEqualTo(error.name());
+        }
+        for (KafkaApi api : KafkaApi.values()) {
+            ApiKeys theirs = ApiKeys.forId(api.key);
+            assertThat(theirs.name()).isEqualTo(api.name());
+            for (int version : KafkaRig.versions(api)) {
+                assertThat(api.isFlexible(version)).isEqualTo(theirs.requestHeaderVersion((short) version) == 2);
+            }
+        }
+    }
+
+    @Test
+    void theUserNameChoosesTheGroup() {
+        rig.logIn().send(BEAT);
+        rig.logIn("acme/shop", AdapterRig.KEY).send(BEAT);
+        assertThat(served).containsExactly("kafka", "shop");
+    }
+
+    @Test
+    void afterTheOldHandshakeTheTokenHasNoHeader() {
+        KafkaRig.Client right = sendBareToken(AdapterRig.KEY);
+        assertThat(right.socket.in.readInt()).isZero();
+        right.ask(BEAT, HeartbeatResponseData.class);
+        KafkaRig.Client wrong = sendBareToken("wrong");
+        assertThat(wrong.hasAnswer()).isFalse();
+        assertShutOut(wrong);
+        assertThat(rig.events()).contains("wrong key");
+    }
+
+    private KafkaRig.Client sendBareToken(String key) {
+        KafkaRig.Client client = rig.connect();
+        client.ask(new SaslHandshakeRequestData().setMechanism("PLAIN"), 0, SaslHandshakeResponseData.class);
+        byte[] token = ("acme\0acme\0" + key).getBytes(UTF_8);
+        client.socket.send(Unpooled.buffer().writeInt(token.length).writeBytes(token));
+        return client;
+    }
+
+    @Test
+    void aFailedLoginNamesItsCause() {
+        assertFails(rig.connect(), "acme", "wrong", "wrong key; use SASL PLAIN with TENANT");
+        assertFails(rig.connect(), "acme/kafka~1", AdapterRig.KEY, "the group in the user name");
+        assertFails(rig.connect(), "acme\0", AdapterRig.KEY, "malformed");
+    }
+
+    @Test
+    void guessesAreAnsweredLateAndNothingIsServedMeanwhile() {
+        for (int i = 0; i < 8; i++) {
+            rig.connect().authenticate("acme", "wrong");
+        }
+        KafkaRig.Client client = rig.connect();
+        client.ask(new SaslHandshakeRequestData().setMechanism("PLAIN"), SaslHandshakeResponseData.class);
+        client.send(new SaslAuthenticateRequestData().setAuthBytes("\0acme\0wrong".getBytes(UTF_8)), 0);
+        assertThat(client.hasAnswer()).isFalse();
+        client.send(BEAT);
+        rig.node.time.pass(3_000);
+        assertThat(client.answer(SaslAuthenticateResponseData.class).errorMessage())
+                .contains("wrong key");
+        assertThat(served).isEmpty();
+    }
+
+    @Test
+    void anotherMechanismIsToldOfPlain() {
+        KafkaRig.Client client = rig.connect();
+        SaslHandshakeResponseData answer =
+                client.ask(new SaslHandshakeRequestData().setMechanism("GSSAPI"), SaslHandshakeResponseData.class);
+        assertThat(answer.errorCode()).isEqualTo(Errors.UNSUPPORTED_SASL_MECHANISM.code());
+        assertThat(answer.mechanisms()).containsExactly("PLAIN");
+        assertShutOut(client);
+    }
+
+    @Test
+    void aClientWithoutSaslLeavesAnEventWithTheRemedy() {
+        assertShutOut(rig.connect());
+        assertThat(rig.events()).contains("set security.protocol to SASL_PLAINTEXT");
+    }
+
+    @Test
+    void aStrangerGetsFewAnswers() {
+        KafkaRig.Client client = rig.connect();
+        for (int i = 0; i < 9; i++) {
+            client.send(new ApiVersionsRequestData());
+        }
+        assertThat(client.isClosed()).isTrue();
+    }
+
+    @Test
+    void aRefusalThatPassesIsNoFailedLogin() {
+        rig.node.tenants.version = 3;
+        assertShutOut(rig.logIn());
+        rig.node.tenants.version = FormatVersion.NEWEST;
+        rig.node.tenants.gate(AdapterRig.ACME).maxConnections = 0;
+        assertShutOut(rig.logIn());
+        assertThat(rig.events()).contains("finish their upgrade", "connections is 0");
+        rig.node.tenants.gate(AdapterRig.ACME).maxConnections = 1;
+        rig.node.drain();
+        assertShutOut(rig.logIn());
+    }
+
+    @Test
+    void aLoginIsRenewedOnlyByTheSameKey() {
+        KafkaRig.Client client = rig.logIn();
+        assertThat(client.authenticate("acme", AdapterRig.KEY + "#next").errorCode())
+                .isZero();
+        client.ask(BEAT, HeartbeatResponseData.class);
+        assertThat(client.authenticate("acme", "key-of-acme-reader").errorCode())
+                .isZero();
+        assertShutOut(client);
+        assertFails(rig.logIn(), "acme", "wrong", "wrong key");
+        assertFails(rig.logIn(), "acme/other", AdapterRig.KEY, "cannot change");
+    }
+
+    @Test
+    void aLoginMayTakeSeveralTimeouts() {
+        KafkaRig.Client slow = rig.connect();
+        KafkaRig.Client silent = rig.connect();
+        rig.node.time.pass(5L * rig.node.loop.settings().connectTimeoutMs());
+        slow.authenticate("acme", AdapterRig.KEY);
+        rig.node.time.pass(2L * rig.node.loop.settings().connectTimeoutMs());
+        assertThat(slow.isClosed()).isFalse();
+        assertThat(silent.isClosed()).isTrue();
+    }
+
+    private void assertFails(KafkaRig.Client client, String user, String key, String cause) {
+        SaslAuthenticateResponseData answer = client.authenticate(user, key);
+        assertThat(answer.errorCode()).isEqualTo(Errors.SASL_AUTHENTICATION_FAILED.code());
+        assertThat(answer.errorMessage()).contains(cause);
+        assertShutOut(client);
+    }
+
+    private void assertShutOut(KafkaRig.Client client) {
+        served.clear();
+        client.send(BEAT);
+        assertThat(client.isClosed()).isTrue();
+        assertThat(served).isEmpty();
     }
 }

@@ -10,9 +10,11 @@ import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gatewaykafka.brokers.FixedCluster;
 import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.wire.KafkaApi;
+import io.sluice.metrics.Event;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.ApiMessageType;
@@ -43,6 +45,18 @@ public final class KafkaRig {
     /** Replaces a handler. */
     public void handle(KafkaApi api, KafkaHandler handler) {
         loop.handlers.put(api, handler);
+    }
+
+    Map<KafkaApi, KafkaHandler> handlers() {
+        return Map.copyOf(loop.handlers);
+    }
+
+    /** The texts of all events, also those of no tenant. */
+    public String events() {
+        return node.meters.events().find(null, any -> true, 1_000).stream()
+                .map(Event::text)
+                .toList()
+                .toString();
     }
 
     public Client connect() {

@@ -11,6 +11,7 @@ import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttVersion;
 import io.sluice.gateway.spi.LoopProtocol;
+import io.sluice.gateway.spi.session.RefusalTexts;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gatewaymqtt.wire.PacketCodec;
 import io.sluice.metrics.Event;
@@ -163,7 +164,7 @@ final class ReturningClientsTest {
             send(reader, subscribe("#/" + i));
         }
         List<Event> events = rig.meters.events().find("acme", any -> true, 1_000);
-        assertThat(events).hasSize(RefusalEvents.MOST_TEXTS + 1);
+        assertThat(events).hasSize(RefusalTexts.MOST_TEXTS + 1);
         assertThat(events.stream().mapToLong(Event::count).sum()).isEqualTo(200);
     }
 

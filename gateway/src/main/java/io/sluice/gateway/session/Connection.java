@@ -414,6 +414,12 @@ final class Connection implements ClientConnection {
         return handshake.renew(Objects.requireNonNull(opened), secret, renewed -> opened = renewed);
     }
 
+    @Override
+    public long loginLeftMs() {
+        AuthResult.External login = opened == null ? null : opened.granted().external();
+        return login == null ? 0 : Math.max(1, login.leftMs());
+    }
+
     boolean usesSecret(long secretId) {
         return opened != null && opened.granted().secretId() == secretId;
     }
@@ -483,7 +489,7 @@ final class Connection implements ClientConnection {
     void check(long nowNs) {
         liveness.observe(nowNs);
         if (state == State.GREETING) {
-            int limitMs = loop.settings().connectTimeoutMs();
+            int limitMs = loop.settings().connectTimeoutMs() * link.loginSteps();
             if (nowNs - openedNs > limitMs * 1_000_000L) {
                 fail(Refusal.of(ErrorCode.BAD_FRAME, "no CONNECT within " + limitMs + " ms"));
             }

@@ -62,6 +62,11 @@ public interface ClientConnection {
         throw new IllegalStateException("the client has not logged in");
     }
 
+    /** Until the client's JWT or certificate expires, and at least 1. For a key it is 0. */
+    default long loginLeftMs() {
+        return 0;
+    }
+
     /** The identity of the client; null before its login. */
     default @Nullable Principal principal() {
         return null;

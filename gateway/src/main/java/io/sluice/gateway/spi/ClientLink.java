@@ -33,6 +33,11 @@ public interface ClientLink {
         return false;
     }
 
+    /** How many times {@code gateway.connectTimeoutMs} its client has for the login. */
+    default int loginSteps() {
+        return 1;
+    }
+
     /** Whether a GOAWAY ends the connection. The client then gets none for a node that only waits for an election. */
     default boolean closesOnGoAway() {
         return false;

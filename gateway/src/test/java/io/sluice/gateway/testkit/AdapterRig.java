@@ -129,6 +129,19 @@ public final class AdapterRig {
             settle();
         }
 
+        /** What the node writes while the client does not read never comes to {@link #in}. */
+        public void read(boolean on) {
+            wire.inbox = on ? in : null;
+            while (on && !wire.unread.isEmpty()) {
+                wire.unread.remove().complete();
+            }
+            settle();
+        }
+
+        public boolean isReadByNode() {
+            return wire.reads;
+        }
+
         public boolean isClosedByNode() {
             return wire.aborted;
         }

@@ -45,6 +45,9 @@ public sealed interface AuthResult {
         @Nullable
         String ended();
 
+        /** Until the token or certificate expires. */
+        long leftMs();
+
         /** What it holds of the token or certificate. */
         long heapBytes();
     }

@@ -25,6 +25,12 @@ public record TenantView(
         Limits limits,
         Map<String, GroupView> groups,
         List<ScopedLimit> rules) {
+    /** Stands for a tenant that was deleted while a request of its client was open. It has nothing. */
+    public static TenantView gone(Principal client) {
+        Limits nothing = new Limits(null, null, null, null, null, 0, 0, 0, 0, 0, 0, false);
+        return new TenantView(client.tenantId(), client.tenant(), "", true, 1, nothing, Map.of(), List.of());
+    }
+
     /** The group that a client addresses; {@code NAME~0} is the group {@code NAME}. */
     public @Nullable GroupView group(String address) {
         return groups.get(Partitions.stored(address));

@@ -182,6 +182,11 @@ final class ExternalLogins {
         }
 
         @Override
+        public long leftMs() {
+            return signed.expiresMs() - nowMs.getAsLong();
+        }
+
+        @Override
         public long heapBytes() {
             return signed.heapBytes();
         }

@@ -22,7 +22,7 @@ public interface KafkaClient {
 
     Principal principal();
 
-    /** The tenant as this node knows it now, or knew it last. */
+    /** The tenant as this node knows it now. A deleted one has no groups. */
     TenantView tenant();
 
     /** The queue group whose streams are the client's topics. It need not exist. */

@@ -1,0 +1,233 @@
+package io.sluice.gatewaykafka;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.sluice.config.HeapAccount;
+import io.sluice.config.HeapUse;
+import io.sluice.gateway.spi.Backlog;
+import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gateway.testkit.AdapterRig;
+import io.sluice.gateway.testkit.TestSettings;
+import io.sluice.gatewaykafka.link.KafkaAnswer;
+import io.sluice.gatewaykafka.link.KafkaHandler;
+import io.sluice.gatewaykafka.link.KafkaNode;
+import io.sluice.gatewaykafka.wire.KafkaApi;
+import io.sluice.gatewaykafka.wire.KafkaReader;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.junit.jupiter.api.Test;
+
+/** The order, bounds and end of a connection's requests, with handlers that answer when the test says so. */
+final class KafkaLinkTest {
+    private static final ProduceRequestData PRODUCE = new ProduceRequestData().setAcks((short) -1);
+    private static final DeleteGroupsRequestData OTHER = new DeleteGroupsRequestData();
+
+    /** Fits both requests. */
+    private static final KafkaAnswer EMPTY = out -> out.int64(0);
+
+    private final KafkaRig rig = new KafkaRig();
+    private final HeapAccount heap = new HeapAccount(2 << 20);
+    private final List<Promise<KafkaAnswer>> begun = new ArrayList<>();
+    private final KafkaRig.Client client;
+
+    KafkaLinkTest() {
+        rig.node.tenants.heap = heap;
+        rig.handle(KafkaApi.PRODUCE, request -> later());
+        rig.handle(KafkaApi.DELETE_GROUPS, request -> {
+            request.body().array(request.body()::string);
+            return later();
+        });
+        client = rig.logIn();
+    }
+
+    private Future<KafkaAnswer> later() {
+        Promise<KafkaAnswer> answer = Promise.promise();
+        begun.add(answer);
+        return answer.future();
+    }
+
+    private void answer(int index, KafkaAnswer answer) {
+        begun.get(index).complete(answer);
+        rig.node.time.pass(5);
+    }
+
+    private static DeleteGroupsRequestData withEntries(int count) {
+        return new DeleteGroupsRequestData().setGroupsNames(Collections.nCopies(count, ""));
+    }
+
+    @Test
+    void onlyProducesOverlapAndAnswersKeepTheirOrder() {
+        List.of(PRODUCE, new ProduceRequestData(), PRODUCE, OTHER, PRODUCE).forEach(client::send);
+        answer(2, EMPTY);
+        answer(1, KafkaAnswer.NONE);
+        assertThat(begun).hasSize(3);
+        assertThat(client.hasAnswer()).isFalse();
+        answer(0, EMPTY);
+        client.answer(ProduceResponseData.class);
+        client.answer(ProduceResponseData.class);
+        assertThat(begun).hasSize(4);
+        answer(3, EMPTY);
+        client.answer(DeleteGroupsResponseData.class);
+        assertThat(begun).hasSize(5);
+        assertThat(client.socket.receivedBytes()).isZero();
+    }
+
+    @Test
+    void requestsMayArriveByteByByte() {
+        ByteBuf bytes = client.encode(OTHER, 1).writeBytes(client.encode(OTHER, 0));
+        while (bytes.readableBytes() > 1) {
+            client.socket.send(bytes.readSlice(1));
+        }
+        answer(0, EMPTY);
+        assertThat(client.socket.isReadByNode()).isTrue();
+        client.socket.send(bytes);
+        assertThat(begun).hasSize(2);
+    }
+
+    @Test
+    void openRequestsAreBoundedAndCharged() {
+        long idleBytes = heap.heldBytes(AdapterRig.ACME);
+        for (int i = 0; i <= AnswerLine.MAX_OPEN; i++) {
+            client.send(PRODUCE);
+        }
+        assertThat(begun).hasSize(AnswerLine.MAX_OPEN);
+        assertThat(client.socket.isReadByNode()).isFalse();
+        assertThat(heap.heldBytes(AdapterRig.ACME)).isGreaterThan(idleBytes + 100_000);
+        for (int i = 0; i <= AnswerLine.MAX_OPEN; i++) {
+            answer(i, EMPTY);
+        }
+        assertThat(heap.heldBytes(AdapterRig.ACME)).isEqualTo(idleBytes);
+    }
+
+    @Test
+    void withoutHeapSmallRequestsTakeTurnsAndLargeOnesAreRefused() {
+        KafkaRig.Client large = rig.logIn();
+        heap.charge(AdapterRig.ACME, HeapUse.CLIENTS, heap.capacityBytes());
+        for (int i = 0; i < 100; i++) {
+            client.send(PRODUCE);
+        }
+        assertThat(begun).hasSizeBetween(5, 50);
+        large.send(withEntries(1_000));
+        assertThat(large.isClosed()).isTrue();
+        assertThat(client.isClosed()).isFalse();
+    }
+
+    @Test
+    void aClientThatDoesNotReadIsNotServed() {
+        client.socket.read(false);
+        List.of(OTHER, OTHER).forEach(client::send);
+        answer(0, out -> out.bytes(new byte[300_000]));
+        assertThat(begun).hasSize(1);
+        client.socket.read(true);
+        assertThat(begun).hasSize(2);
+    }
+
+    @Test
+    void whatAClientSentBeforeItHungUpIsServed() {
+        List.of(OTHER, PRODUCE).forEach(client::send);
+        client.socket.close();
+        answer(0, EMPTY);
+        rig.node.time.pass(10_000);
+        assertThat(rig.node.loop.connectionCount()).isOne();
+        answer(1, KafkaAnswer.NONE);
+        assertThat(rig.node.loop.connectionCount()).isZero();
+        assertThat(heap.heldBytes(AdapterRig.ACME)).isZero();
+    }
+
+    @Test
+    void aNodeThatStopsAnswersOpenProducesFirst() {
+        client.send(PRODUCE);
+        rig.node.drain();
+        client.send(PRODUCE);
+        assertThat(client.isClosed()).isFalse();
+        answer(0, EMPTY);
+        client.answer(ProduceResponseData.class);
+        assertThat(client.isClosed()).isTrue();
+        assertThat(begun).hasSize(1);
+    }
+
+    @Test
+    void aClientThatWaitsForAnAnswerIsNotIdle() {
+        KafkaRig.Client idle = rig.logIn();
+        client.send(OTHER);
+        rig.node.time.pass(KafkaLogin.IDLE_MS - 5_000);
+        assertThat(idle.isClosed()).isFalse();
+        rig.node.time.pass(10_000);
+        assertThat(idle.isClosed()).isTrue();
+        assertThat(client.isClosed()).isFalse();
+    }
+
+    @Test
+    void aBadRequestCostsOnlyItsConnection() {
+        assertRefused(
+                other ->
+                        Unpooled.buffer().writeInt(TestSettings.FRAME_BYTES + 1).writeInt(0),
+                "gateway.maxFrameBytes");
+        assertRefused(other -> other.encode(OTHER, 2), "version 2 of request DELETE_GROUPS");
+        assertRefused(other -> other.encode(withEntries(KafkaReader.MAX_ENTRIES + 1), 1), "name fewer");
+        assertRefused(other -> other.encode(OTHER, 1).setInt(18, Integer.MAX_VALUE), "does not fit");
+        assertThat(client.isClosed()).isFalse();
+    }
+
+    private void assertRefused(Function<KafkaRig.Client, ByteBuf> request, String reason) {
+        KafkaRig.Client other = rig.logIn();
+        other.socket.send(request.apply(other).writeBytes(other.encode(PRODUCE, 8)));
+        assertThat(other.isClosed()).isTrue();
+        assertThat(begun).isEmpty();
+        assertThat(rig.events()).contains(reason);
+    }
+
+    @Test
+    void noPartOfAnOversizedAnswerIsSent() {
+        List.of(PRODUCE, PRODUCE).forEach(client::send);
+        answer(1, out -> out.array(Collections.nCopies(1_000, new byte[1 << 20]), out::bytes));
+        answer(0, EMPTY);
+        client.answer(ProduceResponseData.class);
+        assertThat(client.hasAnswer()).isFalse();
+        assertThat(client.isClosed()).isTrue();
+    }
+
+    @Test
+    void theTimeAndTheAnswerOfASmallRequestCountInItsTenantsTurn() {
+        List<Integer> counted = new ArrayList<>();
+        Backlog backlog = memory -> proxy(
+                Backlog.Share.class,
+                (self, method, values) -> method.getName().equals("served") && counted.add((Integer) values[1]));
+        LoopServices services = proxy(
+                LoopServices.class,
+                (self, method, values) ->
+                        method.getName().equals("backlog") ? backlog : method.invoke(rig.node.loop, values));
+        KafkaHandler costly = request -> {
+            rig.node.time.take(2_000_000);
+            return Future.succeededFuture(out -> out.bytes(new byte[50_000]));
+        };
+        KafkaNode node = new KafkaNode(rig.node.tenants, rig.node.admin, rig.cluster, () -> 0);
+        AdapterRig.Socket socket =
+                rig.node.connect(new KafkaLoop(node, services, Map.of(KafkaApi.DELETE_GROUPS, costly)));
+        socket.send(client.encode(new SaslHandshakeRequestData().setMechanism("PLAIN"), 1));
+        socket.send(client.encode(
+                new SaslAuthenticateRequestData().setAuthBytes(("\0acme\0" + AdapterRig.KEY).getBytes(UTF_8)), 1));
+        socket.send(client.encode(OTHER, 1));
+        assertThat(counted).endsWith(20_000, 50_012);
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler calls) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, calls));
+    }
+}
