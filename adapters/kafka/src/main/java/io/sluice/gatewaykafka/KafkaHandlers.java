@@ -1,6 +1,7 @@
 package io.sluice.gatewaykafka;
 
 import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gatewaykafka.admin.TopicHandlers;
 import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.wire.KafkaApi;
@@ -20,6 +21,7 @@ final class KafkaHandlers {
         Map<KafkaApi, KafkaHandler> table = new EnumMap<>(KafkaApi.class);
 
         // Topics and their configs
+        table.putAll(TopicHandlers.open(services.timers()));
 
         // Producers
 

@@ -26,6 +26,7 @@ public enum KafkaApi {
     DELETE_TOPICS(20, 1, 3),
     DELETE_RECORDS(21, 0, 1),
     INIT_PRODUCER_ID(22, 0, 1),
+    DESCRIBE_ACLS(29, 1, 1),
     DESCRIBE_CONFIGS(32, 1, 3),
     ALTER_CONFIGS(33, 0, 1),
     SASL_AUTHENTICATE(36, 0, 1),

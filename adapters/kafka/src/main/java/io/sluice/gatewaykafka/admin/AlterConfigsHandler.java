@@ -1,0 +1,79 @@
+package io.sluice.gatewaykafka.admin;
+
+import io.sluice.gatewaykafka.link.KafkaAnswer;
+import io.sluice.gatewaykafka.link.KafkaClient;
+import io.sluice.gatewaykafka.link.KafkaHandler;
+import io.sluice.gatewaykafka.link.KafkaRequest;
+import io.sluice.gatewaykafka.topics.TopicLookup;
+import io.sluice.gatewaykafka.wire.KafkaError;
+import io.sluice.gatewaykafka.wire.KafkaReader;
+import io.vertx.core.Future;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Serves AlterConfigs, which replaces all configs, or IncrementalAlterConfigs. <em>Confined to:</em> one event loop. */
+final class AlterConfigsHandler implements KafkaHandler {
+    private final ControlCalls calls;
+    private final boolean incremental;
+
+    private record Altered(ConfigOwner owner, List<ConfigEdit> edits) {}
+
+    AlterConfigsHandler(ControlCalls calls, boolean incremental) {
+        this.calls = calls;
+        this.incremental = incremental;
+    }
+
+    @Override
+    public Future<KafkaAnswer> handle(KafkaRequest request) {
+        KafkaReader in = request.body();
+        List<Altered> asked = in.array(() -> new Altered(ConfigOwner.read(in), ConfigEdit.read(in, incremental)));
+        boolean validateOnly = in.bool();
+        return AdminOutcome.ofEach(
+                        asked,
+                        Altered::owner,
+                        each -> each.owner.isTopic()
+                                ? alterTopic(request.client(), each, validateOnly)
+                                : alterBrokers(request.client(), each, validateOnly))
+                .map(AlterConfigsHandler::answer);
+    }
+
+    private static KafkaAnswer answer(Map<ConfigOwner, AdminOutcome> outcomes) {
+        return out -> {
+            out.int32(0).count(outcomes.size());
+            outcomes.forEach((owner, outcome) -> owner.write(outcome.write(out)));
+        };
+    }
+
+    private Future<AdminOutcome> alterTopic(KafkaClient client, Altered asked, boolean validateOnly) {
+        TopicChange change = new TopicChange(client, asked.owner.name(), validateOnly);
+        return change.run(
+                calls,
+                () -> change.withTopic(topic -> {
+                    Map<String, String> overrides =
+                            incremental ? topic.configs().overrides() : new HashMap<>();
+                    AdminOutcome outcome = ConfigEdit.applyToTopic(asked.edits, overrides);
+                    return outcome.isDone()
+                            ? change.change(topic.stream(0), topic.configs().changeTo(overrides))
+                            : outcome.now();
+                }));
+    }
+
+    private Future<AdminOutcome> alterBrokers(KafkaClient client, Altered asked, boolean validateOnly) {
+        AdminOutcome checked = asked.owner.check();
+        if (!checked.isDone()) {
+            return checked.now();
+        } else if (!client.principal().permissions().mayManage(client.group(), "*")) {
+            return new AdminOutcome(
+                            KafkaError.CLUSTER_AUTHORIZATION_FAILED,
+                            "the key needs the permission manage:" + client.group() + "/*")
+                    .now();
+        }
+        TopicChange change = new TopicChange(client, TopicLookup.BROKER_CONFIGS, validateOnly);
+        return calls.run(
+                client,
+                TopicLookup.BROKER_CONFIGS,
+                ControlCalls.WAIT_MS,
+                () -> BrokerConfig.alter(TopicChange.lookup(client), change, asked.edits, incremental));
+    }
+}

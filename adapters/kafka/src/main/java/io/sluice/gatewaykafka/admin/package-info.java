@@ -1,0 +1,5 @@
+/** Serves Metadata, and the requests that make, change, describe and delete topics. */
+@NullMarked
+package io.sluice.gatewaykafka.admin;
+
+import org.jspecify.annotations.NullMarked;
