@@ -123,6 +123,15 @@ groups:
         annotations:
           summary: "The queues of {{ $labels.tenant }} grew by {{ $value | humanize }} messages in half an hour"
           runbook: operations/runbooks.md#queue-y-grows
+      - alert: SluiceConsumerGroupStalled
+        expr: |
+          max by (tenant, queue, consumer_group) (sluice_consumer_group_lag) > 0
+          and max by (tenant, queue, consumer_group) (changes(sluice_consumer_group_offset[5m])) == 0
+        for: 30m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.consumer_group }} of {{ $labels.tenant }} makes no progress in {{ $labels.queue }}"
+          runbook: protocols/kafka.md#lag
       - alert: SluiceExpiryHeld
         expr: sum by (tenant) (max_over_time(sluice_expiry_holds[10m])) > 0
         for: 12h

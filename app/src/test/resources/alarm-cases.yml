@@ -56,3 +56,16 @@ tests:
         exp_samples:
           - {labels: '{alertname="SluiceExpiryHeld",tenant="forgotten"}', value: 1}
           - {labels: '{alertname="SluiceNobodyConsumes",tenant="waiting"}', value: 1}
+  - interval: 1m
+    input_series:
+      - {series: 'sluice_consumer_group_lag{consumer_group="stuck"}', values: 5x60}
+      - {series: 'sluice_consumer_group_offset{consumer_group="stuck"}', values: 7x60}
+      - {series: 'sluice_consumer_group_lag{consumer_group="busy"}', values: 5x60}
+      - {series: 'sluice_consumer_group_offset{consumer_group="busy"}', values: 7+1x60}
+      - {series: 'sluice_consumer_group_lag{consumer_group="idle"}', values: 0x60}
+      - {series: 'sluice_consumer_group_offset{consumer_group="idle"}', values: 7x60}
+    promql_expr_test:
+      - expr: count by (alertname, consumer_group) (ALERTS{alertstate="firing",consumer_group!=""})
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{alertname="SluiceConsumerGroupStalled",consumer_group="stuck"}', value: 1}

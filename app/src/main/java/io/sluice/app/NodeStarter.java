@@ -377,13 +377,20 @@ final class NodeStarter {
         tenants.chargeBodies(gateway.bodyMemory());
         tenants.showClients(gateway.clients());
         tenants.showTraces(gateway.traces());
+        if (!ports.kafka().isEmpty()) {
+            parts.add("lag", tenants.watchLag(config.metrics().maxQueueSeries()));
+        }
+        announceStart(meters);
+        return gateway;
+    }
+
+    private void announceStart(ReadableMeters meters) {
         String self = config.node().id();
         meters.events().happened(Kind.NODE_STARTED, self, "Node " + self + " has started.");
         LOG.info(
                 "up to {} client connections: gateway.maxConnections is {}",
                 config.gateway().maxConnections(),
                 loaded.sources().get("gateway.maxConnections"));
-        return gateway;
     }
 
     private @Nullable SpanSink startSpans() {

@@ -26,6 +26,7 @@ import io.sluice.cli.monitoring.ConsoleCommand;
 import io.sluice.cli.monitoring.EventsCommand;
 import io.sluice.cli.monitoring.TopCommand;
 import io.sluice.cli.monitoring.UsageRecordsCommand;
+import io.sluice.cli.queues.ConsumerGroupCommand;
 import io.sluice.cli.queues.DeletedCommand;
 import io.sluice.cli.queues.ExchangeCommand;
 import io.sluice.cli.queues.GroupCommand;
@@ -66,6 +67,7 @@ final class SluiceCommand implements Runnable {
             EncryptionAtRestCommand.class,
             ConnectionCommand.class,
             PresenceCommand.class,
+            ConsumerGroupCommand.class,
             LocalQueueCommand.class,
             DeletedCommand.class,
             LimitsCommand.class,

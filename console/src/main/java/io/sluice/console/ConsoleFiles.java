@@ -79,6 +79,7 @@ public final class ConsoleFiles {
             "pages/search.js",
             "pages/secret.js",
             "pages/sessions.js",
+            "pages/consumer-groups.js",
             "pages/sign-on.js",
             "pages/subscriptions.js",
             "pages/tenant.js",

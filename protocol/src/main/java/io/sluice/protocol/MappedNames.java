@@ -64,7 +64,7 @@ public final class MappedNames {
         return (prefix.isEmpty() ? "x" : prefix) + "." + "0".repeat(HASH_CHARS - hash.length()) + hash;
     }
 
-    static byte[] sha256(String text) {
+    public static byte[] sha256(String text) {
         try {
             return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
         } catch (NoSuchAlgorithmException e) {

@@ -25,6 +25,8 @@ import io.sluice.tenantmanager.control.command.NodeCommand;
 import io.sluice.tenantmanager.control.state.AuditRecord;
 import io.sluice.tenantmanager.identity.IdentityProviders;
 import io.sluice.tenantmanager.identity.ProviderTrust;
+import io.sluice.tenantmanager.lag.ConsumerLags;
+import io.sluice.tenantmanager.lag.LagWatch;
 import io.sluice.tenantmanager.lease.LeasedTokenSource;
 import io.sluice.tenantmanager.lists.ConnectionList;
 import io.sluice.tenantmanager.lists.EventList;
@@ -252,6 +254,12 @@ public final class TenantManager implements AutoCloseable {
     /** Writes usage records until the result is closed. The data shards must be open for that time. */
     public AutoCloseable recordUsage() {
         return usage.collect();
+    }
+
+    /** Shows the lag of so many consumer groups in the metrics, until the result is closed. */
+    public AutoCloseable watchLag(int mostSeries) {
+        ConsumerLags lags = new ConsumerLags(control.state(), parts.shards());
+        return new LagWatch(parts.vertx(), lags, control.log()::isLeader, mostSeries).start(parts.meters());
     }
 
     /** Token buckets in this node's memory: each node grants the whole rate. */

@@ -1192,6 +1192,22 @@ paths:
           $ref: "#/components/responses/QueuePurged"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/consumer-groups:
+    get:
+      operationId: listConsumerGroups
+      x-permission: tenant
+      summary: Kafka's consumer groups with their lag, by id, a page at a time
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Limit"
+        - $ref: "#/components/parameters/AfterConsumerGroup"
+        - $ref: "#/components/parameters/ConsumerGroupId"
+      responses:
+        "200":
+          $ref: "#/components/responses/ConsumerGroupPage"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/tenants/{tenant}/groups/{group}/presences:
     get:
       operationId: listPresences
@@ -2470,6 +2486,19 @@ components:
       description: The `id` of a presence.
       schema:
         type: string
+    AfterConsumerGroup:
+      name: after
+      in: query
+      description: The `next` of the page before.
+      schema:
+        type: string
+    ConsumerGroupId:
+      name: id
+      in: query
+      description: Only the consumer group with this id, and with its partitions.
+      schema:
+        type: string
+        minLength: 1
     AfterPresence:
       name: after
       in: query
@@ -2971,6 +3000,12 @@ components:
             anyOf:
               - $ref: "#/components/schemas/QueuePurged"
               - $ref: "#/components/schemas/Preview"
+    ConsumerGroupPage:
+      description: One page.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/ConsumerGroupPage"
     PresencePage:
       description: One page.
       content:
@@ -5889,6 +5924,79 @@ components:
           description: As `group/queue`.
         purged:
           const: true
+    ConsumerGroupPage:
+      type: object
+      required: [consumerGroups, next]
+      properties:
+        consumerGroups:
+          type: array
+          items:
+            $ref: "#/components/schemas/ConsumerGroupView"
+        next:
+          description: For `after`; null on the last page. Other pages may also have fewer items than `limit`.
+          type: ["string", "null"]
+    LagFigures:
+      description: Over the partitions with a committed offset; missing if there is none.
+      type: object
+      properties:
+        lag:
+          description: Stored offsets that the group has not committed. Missing while a shard does not answer.
+          type: integer
+        missed:
+          description: Offsets that were deleted before the group committed them. Missing with `lag`.
+          type: integer
+        committed:
+          description: When the group committed last.
+          type: string
+          format: date-time
+    ConsumerGroupView:
+      allOf:
+        - $ref: "#/components/schemas/LagFigures"
+        - type: object
+          required: [id, protocolType, members, topics]
+          properties:
+            id:
+              type: string
+            protocolType:
+              description: Such as `consumer` or `connect`. Empty if the group never had members.
+              type: string
+            members:
+              description: After the last complete rebalance.
+              type: integer
+            topics:
+              type: array
+              items:
+                $ref: "#/components/schemas/TopicLag"
+    TopicLag:
+      allOf:
+        - $ref: "#/components/schemas/LagFigures"
+        - type: object
+          required: [topic, queue]
+          properties:
+            topic:
+              type: string
+            queue:
+              description: The name of its stream.
+              type: string
+            partitions:
+              description: Only with the parameter `id`.
+              type: array
+              items:
+                $ref: "#/components/schemas/PartitionLag"
+    PartitionLag:
+      allOf:
+        - $ref: "#/components/schemas/LagFigures"
+        - type: object
+          required: [partition, offset]
+          properties:
+            partition:
+              type: integer
+            offset:
+              description: The committed offset. It counts from 0, as in Kafka.
+              type: integer
+            endOffset:
+              description: Of the next record that is written. Missing while the shard does not answer.
+              type: integer
     PresencePage:
       type: object
       required: [presences, total, next]

@@ -8,6 +8,7 @@ import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
 import { activity } from "./activity.js";
 import { ownConnections } from "./connections.js";
+import { consumerGroups } from "./consumer-groups.js";
 import { deadLetterQueues } from "./dead-letters.js";
 import { latest } from "./events.js";
 import { exchanges } from "./exchanges.js";
@@ -28,7 +29,7 @@ import { askFirst } from "./redeploy.js";
 
 const TABS = [
   ["", "Overview"], ["queues", "Queues"], ["exchanges", "Exchanges"], ["policies", "Policies"],
-  ["connections", "Connections"], ["sessions", "Sessions"],
+  ["connections", "Connections"], ["sessions", "Sessions"], ["consumer-groups", "Consumer groups"],
   ["limits", "Limits"], ["usage", "Usage"], ["keys", "Keys"],
   ["shards", "Shards"], ["definition", "Definition"], ["history", "History"],
 ];
@@ -106,6 +107,7 @@ const PAGES = {
   definition,
   exchanges,
   policies,
+  "consumer-groups": consumerGroups,
   "": overview, queues, connections: ownConnections, sessions, limits, keys, shards: placement, history: ownHistory,
 };
 

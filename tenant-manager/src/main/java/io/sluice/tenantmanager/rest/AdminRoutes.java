@@ -4,6 +4,7 @@ import io.sluice.tenantmanager.admission.AdmissionControl;
 import io.sluice.tenantmanager.api.AdminSettings;
 import io.sluice.tenantmanager.backup.Backups;
 import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.lag.ConsumerLags;
 import io.sluice.tenantmanager.lists.ConnectionList;
 import io.sluice.tenantmanager.lists.EventList;
 import io.sluice.tenantmanager.lists.HeapList;
@@ -25,6 +26,7 @@ import io.sluice.tenantmanager.rest.monitoring.EventHandlers;
 import io.sluice.tenantmanager.rest.monitoring.NowHandlers;
 import io.sluice.tenantmanager.rest.monitoring.TenantMetrics;
 import io.sluice.tenantmanager.rest.monitoring.UsageHandlers;
+import io.sluice.tenantmanager.rest.queues.ConsumerGroupHandler;
 import io.sluice.tenantmanager.rest.queues.DeletionHandlers;
 import io.sluice.tenantmanager.rest.queues.GroupHandlers;
 import io.sluice.tenantmanager.rest.queues.LocalQueueDeletion;
@@ -167,6 +169,8 @@ public final class AdminRoutes {
         handlers.put("listAllQueues", queues::list);
         handlers.put("findRoute", new RouteHandler(state, figures.admission(), parts.shards())::route);
         handlers.put("searchQueues", queues::search);
+        handlers.put(
+                "listConsumerGroups", new ConsumerGroupHandler(new ConsumerLags(state, parts.shards()), queues)::list);
         NowHandlers now =
                 new NowHandlers(state, figures.samples(), parts.cluster(), new GrowingBacklogs(state, queues));
         new TransferHandlers(state, figures.transfers()).addTo(handlers);

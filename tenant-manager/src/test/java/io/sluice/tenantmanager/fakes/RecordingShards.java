@@ -52,6 +52,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -81,6 +83,12 @@ public final class RecordingShards implements DataShards {
     private volatile boolean failing;
     private volatile RedriveState redriveState = RedriveState.ENDED;
     private volatile int failingShard = -1;
+
+    public volatile ConsumerGroupPage consumerGroups = ConsumerGroupPage.EMPTY;
+
+    /** Further figures of every queue. */
+    public final SortedMap<String, Long> figures = new ConcurrentSkipListMap<>();
+
     private volatile Supplier<Future<MoveProgress>> moves =
             () -> Future.succeededFuture(new MoveProgress(MoveProgress.State.ADOPTED, ""));
     private volatile Message stored = Message.of("four").withKey("k").withHeader("colour", "blue");
@@ -229,7 +237,8 @@ public final class RecordingShards implements DataShards {
         QueueDetails details = new QueueDetails(
                 new QueueStats(20, 14, 3, 1, 2, 1, queueBytes, 50, 1, 6, new QueueCounters(5, 0, 0, 0, 0, 7, 0)),
                 List.of(new QueueDetails.Lane(7, 50, 2, 1)),
-                new RedriveStatus("paid", 100, 1_000, 2, 5, redriveState));
+                new RedriveStatus("paid", 100, 1_000, 2, 5, redriveState),
+                figures);
         Report same = new Report(details, 1.5, 2.5, false);
         return Future.succeededFuture(queues.stream().collect(Collectors.toMap(QueueId::queueId, queue -> same)));
     }
@@ -311,7 +320,9 @@ public final class RecordingShards implements DataShards {
 
     @Override
     public Future<ConsumerGroupPage> consumerGroups(int shard, ConsumerGroupPage.Query query) {
-        return Future.succeededFuture(ConsumerGroupPage.EMPTY);
+        return shard == failingShard
+                ? Future.failedFuture("shard has no leader")
+                : Future.succeededFuture(consumerGroups);
     }
 
     @Override

@@ -93,6 +93,8 @@ class DescriptionIT {
             "POST /tenants/acme/groups/orders/policies {'name':'short','pattern':'^p','definition':{'message-ttl':5}}",
             "GET /tenants/acme/groups/orders/policies",
             "POST /tenants/acme/groups/orders/policies/delete {'name':'short'}",
+            "GET /tenants/acme/groups/orders/consumer-groups",
+            "GET /tenants/acme/groups/orders/consumer-groups?id=billing",
             "GET /tenants/acme/groups/orders/presences",
             "DELETE /tenants/acme/groups/orders/presences/1",
             "GET /tenants/acme/groups/orders/local-queues",

@@ -31,10 +31,15 @@ class SeriesNamesIT {
 
     private static final Pattern NAME = Pattern.compile("\\b(?:sluice|process|jvm)_[a-z_]+");
 
-    /** A node alone has no grid, this one has no TLS, and a young one may have had no garbage collection. */
+    /**
+     * A node alone has no grid, this one has no TLS, and a young one may have had no garbage collection.
+     * {@code KafkaLagIT} checks the series of consumer groups.
+     */
     private static final Set<String> LATER = Set.of(
             "sluice_limits_grid_available",
             "sluice_grid_missing_nodes",
+            "sluice_consumer_group_lag",
+            "sluice_consumer_group_offset",
             "sluice_certificate_expiry_timestamp_seconds",
             "jvm_gc_pause_seconds_sum");
 

@@ -4,6 +4,9 @@ import io.sluice.protocol.GroupForm;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.lag.ConsumerLags;
+import io.sluice.tenantmanager.lag.LagSeries;
+import io.sluice.tenantmanager.lag.LagWalk;
 import io.sluice.tenantmanager.rest.request.QueueList;
 import io.sluice.tenantmanager.rest.request.QueuePath;
 import io.sluice.tenantmanager.rest.request.Request;
@@ -16,8 +19,10 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
@@ -26,6 +31,7 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
     private static final int MOST_LOCAL_QUEUES = 1_000;
     private static final int MOST_TOPICS = 100;
     private static final int MOST_SUBSCRIPTIONS = 100;
+    private static final int MOST_LAGS = 1_000;
     private static final long SHARD_TIMEOUT_MS = 3_000;
 
     /** Series, and their fields in the list of queues. */
@@ -50,7 +56,8 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
         if (tenant != null) {
             queues.rows(request, tenant, MOST_LOCAL_QUEUES)
                     .compose(rows -> subscriptions(request, rows)
-                            .compose(named -> request.offLoop(() -> text(tenant, rows.values(), named))))
+                            .compose(named -> lags(request, tenant, rows)
+                                    .compose(lags -> request.offLoop(() -> text(tenant, rows.values(), named, lags)))))
                     .onSuccess(text -> Responses.end(request.ctx(), 200, PrometheusText.TYPE, text))
                     .onFailure(request.ctx()::fail);
         }
@@ -78,7 +85,25 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
         return asked.transform(ended -> Future.succeededFuture(found));
     }
 
-    private Buffer text(TenantRecord tenant, Collection<JsonObject> rows, Map<String, List<SubscriptionStats>> named) {
+    /** Does not wait again for a shard that has given no figures, since Prometheus would give up the scrape. */
+    private Future<List<LagSeries>> lags(Request request, TenantRecord tenant, Map<QueuePath, JsonObject> rows) {
+        Set<Integer> silent = new HashSet<>();
+        rows.forEach((at, row) -> {
+            if (!hasFigures(row) && at.queue().ready()) {
+                silent.add(at.group().shard());
+            }
+        });
+        return new LagWalk(new ConsumerLags(state, shards), tenant, MOST_LAGS, silent)
+                .run()
+                .onSuccess(walked -> queues.charge(request.caller(), walked.cost()))
+                .map(LagWalk.Result::series);
+    }
+
+    private Buffer text(
+            TenantRecord tenant,
+            Collection<JsonObject> rows,
+            Map<String, List<SubscriptionStats>> named,
+            List<LagSeries> lags) {
         PrometheusText text = new PrometheusText(tenant.name());
         TenantSample now = samples.tenant(tenant.name());
         now.levels().forEach((series, value) -> text.add(series.substring("sluice_".length()), value));
@@ -93,7 +118,15 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
         named.forEach((queue, all) -> all.stream()
                 .filter(each -> !each.name().isEmpty())
                 .forEach(each -> addSubscription(text, queue, each)));
+        lags.forEach(lag -> addLag(text, lag));
         return text.toBuffer();
+    }
+
+    private static void addLag(PrometheusText text, LagSeries lag) {
+        for (int i = 0; i < LagSeries.COLUMNS.size(); i++) {
+            String name = LagSeries.COLUMNS.get(i).name().substring("sluice_".length());
+            text.add(name, lag.values().get(i).longValue(), lag.labels().toArray(String[]::new));
+        }
     }
 
     private static boolean hasFigures(JsonObject row) {

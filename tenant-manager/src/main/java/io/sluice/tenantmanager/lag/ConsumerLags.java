@@ -1,0 +1,115 @@
+package io.sluice.tenantmanager.lag;
+
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.KafkaNames;
+import io.sluice.protocol.Partitions;
+import io.sluice.queuegroups.api.ConsumerGroupPage;
+import io.sluice.queuegroups.api.ConsumerGroupPage.Commit;
+import io.sluice.queuegroups.api.QueueReports.Report;
+import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
+import io.sluice.tenantmanager.control.tenants.QueueRecord;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.lag.TopicLag.Position;
+import io.sluice.tenantmanager.service.PartitionFigures;
+import io.sluice.tenantmanager.spi.DataShards;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Computes the lag of consumer groups from stored state, so it needs no coordinator. Safe for any thread. */
+public record ConsumerLags(ControlState state, DataShards shards) {
+    private static final long SHARD_TIMEOUT_MS = 5_000;
+
+    /** A consumer group. @param topics ordered by the names of their streams */
+    public record Group(String id, String protocolType, int memberCount, List<TopicLag> topics) {}
+
+    /**
+     * Some consumer groups.
+     *
+     * @param next continues the list; empty at its end
+     * @param cost in operations: one for every hundred offsets
+     */
+    public record Page(List<Group> groups, String next, int cost) {}
+
+    /** Fails if the shard of {@code home} does not answer. The parameters are those of {@link ConsumerGroupPage.Query}. */
+    public Future<Page> page(TenantRecord tenant, GroupRecord home, String onlyId, String after, int most) {
+        if (!state.has(FormatFeature.KAFKA)) {
+            return Future.succeededFuture(new Page(List.of(), "", 0));
+        }
+        return shards.consumerGroups(home.shard(), new ConsumerGroupPage.Query(home.id(), onlyId, after, most, true))
+                .timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                .compose(stored -> withEnds(new Streams(tenant, home), stored));
+    }
+
+    private Future<Page> withEnds(Streams streams, ConsumerGroupPage stored) {
+        List<Commit> commits =
+                stored.rows().stream().flatMap(row -> row.commits().stream()).toList();
+        Map<Long, QueuePart> parts = new HashMap<>();
+        commits.stream()
+                .map(streams::partOf)
+                .filter(Objects::nonNull)
+                .forEach(part -> parts.put(part.queue().id(), part));
+        return new PartitionFigures(shards)
+                .answered(List.copyOf(parts.values()))
+                .map(reports -> new Page(
+                        stored.rows().stream()
+                                .map(row -> streams.compare(row, reports))
+                                .toList(),
+                        stored.next(),
+                        commits.size() / 100));
+    }
+
+    private record Streams(TenantRecord tenant, GroupRecord home) {
+        /** Null if the topic was deleted, also if another one has its name now. */
+        @Nullable
+        QueuePart partOf(Commit commit) {
+            QueueRecord first = home.queues().get(commit.queue());
+            if (first == null || first.form() != GroupForm.STREAM || first.lastingId(tenant.id()) != commit.topicId()) {
+                return null;
+            }
+            GroupRecord group = tenant.group(Partitions.group(home.name(), commit.partition()));
+            QueueRecord queue = group == null ? null : group.queues().get(commit.queue());
+            return group == null || queue == null ? null : new QueuePart(group, queue);
+        }
+
+        Group compare(ConsumerGroupPage.Row row, Map<Long, Report> reports) {
+            Map<String, List<Position>> byQueue = new TreeMap<>();
+            for (Commit commit : row.commits()) {
+                QueuePart part = partOf(commit);
+                if (part != null && commit.offset() >= 0) {
+                    byQueue.computeIfAbsent(commit.queue(), first -> new ArrayList<>())
+                            .add(position(commit, reports.get(part.queue().id())));
+                }
+            }
+            List<TopicLag> topics = new ArrayList<>();
+            byQueue.forEach((queue, positions) -> {
+                positions.sort(Comparator.comparingInt(Position::partition));
+                QueueRecord first = Objects.requireNonNull(home.queues().get(queue));
+                topics.add(new TopicLag(KafkaNames.topicOf(queue, first.options()), queue, positions));
+            });
+            return new Group(row.id(), row.protocolType(), row.memberCount(), topics);
+        }
+
+        /** A stream counts its offsets from 1. */
+        private static Position position(Commit commit, @Nullable Report report) {
+            Map<String, Long> figures =
+                    report == null ? Map.of() : report.details().figures();
+            return new Position(
+                    commit.partition(),
+                    commit.offset(),
+                    commit.committedMs(),
+                    figures.getOrDefault("firstOffset", 0L) - 1,
+                    figures.getOrDefault("nextOffset", 0L) - 1);
+        }
+    }
+}

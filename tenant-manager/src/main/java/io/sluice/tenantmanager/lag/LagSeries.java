@@ -1,0 +1,55 @@
+package io.sluice.tenantmanager.lag;
+
+import io.sluice.metrics.Meters;
+import io.sluice.protocol.MappedNames;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The series of one consumer group in one topic. Immutable.
+ *
+ * @param labels name, value, name, value …, without the tenant
+ * @param values one for each of {@link #COLUMNS}
+ */
+public record LagSeries(String tenant, List<String> labels, List<Double> values) {
+    public static final List<Meters.Column> COLUMNS = List.of(
+            new Meters.Column("sluice_consumer_group_lag", "Stored offsets that a consumer group has not committed"),
+            new Meters.Column("sluice_consumer_group_missed", "Offsets that were deleted before it committed them"),
+            new Meters.Column("sluice_consumer_group_offset", "Sum of its committed offsets"),
+            new Meters.Column("sluice_consumer_group_members", "Its members"));
+
+    private static final int MOST_ID_CHARS = 200;
+
+    static LagSeries of(String tenant, String home, ConsumerLags.Group group, TopicLag topic) {
+        double offset = topic.partitions().stream()
+                .mapToDouble(TopicLag.Position::offset)
+                .sum();
+        return new LagSeries(
+                tenant,
+                List.of("queue", home + "/" + topic.queue(), "consumer_group", label(group.id())),
+                List.of((double) topic.lag(), (double) topic.missed(), offset, (double) group.memberCount()));
+    }
+
+    /** Two equal labels would fail a whole scrape, so a shortened id ends with a hash. */
+    private static String label(String id) {
+        return id.codePointCount(0, id.length()) <= MOST_ID_CHARS
+                ? id
+                : id.substring(0, id.offsetByCodePoints(0, MOST_ID_CHARS)) + "~"
+                        + HexFormat.of().formatHex(MappedNames.sha256(id));
+    }
+
+    /** Those with the greatest lag, the greatest first. */
+    static List<LagSeries> furthestBehind(List<LagSeries> all, int most) {
+        return all.stream()
+                .sorted(Comparator.comparingDouble(each -> -each.values.get(0)))
+                .limit(most)
+                .toList();
+    }
+
+    Meters.Row row() {
+        return new Meters.Row(
+                Stream.concat(Stream.of("tenant", tenant), labels.stream()).toList(), values);
+    }
+}

@@ -1,0 +1,75 @@
+package io.sluice.tenantmanager.lag;
+
+import io.sluice.protocol.GroupForm;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+
+/** Collects the series of one tenant's consumer groups, one question at a time. Used once. */
+public final class LagWalk {
+    private static final int MOST_PAGES = 100;
+    private static final int PAGE_ROWS = 1_000;
+
+    private final ConsumerLags lags;
+    private final TenantRecord tenant;
+    private final int most;
+    private final Set<Integer> silentShards;
+    private final Iterator<GroupRecord> homes;
+    private List<LagSeries> series = List.of();
+    private int pageCount;
+    private int cost;
+
+    /** @param cost in operations */
+    public record Result(List<LagSeries> series, int cost) {}
+
+    /**
+     * @param most series to keep, those that are furthest behind
+     * @param silentShards are not asked for consumer groups; the walk adds to them
+     */
+    public LagWalk(ConsumerLags lags, TenantRecord tenant, int most, Set<Integer> silentShards) {
+        this.lags = lags;
+        this.tenant = tenant;
+        this.most = most;
+        this.silentShards = silentShards;
+        this.homes = tenant.homeGroups().values().iterator();
+    }
+
+    /** Never fails. A topic has no series while one of its shards does not answer. */
+    public Future<Result> run() {
+        while (homes.hasNext() && pageCount < MOST_PAGES) {
+            GroupRecord home = homes.next();
+            if (!silentShards.contains(home.shard())
+                    && home.queues().values().stream().anyMatch(queue -> queue.form() == GroupForm.STREAM)) {
+                return ask(home, "");
+            }
+        }
+        return Future.succeededFuture(new Result(series, cost));
+    }
+
+    private Future<Result> ask(GroupRecord home, String after) {
+        return lags.page(tenant, home, "", after, PAGE_ROWS).transform(answer -> {
+            if (answer.failed()) {
+                silentShards.add(home.shard());
+                return run();
+            }
+            ConsumerLags.Page page = answer.result();
+            add(home, page);
+            return ++pageCount >= MOST_PAGES || page.next().isEmpty() ? run() : ask(home, page.next());
+        });
+    }
+
+    private void add(GroupRecord home, ConsumerLags.Page page) {
+        List<LagSeries> all = new ArrayList<>(series);
+        for (ConsumerLags.Group group : page.groups()) {
+            group.topics().stream()
+                    .filter(TopicLag::isKnown)
+                    .forEach(topic -> all.add(LagSeries.of(tenant.name(), home.name(), group, topic)));
+        }
+        series = LagSeries.furthestBehind(all, most);
+        cost += page.cost();
+    }
+}

@@ -1,0 +1,95 @@
+package io.sluice.tenantmanager.lag;
+
+import io.sluice.metrics.Meters;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Keeps the series of all tenants' consumer groups for {@code /metrics}, while this node leads the control shard.
+ * Rounds run on one context; the series may be read on any thread.
+ */
+public final class LagWatch implements AutoCloseable {
+    private static final long PAUSE_MS = 5_000;
+    private static final long LONGEST_PAUSE_MS = 60_000;
+
+    /** So that one tenant cannot have all series. */
+    private static final int MOST_OF_A_TENANT = 20;
+
+    private final Vertx vertx;
+    private final ConsumerLags lags;
+    private final BooleanSupplier leads;
+    private final int most;
+    private volatile List<LagSeries> shown = List.of();
+    private volatile boolean closed;
+
+    /** @param most series of each name */
+    public LagWatch(Vertx vertx, ConsumerLags lags, BooleanSupplier leads, int most) {
+        this.vertx = vertx;
+        this.lags = lags;
+        this.leads = leads;
+        this.most = most;
+    }
+
+    public LagWatch start(Meters meters) {
+        meters.table(
+                LagSeries.COLUMNS,
+                limit -> shown.stream()
+                        .limit(leads.getAsBoolean() ? limit : 0)
+                        .map(LagSeries::row)
+                        .toList());
+        pause(PAUSE_MS);
+        return this;
+    }
+
+    private void pause(long ms) {
+        vertx.setTimer(ms, timer -> new Round().after(""));
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+    }
+
+    /** One pass through the tenants. Each takes a turn of the event loop. */
+    private final class Round {
+        private final long startNs = System.nanoTime();
+        private final Set<Integer> silentShards = new HashSet<>();
+        private List<LagSeries> found = List.of();
+
+        void after(String tenant) {
+            if (closed) {
+                return;
+            }
+            Map.Entry<String, TenantRecord> next = lags.state().tenants().higherEntry(tenant);
+            if (next == null || most == 0 || !leads.getAsBoolean()) {
+                shown = found;
+                // Many tenants make the rounds rarer.
+                long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+                pause(Math.min(LONGEST_PAUSE_MS, PAUSE_MS + 10 * tookMs));
+                return;
+            }
+            Context context = vertx.getOrCreateContext();
+            new LagWalk(lags, next.getValue(), MOST_OF_A_TENANT, silentShards)
+                    .run()
+                    .onComplete(walked -> context.runOnContext(turn -> {
+                        if (walked.succeeded() && !walked.result().series().isEmpty()) {
+                            add(walked.result().series());
+                        }
+                        after(next.getKey());
+                    }));
+        }
+
+        private void add(List<LagSeries> more) {
+            found = LagSeries.furthestBehind(
+                    Stream.concat(found.stream(), more.stream()).toList(), most);
+        }
+    }
+}

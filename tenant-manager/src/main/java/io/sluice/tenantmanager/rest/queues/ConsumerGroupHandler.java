@@ -1,0 +1,88 @@
+package io.sluice.tenantmanager.rest.queues;
+
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.lag.ConsumerLags;
+import io.sluice.tenantmanager.lag.TopicLag;
+import io.sluice.tenantmanager.lag.TopicLag.Position;
+import io.sluice.tenantmanager.rest.request.Problem;
+import io.sluice.tenantmanager.rest.request.QueueList;
+import io.sluice.tenantmanager.rest.request.QueuePath;
+import io.sluice.tenantmanager.rest.request.Request;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.time.Instant;
+import java.util.List;
+
+/** Lists Kafka's consumer groups of a queue group, with their lag. */
+public record ConsumerGroupHandler(ConsumerLags lags, QueueList queues) {
+    private static final int DEFAULT_LIMIT = 100;
+
+    public void list(Request request) {
+        TenantRecord tenant = request.tenant(lags.state());
+        GroupRecord home = tenant == null ? null : QueuePath.group(tenant, request);
+        if (tenant == null || home == null) {
+            return;
+        }
+        String id = request.parameter("id", "");
+        lags.page(tenant, home, id, request.parameter("after", ""), request.intParameter("limit", DEFAULT_LIMIT))
+                .onFailure(
+                        failure -> request.refuse(Problem.of(request.requester().unanswered(home, failure))))
+                .onSuccess(page -> {
+                    queues.charge(request.caller(), page.cost());
+                    request.answer(200, () -> pageView(page, !id.isEmpty()));
+                });
+    }
+
+    private static JsonObject pageView(ConsumerLags.Page page, boolean withPartitions) {
+        JsonArray groups = new JsonArray();
+        page.groups().forEach(group -> groups.add(groupView(group, withPartitions)));
+        return new JsonObject()
+                .put("consumerGroups", groups)
+                .put("next", page.next().isEmpty() ? null : page.next());
+    }
+
+    private static JsonObject groupView(ConsumerLags.Group group, boolean withPartitions) {
+        JsonArray topics = new JsonArray();
+        group.topics().forEach(topic -> topics.add(topicView(topic, withPartitions)));
+        JsonObject view = new JsonObject()
+                .put("id", group.id())
+                .put("protocolType", group.protocolType())
+                .put("members", group.memberCount());
+        return withSums(
+                        view,
+                        group.topics().stream()
+                                .flatMap(topic -> topic.partitions().stream())
+                                .toList())
+                .put("topics", topics);
+    }
+
+    private static JsonObject topicView(TopicLag topic, boolean withPartitions) {
+        JsonObject view = withSums(JsonObject.of("topic", topic.topic(), "queue", topic.queue()), topic.partitions());
+        if (withPartitions) {
+            view.put(
+                    "partitions",
+                    new JsonArray(topic.partitions().stream()
+                            .map(ConsumerGroupHandler::partitionView)
+                            .toList()));
+        }
+        return view;
+    }
+
+    private static JsonObject partitionView(Position at) {
+        JsonObject view = JsonObject.of("partition", at.partition(), "offset", at.offset());
+        return withSums(at.isKnown() ? view.put("endOffset", at.end()) : view, List.of(at));
+    }
+
+    private static JsonObject withSums(JsonObject view, List<Position> positions) {
+        if (!positions.isEmpty() && positions.stream().allMatch(Position::isKnown)) {
+            view.put("lag", positions.stream().mapToLong(Position::lag).sum());
+            view.put("missed", positions.stream().mapToLong(Position::missed).sum());
+        }
+        positions.stream()
+                .mapToLong(Position::committedMs)
+                .max()
+                .ifPresent(ms -> view.put("committed", Instant.ofEpochMilli(ms).toString()));
+        return view;
+    }
+}
