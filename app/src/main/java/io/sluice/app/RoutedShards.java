@@ -40,6 +40,7 @@ import io.sluice.queuegroups.api.command.PickMessagesCommand;
 import io.sluice.queuegroups.api.command.PurgeQueueCommand;
 import io.sluice.queuegroups.api.command.RedriveCommand;
 import io.sluice.queuegroups.api.command.SeekCommand;
+import io.sluice.queuegroups.api.command.TruncateCommand;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.ReplyException;
@@ -125,6 +126,11 @@ final class RoutedShards implements DataShards {
     @Override
     public Future<Long> redrive(int shard, long tenantId, long groupId, RedriveCommand redrive) {
         return ask(router -> router.redrive(shard, redrive.forGroup(tenantId, groupId)));
+    }
+
+    @Override
+    public Future<Long> truncate(int shard, long tenantId, long groupId, TruncateCommand truncate) {
+        return ask(router -> router.redrive(shard, truncate.forGroup(tenantId, groupId)));
     }
 
     @Override

@@ -30,6 +30,7 @@ final class KafkaHandlers {
         // Consumer groups
 
         // Deletion of records
+        table.put(KafkaApi.DELETE_RECORDS, new RecordDeletion());
 
         return table;
     }

@@ -70,6 +70,15 @@ public final class FakeQueueAdmin implements QueueAdmin {
         tenants.change(tenants.put(AdapterRig.ACME, group.name(), group));
     }
 
+    /** Only answers, as if each stream ended at offset 100. */
+    @Override
+    public Future<Map<QueueAddress, Truncated>> truncate(Caller caller, Map<QueueAddress, Long> offsets) {
+        Map<QueueAddress, Truncated> all = new HashMap<>();
+        offsets.forEach((queue, offset) ->
+                all.put(queue, new Truncated(Verdict.ADMITTED, offset < 0 ? 100 : offset > 100 ? 0 : offset)));
+        return Future.succeededFuture(all);
+    }
+
     @Override
     public Future<Verdict> createGroup(Caller caller, String group, GroupForm form) {
         if (!groupFaults.isEmpty()) {

@@ -88,6 +88,7 @@ final class StateHeapTest {
                 kind("work queue", 1_000, WORK, (t, i) -> t.define(i, WORK)),
                 kind("topic", 1_000, WORK, (t, i) -> t.define(i, TOPIC)),
                 kind("stream", 1_000, WORK, (t, i) -> t.define(i, STREAM)),
+                kind("compacted stream", 1_000, WORK, (t, i) -> t.define(i, Map.of("form", "stream", "compact", true))),
                 kind("state queue", 1_000, WORK, (t, i) -> t.define(i, STATE)),
                 kind(
                         "local queue",

@@ -94,6 +94,19 @@ public interface QueueAdmin {
     /** Counts the messages of a queue. Every key of the tenant may do this. */
     Future<Counts> count(Caller caller, QueueAddress queue);
 
+    /** @param firstOffset of the stream afterwards; 0 if it was refused, or the offset is beyond the end */
+    record Truncated(Verdict verdict, long firstOffset) {}
+
+    /**
+     * Removes the messages of single partitions of streams before an offset. Clients do so all the time, so it leaves
+     * no audit record.
+     *
+     * @param offsets −1 for the end
+     */
+    default Future<Map<QueueAddress, Truncated>> truncate(Caller caller, Map<QueueAddress, Long> offsets) {
+        return Future.failedFuture(new UnsupportedOperationException("this admin cannot truncate streams"));
+    }
+
     /** Only counts the operation: the caller lists the queues that the {@link Directory} has. */
     Verdict admitList(Caller caller);
 

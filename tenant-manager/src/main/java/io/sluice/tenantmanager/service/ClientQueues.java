@@ -7,6 +7,7 @@ import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.Names;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.queuegroups.api.ConsumerGroupPage;
+import io.sluice.queuegroups.api.command.TruncateCommand;
 import io.sluice.tenantmanager.admission.OpenOperations;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueAdmin;
@@ -25,6 +26,8 @@ import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -180,6 +183,39 @@ public final class ClientQueues implements QueueAdmin {
                         .map(stats -> new Counts(Verdict.ADMITTED, stats.ready(), stats.delayed(), stats.unacked()))
                         .otherwise(
                                 silent -> none(refused(ErrorCode.UNAVAILABLE, "queue " + queue + " did not answer"))));
+    }
+
+    @Override
+    public Future<Map<QueueAddress, Truncated>> truncate(Caller caller, Map<QueueAddress, Long> offsets) {
+        Map<QueueAddress, Truncated> all = new ConcurrentHashMap<>();
+        Supplier<Future<Verdict>> each = () -> Future.join(offsets.entrySet().stream()
+                        .map(wanted -> truncate(caller, wanted.getKey(), wanted.getValue())
+                                .andThen(done -> all.put(wanted.getKey(), done.result())))
+                        .toList())
+                .map(Verdict.ADMITTED);
+        return charged(caller, each).map(verdict -> {
+            offsets.keySet().forEach(queue -> all.putIfAbsent(queue, new Truncated(verdict, 0)));
+            return all;
+        });
+    }
+
+    private Future<Truncated> truncate(Caller caller, QueueAddress queue, long offset) {
+        List<QueuePart> parts = changes.parts(caller.key().tenant(), queue);
+        Verdict allowed = parts.size() == 1 && parts.get(0).queue().form() == GroupForm.STREAM
+                ? verdict(requester(caller).refuse(queue.group(), queue.queue()))
+                : refused(ErrorCode.NOT_FOUND, queue + " is not one partition of a stream");
+        if (allowed instanceof Verdict.Refused) {
+            return Future.succeededFuture(new Truncated(allowed, 0));
+        }
+        QueuePart part = parts.get(0);
+        return shards.truncate(
+                        part.group().shard(),
+                        caller.key().tenantId(),
+                        part.group().id(),
+                        new TruncateCommand(part.queue().id(), offset))
+                .map(first -> new Truncated(Verdict.ADMITTED, first))
+                .otherwise(silent ->
+                        new Truncated(refused(ErrorCode.UNAVAILABLE, "queue " + queue + " did not answer"), 0));
     }
 
     @Override

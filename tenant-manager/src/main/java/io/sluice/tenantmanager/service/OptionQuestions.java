@@ -59,6 +59,11 @@ record OptionQuestions(Surveys surveys) {
                 } else if (queue.ready() && differ(queue.options(), next.options())) {
                     changed.add(QueueSurvey.Proposed.of(queue.id(), next.options()));
                 }
+                if (queue != null && queue.ready() && compactsMore(queue.options(), next.options())) {
+                    questions.add(new ShardQuestion(
+                            group,
+                            () -> surveys.one(group, queue.id()).map(found -> compacted(group, found.queues()))));
+                }
             }
             if (!changed.isEmpty()) {
                 questions.add(new ShardQuestion(
@@ -70,6 +75,24 @@ record OptionQuestions(Surveys surveys) {
             }
         }
         return questions;
+    }
+
+    private static boolean compactsMore(QueueOptions before, QueueOptions after) {
+        return after.get(QueueOption.COMPACT)
+                && (!before.get(QueueOption.COMPACT)
+                        || Stream.of(QueueOption.TOMBSTONE_MS, QueueOption.COMPACTION_LAG_MS)
+                                .anyMatch(time -> after.get(time) < before.get(time)));
+    }
+
+    /** Only the log has the keys, so all but the last message count. */
+    private static List<Consequence> compacted(GroupRecord group, List<QueueSurvey.Surveyed> queues) {
+        return queues.stream()
+                .filter(queue -> queue.messages() > 1)
+                .map(queue -> Consequence.loss(
+                        address(group, queue) + ": compaction drops up to " + (queue.messages() - 1) + " of "
+                                + several(queue.messages(), "message"),
+                        queue.messages() - 1))
+                .toList();
     }
 
     /** Many options decide which policy a queue gets. A pause never does. */
@@ -135,6 +158,9 @@ record OptionQuestions(Surveys surveys) {
                     .needingForce());
         }
         List<Consequence> found = new ArrayList<>(excess(group, local));
+        if (compactsMore(own, defined)) {
+            found.addAll(compacted(group, List.of(local)));
+        }
         found.add(
                 0,
                 Consequence.note(subject + "takes over " + held

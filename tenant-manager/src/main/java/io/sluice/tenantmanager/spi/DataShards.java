@@ -28,6 +28,7 @@ import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.PickMessagesCommand;
 import io.sluice.queuegroups.api.command.RedriveCommand;
 import io.sluice.queuegroups.api.command.SeekCommand;
+import io.sluice.queuegroups.api.command.TruncateCommand;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
@@ -127,6 +128,9 @@ public interface DataShards {
      * @return the shard's refusal, if there is one
      */
     Future<Optional<ShardEvent.Failed>> seek(int shard, long tenantId, long groupId, SeekCommand seek);
+
+    /** Completes with the answer that the command describes. */
+    Future<Long> truncate(int shard, long tenantId, long groupId, TruncateCommand truncate);
 
     /** Sends a command once. Completes with the refusal of the machine, if there is one. */
     Future<Optional<ShardEvent.Failed>> tell(int shard, ShardCommand command);

@@ -43,6 +43,7 @@ import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.PickMessagesCommand;
 import io.sluice.queuegroups.api.command.RedriveCommand;
 import io.sluice.queuegroups.api.command.SeekCommand;
+import io.sluice.queuegroups.api.command.TruncateCommand;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -256,6 +257,11 @@ public final class RecordingShards implements DataShards {
                 QueueOptions.DEFAULT,
                 redrive.toQueueId()));
         return Future.succeededFuture(5L);
+    }
+
+    @Override
+    public Future<Long> truncate(int shard, long tenantId, long groupId, TruncateCommand truncate) {
+        return Future.succeededFuture(truncate.offset());
     }
 
     @Override

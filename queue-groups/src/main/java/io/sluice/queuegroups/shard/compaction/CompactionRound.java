@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 public final class CompactionRound {
     private static final int MOST_FRUITLESS_READS = 3;
 
+    /** A round that sweeps more for each new message had too small a table, so the next one must wait. */
+    private static final int MOST_SWEPT_FOR_ONE = 128;
+
     private final long tenantId;
     private final long queueId;
     private final Compaction.Plan plan;
@@ -35,6 +38,7 @@ public final class CompactionRound {
 
     private boolean hasTombstones;
     private int fruitlessCount;
+    private long sweptCount;
 
     /** What one read has led to. @param drop must be logged before the next read */
     public record Progress(@Nullable DropCommand drop, long removedCount, long readBytes, long workNs) {
@@ -85,7 +89,7 @@ public final class CompactionRound {
                     Math.min(end, deferredFrom),
                     Math.min(plan.tombstoneEnd(), deferredFrom),
                     hasTombstones,
-                    deferredFrom < end);
+                    deferredFrom < end || isPartial() && sweptCount > MOST_SWEPT_FOR_ONE * (end - plan.cleanEnd()));
             return Future.succeededFuture(
                     new Progress(new DropCommand(queueId, step, 0, 0, List.of(), result), 0, 0, 0));
         }
@@ -143,6 +147,7 @@ public final class CompactionRound {
             int bytes = 0;
             for (; at < messages.limit() && kept.size() < DropCommand.MOST_KEPT; position++) {
                 int sizeBytes = MessageFormat.sizeBytes(messages, at);
+                sweptCount++;
                 if (goes(messages, at)) {
                     keep(count, bytes);
                     count = 0;

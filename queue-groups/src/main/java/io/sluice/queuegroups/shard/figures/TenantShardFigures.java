@@ -29,6 +29,8 @@ public final class TenantShardFigures {
     private final Counter bodyReads;
     private final Counter selectorSteps;
     private final Counter screened;
+    private final Counter compacted;
+    private final Counter compactionReadBytes;
     private final Counter undecided;
     private final Timer dwell;
     private final Counter logWaitMs;
@@ -59,6 +61,9 @@ public final class TenantShardFigures {
         screened = meters.counter("sluice_screened_total", "Messages read to evaluate a selector before delivery");
         undecided = meters.counter(
                 "sluice_selector_undecided_total", "Evaluations that exceeded a limit, or met a body that is not XML");
+        compacted = meters.counter("sluice_compacted_total", "Messages that compaction removed");
+        compactionReadBytes =
+                meters.counter("sluice_compaction_read_bytes_total", "Message bytes that compaction read");
         dwell = meters.timer("sluice_dwell_seconds", "Time from publish to first delivery");
         logWaitMs = meters.counter("sluice_log_wait_ms_total", "Time for which commands waited for the log, summed up");
         logCommands = meters.counter("sluice_log_commands_total", "Commands in the log");
@@ -86,12 +91,9 @@ public final class TenantShardFigures {
         selectorSteps.add(steps);
     }
 
-    /** Only tenants that compact get these series. */
     public void compacted(long count, long readBytes) {
-        meters.counter("sluice_compacted_total", "Messages that compaction removed")
-                .add(count);
-        meters.counter("sluice_compaction_read_bytes_total", "Bytes of messages that compaction read")
-                .add(readBytes);
+        compacted.add(count);
+        compactionReadBytes.add(readBytes);
     }
 
     public void screened(long count) {

@@ -27,12 +27,19 @@ public final class FormRules {
     public static QueueOptions changed(QueueOptions before, Map<String, Object> request) {
         GroupForm from = before.get(QueueOption.FORM);
         GroupForm to = before.with(request).get(QueueOption.FORM);
-        QueueOptions after = (from == to ? before : adapted(withoutDefaultBound(before), to)).with(request);
+        QueueOptions after = forCompaction(from == to ? before : adapted(withoutDefaultBound(before), to), request)
+                .with(request);
         // Consumers of a work queue name no subscription. Without a default, each would get every message.
         boolean needsDefault = from == GroupForm.WORK
                 && to != from
                 && after.get(QueueOption.DEFAULT_SUBSCRIPTION).isEmpty();
         return needsDefault ? after.with(QueueOption.DEFAULT_SUBSCRIPTION, "default") : after;
+    }
+
+    /** A request that switches compaction on ends the default bound, which would drop the last values of keys. */
+    static QueueOptions forCompaction(QueueOptions options, Map<String, Object> request) {
+        boolean asked = String.valueOf(request.get(QueueOption.COMPACT.label())).equals("true");
+        return asked && !options.get(QueueOption.COMPACT) ? withoutDefaultBound(options) : options;
     }
 
     /** The default {@code maxMessages} of a stream or a state queue ends with that form. */

@@ -41,7 +41,7 @@ public final class QueueRules {
         Object form = spec.options().get(QueueOption.FORM.label());
         GroupForm inherited = deadLetterQueues.contains(spec.name()) ? GroupForm.WORK : group.form();
         if (String.valueOf(form == null ? inherited : form).equals(GroupForm.STREAM.label())) {
-            return FormRules.adapted(QueueOptions.DEFAULT, GroupForm.STREAM);
+            return FormRules.forCompaction(FormRules.adapted(QueueOptions.DEFAULT, GroupForm.STREAM), spec.options());
         }
         if (String.valueOf(form == null ? inherited : form).equals(GroupForm.STATE.label())) {
             return FormRules.adapted(QueueOptions.DEFAULT, GroupForm.STATE);

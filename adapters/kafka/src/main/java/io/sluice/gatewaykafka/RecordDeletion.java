@@ -1,0 +1,90 @@
+package io.sluice.gatewaykafka;
+
+import io.sluice.gatewaykafka.link.KafkaAnswer;
+import io.sluice.gatewaykafka.link.KafkaClient;
+import io.sluice.gatewaykafka.link.KafkaHandler;
+import io.sluice.gatewaykafka.link.KafkaRequest;
+import io.sluice.gatewaykafka.topics.KafkaConfig;
+import io.sluice.gatewaykafka.topics.KafkaTopic;
+import io.sluice.gatewaykafka.topics.TopicAccess;
+import io.sluice.gatewaykafka.topics.TopicLookup;
+import io.sluice.gatewaykafka.wire.KafkaError;
+import io.sluice.gatewaykafka.wire.KafkaReader;
+import io.sluice.gatewaykafka.wire.KafkaWriter;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.tenantmanager.api.QueueAdmin;
+import io.sluice.tenantmanager.api.Verdict;
+import io.vertx.core.Future;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Serves DeleteRecords. */
+final class RecordDeletion implements KafkaHandler {
+    private static final long END = -1;
+
+    private record Topic(String name, List<Partition> partitions) {}
+
+    /** @param address null if it is refused */
+    private record Partition(
+            int number, long offset, @Nullable QueueAddress address, KafkaError refusal) {}
+
+    @Override
+    public Future<KafkaAnswer> handle(KafkaRequest request) {
+        KafkaClient client = request.client();
+        KafkaReader in = request.body();
+        TopicLookup lookup = new TopicLookup(
+                client.tenant(), client.group(), client.principal().permissions());
+        List<Topic> topics = in.array(() -> {
+            String name = in.string();
+            return new Topic(name, in.array(() -> check(lookup, name, in.int32(), in.int64())));
+        });
+        in.int32(); // The shards have a timeout of their own.
+        Map<QueueAddress, Long> offsets = new HashMap<>();
+        for (Topic topic : topics) {
+            for (Partition partition : topic.partitions) {
+                if (partition.address != null) {
+                    offsets.put(partition.address, partition.offset == END ? END : partition.offset + 1);
+                }
+            }
+        }
+        return client.node()
+                .admin()
+                .truncate(client.gateway().caller(), offsets)
+                .map(done -> out -> write(topics, done, out));
+    }
+
+    private static Partition check(TopicLookup lookup, String name, int number, long offset) {
+        TopicLookup.Found found = lookup.find(name, number, TopicAccess.MANAGE);
+        KafkaTopic topic = found.topic();
+        if (topic == null) {
+            return new Partition(number, offset, null, found.error());
+        }
+        if (!topic.configs().value(KafkaConfig.CLEANUP_POLICY).contains("delete")) {
+            return new Partition(number, offset, null, KafkaError.POLICY_VIOLATION);
+        }
+        return offset < END || offset == Long.MAX_VALUE
+                ? new Partition(number, offset, null, KafkaError.OFFSET_OUT_OF_RANGE)
+                : new Partition(number, offset, topic.address(number), KafkaError.NONE);
+    }
+
+    private static void write(List<Topic> topics, Map<QueueAddress, QueueAdmin.Truncated> done, KafkaWriter out) {
+        out.int32(0).count(topics.size());
+        for (Topic topic : topics) {
+            out.string(topic.name).array(topic.partitions, partition -> {
+                QueueAdmin.Truncated outcome = partition.address == null ? null : done.get(partition.address);
+                out.int32(partition.number)
+                        .int64(outcome == null ? -1 : outcome.firstOffset() - 1)
+                        .error(outcome == null ? partition.refusal : errorOf(outcome));
+            });
+        }
+    }
+
+    private static KafkaError errorOf(QueueAdmin.Truncated outcome) {
+        if (outcome.verdict() instanceof Verdict.Refused refused) {
+            return KafkaError.of(refused.code());
+        }
+        return outcome.firstOffset() == 0 ? KafkaError.OFFSET_OUT_OF_RANGE : KafkaError.NONE;
+    }
+}
