@@ -2,6 +2,7 @@ package io.sluice.gatewaykafka;
 
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gatewaykafka.admin.TopicHandlers;
+import io.sluice.gatewaykafka.groups.ConsumerGroupApis;
 import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.wire.KafkaApi;
@@ -11,9 +12,11 @@ import java.util.Map;
 /** The table of handlers. Its fields are what the event loops of a node share. */
 final class KafkaHandlers {
     final KafkaNode node;
+    private final ConsumerGroupApis groups;
 
     KafkaHandlers(KafkaNode node) {
         this.node = node;
+        this.groups = new ConsumerGroupApis(node);
     }
 
     /** Makes the handlers of one event loop, on that loop. */
@@ -28,6 +31,7 @@ final class KafkaHandlers {
         // Consumers
 
         // Consumer groups
+        groups.open(services, table);
 
         // Deletion of records
         table.put(KafkaApi.DELETE_RECORDS, new RecordDeletion());

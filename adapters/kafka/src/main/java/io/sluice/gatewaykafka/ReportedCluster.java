@@ -28,7 +28,7 @@ public final class ReportedCluster implements KafkaCluster {
     private final Supplier<Reports> reports;
     private final LongSupplier nowNs;
 
-    /** By shard. An election changes nothing until it has a winner, since each new coordinator causes a rebalance. */
+    /** By shard. An election changes nothing until it has a winner, since a new coordinator must load all groups. */
     private final Map<Integer, Integer> lastLeaders = new HashMap<>();
 
     private boolean warned;

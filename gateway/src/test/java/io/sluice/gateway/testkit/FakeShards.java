@@ -65,6 +65,7 @@ public final class FakeShards implements ShardRouter {
     private final Contention contention = new Contention(System::nanoTime);
     private final Set<Long> awayGroups = new HashSet<>();
     private boolean holding;
+    private @Nullable CommandType overLimit;
 
     /** @param contexts answers the executor of the loop that calls */
     public FakeShards(Supplier<Executor> contexts) {
@@ -153,6 +154,11 @@ public final class FakeShards implements ShardRouter {
         }
     }
 
+    /** Commands of this type find no room in the heap account from now on. */
+    public synchronized void flagOverLimit(CommandType type) {
+        overLimit = type;
+    }
+
     /** Holds back every answer until {@link #release}. */
     public synchronized void hold() {
         holding = true;
@@ -226,7 +232,7 @@ public final class FakeShards implements ShardRouter {
                     command.origin(),
                     new ShardEvent.Failed(command.sender(), command.type(), ErrorCode.UNAVAILABLE, whyLost));
         } else if (real != null) {
-            real.apply(command, this::emit);
+            real.apply(command.type() == overLimit ? command.overLimit() : command, this::emit);
         } else {
             if (!pulls.apply(command, this::emit)) {
                 machine.apply(command, this::emit);

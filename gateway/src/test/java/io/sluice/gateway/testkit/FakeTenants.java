@@ -159,6 +159,12 @@ public final class FakeTenants implements Directory, Admission {
 
     @Override
     public AuthResult authenticate(Credential credential) {
+        if (credential instanceof Credential.Vouched own) {
+            return new AuthResult.Granted(
+                    new Principal(own.tenantId(), own.tenant(), own.keyName(), new NotSecret(false, false)),
+                    0,
+                    own.keyName());
+        }
         Credential.Key shown = (Credential.Key) credential;
         String tenant = shown.tenant();
         String key = shown.secret();

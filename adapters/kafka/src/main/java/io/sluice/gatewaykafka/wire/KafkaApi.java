@@ -19,7 +19,7 @@ public enum KafkaApi {
     LEAVE_GROUP(13, 0, 3),
     SYNC_GROUP(14, 0, 3),
     DESCRIBE_GROUPS(15, 0, 4),
-    LIST_GROUPS(16, 0, 2),
+    LIST_GROUPS(16, 0, 5, 3),
     SASL_HANDSHAKE(17, 0, 1),
     API_VERSIONS(18, 0, 3, 3),
     CREATE_TOPICS(19, 2, 4),

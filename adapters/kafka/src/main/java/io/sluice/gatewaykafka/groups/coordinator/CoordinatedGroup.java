@@ -1,0 +1,221 @@
+package io.sluice.gatewaykafka.groups.coordinator;
+
+import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gatewaykafka.groups.members.GroupMembership;
+import io.sluice.gatewaykafka.groups.members.GroupPhase;
+import io.sluice.gatewaykafka.groups.members.MemberIdentity;
+import io.sluice.gatewaykafka.link.KafkaNode;
+import io.sluice.gatewaykafka.wire.KafkaError;
+import io.sluice.protocol.ConsumerGroupEntries;
+import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
+import io.sluice.protocol.PresenceState;
+import io.sluice.tenantmanager.api.GroupView;
+import io.vertx.core.Future;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One consumer group while this node coordinates it: its members and its offsets. Futures fail with a
+ * {@link GroupRefusal}.
+ *
+ * <p><em>Invariants:</em> an answer about offsets follows a command in the log, so a deposed coordinator gives none.
+ * <em>Confined to:</em> the group's event loop.
+ */
+public final class CoordinatedGroup {
+    private static final int MAX_OFFSET_BYTES = 2 << 20;
+    private static final long RETENTION_WITHOUT_OFFSETS_MS = TimeUnit.MINUTES.toMillis(10);
+
+    /** A group without members stays loaded so long after a commit, since the next one is likely. */
+    private static final int LINGER_MS = 10_000;
+
+    private final ConsumerGroupKey key;
+    private final KafkaNode node;
+    private final GroupPresence presence;
+    private final GroupMembership members;
+    private final HeapCharge membersHeap;
+    private long lingerMs;
+    private boolean deleted;
+
+    /** Bounds how often refused commits make it go through all offsets. */
+    private boolean mayPrune = true;
+
+    CoordinatedGroup(ConsumerGroupKey key, KafkaNode node, GroupPresence presence) {
+        this.key = key;
+        this.node = node;
+        this.presence = presence;
+        this.members = new GroupMembership(new MemberStore(), presence.entries());
+        this.membersHeap = presence.heap().part(members.heapBytes());
+    }
+
+    public GroupMembership members() {
+        return members;
+    }
+
+    public boolean exists() {
+        return !members.isIdle() || presence.entries().containsKey(ConsumerGroupEntries.HEAD);
+    }
+
+    public Future<Void> commit(MemberIdentity who, int generation, List<CommittedOffset> offsets) {
+        KafkaError error =
+                generation >= 0 && !exists() ? KafkaError.ILLEGAL_GENERATION : members.admitCommit(who, generation);
+        if (error != KafkaError.NONE) {
+            return GroupRefusal.of(error);
+        }
+        Map<String, String> changes = new LinkedHashMap<>();
+        if (!presence.entries().containsKey(ConsumerGroupEntries.HEAD)) {
+            putHead(members.head(), changes);
+        }
+        offsets.forEach(offset -> changes.put(offset.name(), offset.value()));
+        lingerMs = LINGER_MS;
+        if (fits(changes)) {
+            return presence.write(changes);
+        }
+        Map<String, String> pruned = removalOfVoidOffsets();
+        pruned.putAll(changes);
+        return fits(pruned) ? presence.write(pruned) : GroupRefusal.of(KafkaError.INVALID_COMMIT_OFFSET_SIZE);
+    }
+
+    private boolean fits(Map<String, String> changes) {
+        long moreBytes = 0;
+        for (Map.Entry<String, String> each : changes.entrySet()) {
+            String name = each.getKey();
+            moreBytes += PresenceState.entryBytes(name, each.getValue())
+                    - PresenceState.entryBytes(name, presence.entries().getOrDefault(name, ""));
+        }
+        return moreBytes <= 0 || presence.offsetBytes() + moreBytes <= MAX_OFFSET_BYTES;
+    }
+
+    /** They stay until their room is needed, since the deletion of a topic may be undone. */
+    private Map<String, String> removalOfVoidOffsets() {
+        Map<String, String> removal = new LinkedHashMap<>();
+        GroupView home = key.homeIfCoordinatedBy(node);
+        if (home != null && mayPrune) {
+            mayPrune = false;
+            for (CommittedOffset offset : ConsumerGroupEntries.offsets(presence.entries())) {
+                if (OffsetValidity.of(offset, home.queues().get(offset.queue()), node) == OffsetValidity.VOID) {
+                    removal.put(offset.name(), "");
+                }
+            }
+        }
+        return removal;
+    }
+
+    private void putHead(ConsumerGroupEntries.Head head, Map<String, String> changes) {
+        if (ConsumerGroupEntries.isLong(key.groupId())) {
+            changes.put(ConsumerGroupEntries.LONG_ID, key.groupId());
+        }
+        changes.put(ConsumerGroupEntries.HEAD, head.value());
+    }
+
+    /** Void ones are among them. @param names of their entries; null for all */
+    public Future<List<CommittedOffset>> offsets(@Nullable Set<String> names) {
+        Map<String, String> entries = presence.entries();
+        return presence.barrier()
+                .map(done -> names == null
+                        ? ConsumerGroupEntries.offsets(entries)
+                        : names.stream()
+                                .filter(entries::containsKey)
+                                .map(name -> CommittedOffset.of(name, Objects.requireNonNull(entries.get(name))))
+                                .toList());
+    }
+
+    /**
+     * Completes with the topics whose offsets stay, since members subscribe to them.
+     *
+     * @param namesByTopic the names of the offsets' entries
+     */
+    public Future<Set<String>> deleteOffsets(Map<String, List<String>> namesByTopic) {
+        Set<String> subscribed = members.subscribedAmong(namesByTopic.keySet());
+        if (!exists() || subscribed == null) {
+            return GroupRefusal.of(exists() ? KafkaError.NON_EMPTY_GROUP : KafkaError.GROUP_ID_NOT_FOUND);
+        }
+        Map<String, String> removal = new HashMap<>();
+        namesByTopic.forEach((topic, names) -> {
+            if (!subscribed.contains(topic)) {
+                names.forEach(name -> removal.put(name, ""));
+            }
+        });
+        return presence.write(removal).map(subscribed);
+    }
+
+    /** @param permitted whether the caller may delete the offsets of a queue */
+    public Future<Void> delete(Predicate<String> permitted) {
+        if (!exists() || members.phase() != GroupPhase.EMPTY) {
+            return GroupRefusal.of(exists() ? KafkaError.NON_EMPTY_GROUP : KafkaError.GROUP_ID_NOT_FOUND);
+        }
+        if (!ConsumerGroupEntries.offsets(presence.entries()).stream()
+                .map(CommittedOffset::queue)
+                .allMatch(permitted)) {
+            return GroupRefusal.of(KafkaError.GROUP_AUTHORIZATION_FAILED);
+        }
+        // Leaving would also succeed for a deposed coordinator. The head goes last, so that a retry finds the group.
+        Map<String, String> removal = presence.removalOf(ConsumerGroupEntries.OFFSET_PREFIX);
+        removal.put(ConsumerGroupEntries.HEAD, "");
+        deleted = true;
+        return presence.write(removal).onSuccess(done -> presence.release(0));
+    }
+
+    /** Asked after the claim, which may have taken so long that a request is outdated. */
+    boolean serves() {
+        return !deleted && !presence.hasEnded() && key.homeIfCoordinatedBy(node) != null;
+    }
+
+    void pass(long elapsedMs) {
+        members.pass(elapsedMs);
+        membersHeap.set(members.heapBytes());
+        lingerMs -= elapsedMs;
+        mayPrune = true;
+        if (members.isIdle() && lingerMs <= 0 && !presence.isBusy()) {
+            long retentionMs = presence.offsetBytes() > 0 ? GroupPresence.RETENTION_MS : RETENTION_WITHOUT_OFFSETS_MS;
+            presence.release(presence.entries().isEmpty() ? 0 : retentionMs);
+        } else if (key.homeIfCoordinatedBy(node) == null) {
+            presence.close();
+        }
+    }
+
+    private final class MemberStore implements GroupMembership.Host {
+        private Future<Void> latest = Future.succeededFuture();
+        private long storeCount;
+
+        /** Without room for the members, the head suffices: they join the next coordinator as new ones. */
+        @Override
+        public Future<Void> store(ConsumerGroupEntries.Head head, Map<String, String> entries) {
+            long number = ++storeCount;
+            latest = write(head, entries)
+                    .recover(cause -> number == storeCount ? write(head, Map.of()) : latest)
+                    .onFailure(cause -> presence.close());
+            return latest;
+        }
+
+        private Future<Void> write(ConsumerGroupEntries.Head head, Map<String, String> entries) {
+            Map<String, String> changes = presence.removalOf(ConsumerGroupEntries.MEMBER_PREFIX);
+            changes.keySet().removeAll(entries.keySet());
+            putHead(head, changes);
+            changes.putAll(entries);
+            return presence.write(changes);
+        }
+
+        /** Charges an advance, which the next {@link #pass} corrects. */
+        @Override
+        public boolean reserve(long bytes) {
+            boolean granted = membersHeap.refusal(bytes) == null;
+            if (granted) {
+                membersHeap.add(bytes);
+            }
+            return granted;
+        }
+
+        @Override
+        public String uniqueText() {
+            return UUID.randomUUID().toString();
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.sluice.gatewaykafka.groups.coordinator;
+
+import io.netty.buffer.ByteBufUtil;
+import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gatewaykafka.link.KafkaClient;
+import io.sluice.gatewaykafka.link.KafkaNode;
+import io.sluice.gatewaykafka.wire.KafkaError;
+import io.sluice.tenantmanager.api.GroupView;
+import io.sluice.tenantmanager.api.Permissions;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Brings a call from its client's event loop to that of its consumer group, and back. Safe for any thread. */
+public final class GroupCoordinators {
+    private final KafkaNode node;
+
+    /** If a loop is added late and a group changes its loop, the new claim fences the old one. */
+    private final List<LoopCoordinator> loops = new CopyOnWriteArrayList<>();
+
+    public GroupCoordinators(KafkaNode node) {
+        this.node = node;
+    }
+
+    public void addLoop(LoopServices services) {
+        loops.add(new LoopCoordinator(node, services));
+    }
+
+    /** Whether the client may use the consumer groups of its queue group. */
+    public static boolean permits(KafkaClient client) {
+        Permissions permissions = client.principal().permissions();
+        return permissions.mayConsumeIn(client.group()) || permissions.mayManage(client.group(), "*");
+    }
+
+    /** The client's queue group; null if it is missing, or another node coordinates its consumer groups. */
+    public @Nullable GroupView home(KafkaClient client) {
+        GroupView home = client.tenant().groups().get(client.group());
+        return home != null
+                        && node.cluster().coordinatorId(home.shard())
+                                == node.cluster().selfId()
+                ? home
+                : null;
+    }
+
+    /**
+     * Completes on the client's loop, or fails there with a {@link GroupRefusal}.
+     *
+     * @param call runs on the group's loop, so it must not touch the client
+     */
+    public <T> Future<T> call(KafkaClient client, String groupId, Function<CoordinatedGroup, Future<T>> call) {
+        GroupView home = home(client);
+        if (!permits(client)) {
+            return GroupRefusal.of(KafkaError.GROUP_AUTHORIZATION_FAILED);
+        } else if (ByteBufUtil.utf8Bytes(groupId) > Short.MAX_VALUE) {
+            return GroupRefusal.of(KafkaError.INVALID_GROUP_ID);
+        } else if (home == null || client.gateway().hasEnded()) {
+            return GroupRefusal.of(KafkaError.NOT_COORDINATOR);
+        }
+        ConsumerGroupKey key = new ConsumerGroupKey(
+                client.tenant().tenantId(), client.tenant().name(), home.name(), home.groupId(), groupId);
+        LoopCoordinator loop = loops.get(Math.floorMod(key.hashCode(), loops.size()));
+        String remoteHost = client.peer().remoteHost();
+        return visit(client.services(), loop, () -> loop.load(key, remoteHost).compose(call));
+    }
+
+    /** The groups that this node has loaded. They include all that have live members. */
+    public Future<List<GroupListing>> loaded(KafkaClient client, GroupView home) {
+        List<Future<List<GroupListing>>> parts = loops.stream()
+                .map(loop ->
+                        visit(client.services(), loop, () -> Future.succeededFuture(loop.loadedIn(home.groupId()))))
+                .toList();
+        return Future.all(parts)
+                .map(done ->
+                        parts.stream().flatMap(part -> part.result().stream()).toList());
+    }
+
+    /** The way back is a task even within one loop, since an answer lets the client's next request begin. */
+    private static <T> Future<T> visit(LoopServices from, LoopCoordinator to, Supplier<Future<T>> task) {
+        Promise<T> answer = Promise.promise();
+        to.services.execute(() -> Future.succeededFuture()
+                .compose(begun -> task.get())
+                .onComplete(outcome -> from.execute(() -> answer.handle(outcome))));
+        return answer.future();
+    }
+}

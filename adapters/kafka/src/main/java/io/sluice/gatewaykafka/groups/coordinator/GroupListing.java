@@ -1,0 +1,6 @@
+package io.sluice.gatewaykafka.groups.coordinator;
+
+import io.sluice.gatewaykafka.groups.members.GroupPhase;
+
+/** One row in the answer to ListGroups. */
+public record GroupListing(String groupId, String protocolType, GroupPhase phase) {}

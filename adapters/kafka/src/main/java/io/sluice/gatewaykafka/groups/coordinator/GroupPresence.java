@@ -1,0 +1,307 @@
+package io.sluice.gatewaykafka.groups.coordinator;
+
+import io.sluice.gateway.spi.Footprint;
+import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.Login;
+import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.session.AdapterClient;
+import io.sluice.gateway.spi.session.AdapterSession;
+import io.sluice.gateway.spi.session.GatewayRefusal;
+import io.sluice.gatewaykafka.wire.KafkaError;
+import io.sluice.protocol.ClaimMode;
+import io.sluice.protocol.ConsumerGroupEntries;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.PresenceState;
+import io.sluice.protocol.frame.ChangePresence;
+import io.sluice.protocol.frame.Claim;
+import io.sluice.protocol.frame.Claimed;
+import io.sluice.protocol.frame.Features;
+import io.sluice.protocol.frame.Frame;
+import io.sluice.tenantmanager.api.Credential;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * The presence that stores one consumer group, held over an internal connection, with a copy of its entries.
+ *
+ * <p><em>Invariants:</em> the claim fences every earlier coordinator. Writes take effect in order, and the copy has only
+ * confirmed ones. Once an outcome is in doubt, this object ends. <em>Confined to:</em> one event loop.
+ */
+final class GroupPresence implements AdapterClient {
+    static final long RETENTION_MS = TimeUnit.DAYS.toMillis(7);
+
+    private static final int PATIENCE_MS = 10_000;
+    private static final int ENTRY_HEAP_BYTES = 112;
+
+    private final ConsumerGroupKey key;
+    private final LoopServices services;
+    private final Runnable whenEnded;
+    private final Peer peer;
+    private final AdapterSession gateway;
+    private final Promise<Void> claimed = Promise.promise();
+    private final TreeMap<String, String> entries = new TreeMap<>();
+
+    /** The first ones are under way, as one change. */
+    private final ArrayDeque<Piece> pieces = new ArrayDeque<>(2);
+
+    /** A change of so many pieces was refused. They go again one by one, since most may need no room. */
+    private int singleCount;
+
+    private boolean asking = true;
+    private long waitedMs;
+    private long offsetBytes;
+
+    /** As much of a write as fits one change. */
+    private record Piece(Map<String, String> entries, int bytes, Promise<Void> done) {}
+
+    GroupPresence(ConsumerGroupKey key, LoopServices services, String remoteHost, Runnable whenEnded) {
+        this.key = key;
+        this.services = services;
+        this.whenEnded = whenEnded;
+        this.peer = services.peer(remoteHost);
+        this.gateway = new AdapterSession(services, this);
+    }
+
+    /** Completes when the copy has all entries. */
+    Future<Void> claim() {
+        Credential credential = new Credential.Vouched(
+                key.tenantId(), key.tenant(), ConsumerGroupEntries.KEY_NAME, List.of("consume:" + key.home() + "/*"));
+        gateway.core.open(new Login(credential, "group " + key.groupId(), 0, Features.PRESENCES, new byte[0]));
+        if (!gateway.isLoggedIn() || heap().refusal(0) != null) {
+            close();
+            return claimed.future();
+        }
+        String clientId = ConsumerGroupEntries.clientId(key.groupId());
+        gateway.requests
+                .askOnce(id -> new Claim(id, key.home(), clientId, ClaimMode.RESUME, RETENTION_MS, null))
+                .onComplete(answer -> {
+                    if (answer.result() instanceof Claimed found) {
+                        asking = false;
+                        found.state().forEach(this::copy);
+                        claimed.complete();
+                    } else {
+                        report(answer.cause());
+                        close();
+                    }
+                });
+        return claimed.future();
+    }
+
+    Map<String, String> entries() {
+        return entries;
+    }
+
+    /** A write that removes all entries of the prefix, also those that are still on their way. */
+    Map<String, String> removalOf(String prefix) {
+        Map<String, String> removal = new LinkedHashMap<>();
+        Stream.concat(
+                        entries.tailMap(prefix).keySet().stream().takeWhile(name -> name.startsWith(prefix)),
+                        pieces.stream()
+                                .flatMap(piece -> piece.entries.keySet().stream())
+                                .filter(name -> name.startsWith(prefix)))
+                .forEach(name -> removal.put(name, ""));
+        return removal;
+    }
+
+    long offsetBytes() {
+        return offsetBytes;
+    }
+
+    /** Completes after all earlier writes, and only if no other coordinator had the group at this call. */
+    Future<Void> barrier() {
+        return write(Map.of());
+    }
+
+    /** Sets the entries in their order; an empty value removes one. A write that fails may be done in part. */
+    Future<Void> write(Map<String, String> changes) {
+        if (hasEnded()) {
+            return GroupRefusal.of(KafkaError.NOT_COORDINATOR);
+        }
+        List<Future<Void>> all = new ArrayList<>(1);
+        Map<String, String> part = new HashMap<>();
+        int partBytes = 0;
+        for (Map.Entry<String, String> each : changes.entrySet()) {
+            int bytes = PresenceState.entryBytes(each.getKey(), each.getValue().isEmpty() ? " " : each.getValue());
+            if (partBytes + bytes > PresenceState.MAX_BYTES) {
+                all.add(queue(part, partBytes));
+                part = new HashMap<>();
+                partBytes = 0;
+            }
+            part.put(each.getKey(), each.getValue());
+            partBytes += bytes;
+        }
+        all.add(queue(part, partBytes));
+        sendNext();
+        return Future.join(all).mapEmpty();
+    }
+
+    private Future<Void> queue(Map<String, String> part, int bytes) {
+        Piece piece = new Piece(part, bytes, Promise.promise());
+        pieces.add(piece);
+        heap().add(heapBytes(piece));
+        return piece.done.future();
+    }
+
+    private static long heapBytes(Piece piece) {
+        return piece.bytes + ENTRY_HEAP_BYTES * (2L + piece.entries.size());
+    }
+
+    private void sendNext() {
+        if (asking || pieces.isEmpty()) {
+            return;
+        }
+        Map<String, String> merged = new HashMap<>();
+        int count = 0;
+        int bytes = 0;
+        for (Piece piece : pieces) {
+            bytes += piece.bytes;
+            if (count > 0 && (singleCount > 0 || bytes > PresenceState.MAX_BYTES)) {
+                break;
+            }
+            merged.putAll(piece.entries);
+            count++;
+        }
+        int sentCount = count;
+        singleCount = Math.max(0, singleCount - 1);
+        asking = true;
+        waitedMs = 0;
+        gateway.requests
+                .askOnce(id -> ChangePresence.set(id, key.home(), merged))
+                .onComplete(answer -> answered(sentCount, answer));
+    }
+
+    private void answered(int count, AsyncResult<Frame> answer) {
+        if (answer.succeeded()) {
+            for (int left = count; left > 0 && !hasEnded(); left--) {
+                Piece piece = take();
+                piece.entries.forEach(this::copy);
+                piece.done.complete();
+            }
+        } else if (!GatewayRefusal.is(answer.cause(), ErrorCode.TOO_LARGE)) {
+            close();
+        } else if (count > 1) {
+            singleCount = count;
+        } else {
+            report(answer.cause());
+            take().done.fail(new GroupRefusal(KafkaError.COORDINATOR_NOT_AVAILABLE));
+        }
+        asking = false;
+        sendNext();
+    }
+
+    private Piece take() {
+        heap().add(-heapBytes(pieces.element()));
+        return pieces.remove();
+    }
+
+    private void copy(String name, String value) {
+        int countBefore = entries.size();
+        String old = value.isEmpty() ? entries.remove(name) : entries.put(name, value);
+        long moreBytes =
+                PresenceState.entryBytes(name, value) - (old == null ? 0L : PresenceState.entryBytes(name, old));
+        heap().add(moreBytes + (long) ENTRY_HEAP_BYTES * (entries.size() - countBefore));
+        if (name.startsWith(ConsumerGroupEntries.OFFSET_PREFIX)) {
+            offsetBytes += moreBytes;
+        }
+    }
+
+    private void report(Throwable cause) {
+        services.reportRefusal(key.tenant(), key.home(), "a consumer group could not be stored: " + cause.getMessage());
+    }
+
+    HeapCharge heap() {
+        return gateway.core.heap();
+    }
+
+    boolean isBusy() {
+        return asking;
+    }
+
+    boolean hasEnded() {
+        return gateway.hasEnded();
+    }
+
+    /** Ends if the shard is silent for long, so that clients look for their coordinator again. */
+    void pass(long elapsedMs) {
+        waitedMs += elapsedMs;
+        if (asking && waitedMs > PATIENCE_MS) {
+            close();
+        }
+    }
+
+    /** Ends, and lets the presence expire so long after its last use. No write may be open. */
+    void release(long expiryMs) {
+        gateway.requests.askOnce(id -> ChangePresence.leave(id, key.home(), false, expiryMs));
+        close();
+    }
+
+    @Override
+    public void close() {
+        if (hasEnded()) {
+            return;
+        }
+        gateway.end();
+        gateway.atEndOfTurn(gateway.core::closed);
+        whenEnded.run();
+        claimed.tryFail(new GroupRefusal(KafkaError.NOT_COORDINATOR));
+        while (!pieces.isEmpty()) {
+            take().done.fail(new GroupRefusal(KafkaError.NOT_COORDINATOR));
+        }
+    }
+
+    @Override
+    public void abort() {
+        close();
+    }
+
+    @Override
+    public void refused(ErrorCode code, String reason) {
+        close();
+    }
+
+    @Override
+    public void sentAway(ErrorCode code, String reason) {
+        close();
+    }
+
+    @Override
+    public void presenceLost(ErrorCode code, String reason) {
+        close();
+    }
+
+    @Override
+    public AdapterSession gateway() {
+        return gateway;
+    }
+
+    @Override
+    public Peer peer() {
+        return peer;
+    }
+
+    @Override
+    public String protocol() {
+        return "kafka";
+    }
+
+    @Override
+    public boolean isInternal() {
+        return true;
+    }
+
+    @Override
+    public Footprint footprint() {
+        return new Footprint(1_500 + 2 * key.groupId().length(), 0, 0);
+    }
+}

@@ -1,0 +1,94 @@
+package io.sluice.gatewaykafka.groups.coordinator;
+
+import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gatewaykafka.groups.members.GroupMembership;
+import io.sluice.gatewaykafka.link.KafkaNode;
+import io.sluice.gatewaykafka.wire.KafkaError;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** Loads the consumer groups of one event loop on demand, and gives them their time. <em>Confined to:</em> the loop. */
+final class LoopCoordinator {
+    private static final int TICK_MS = 100;
+
+    /** A node that was frozen must expel no member whose heartbeats wait in its sockets. */
+    private static final int LONGEST_TICK_MS = 1_000;
+
+    final LoopServices services;
+    private final KafkaNode node;
+    private final Map<ConsumerGroupKey, Slot> slots = new HashMap<>();
+    private boolean ticking;
+
+    private record Slot(GroupPresence presence, Future<CoordinatedGroup> loaded) {}
+
+    LoopCoordinator(KafkaNode node, LoopServices services) {
+        this.node = node;
+        this.services = services;
+    }
+
+    Future<CoordinatedGroup> load(ConsumerGroupKey key, String remoteHost) {
+        Slot slot = slots.get(key);
+        if (slot == null) {
+            GroupPresence presence = new GroupPresence(key, services, remoteHost, () -> forget(key));
+            slot = new Slot(
+                    presence,
+                    presence.claim()
+                            .map(done -> new CoordinatedGroup(key, node, presence))
+                            .onFailure(cause -> presence.close()));
+            if (!presence.hasEnded()) {
+                slots.put(key, slot);
+                planTick();
+            }
+        }
+        return slot.loaded.compose(
+                group -> group.serves() ? Future.succeededFuture(group) : GroupRefusal.of(KafkaError.NOT_COORDINATOR));
+    }
+
+    private void forget(ConsumerGroupKey key) {
+        Slot slot = slots.remove(key);
+        if (slot != null && slot.loaded.succeeded()) {
+            slot.loaded.result().members().close(KafkaError.NOT_COORDINATOR);
+        }
+    }
+
+    List<GroupListing> loadedIn(long homeId) {
+        List<GroupListing> found = new ArrayList<>();
+        slots.forEach((key, slot) -> {
+            if (key.homeId() == homeId
+                    && slot.loaded.succeeded()
+                    && slot.loaded.result().exists()) {
+                GroupMembership members = slot.loaded.result().members();
+                found.add(new GroupListing(key.groupId(), members.head().protocolType(), members.phase()));
+            }
+        });
+        return found;
+    }
+
+    private void planTick() {
+        if (!ticking && !slots.isEmpty()) {
+            ticking = true;
+            long sinceNs = services.timers().nowNs();
+            services.timers()
+                    .after(
+                            TICK_MS,
+                            () -> tick(TimeUnit.NANOSECONDS.toMillis(
+                                    services.timers().nowNs() - sinceNs)));
+        }
+    }
+
+    private void tick(long realMs) {
+        long elapsedMs = Math.min(realMs, LONGEST_TICK_MS);
+        ticking = false;
+        planTick();
+        for (Slot slot : List.copyOf(slots.values())) {
+            slot.presence.pass(elapsedMs);
+            if (slot.loaded.succeeded() && !slot.presence.hasEnded()) {
+                slot.loaded.result().pass(elapsedMs);
+            }
+        }
+    }
+}

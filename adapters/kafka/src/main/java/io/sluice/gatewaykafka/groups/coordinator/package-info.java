@@ -1,0 +1,5 @@
+/** Holds the consumer groups that this node coordinates, each on one event loop, and stores them as presences. */
+@NullMarked
+package io.sluice.gatewaykafka.groups.coordinator;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,107 @@
+package io.sluice.gatewaykafka.groups.members;
+
+import io.sluice.gatewaykafka.wire.KafkaError;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** One member, with the requests that it has open. */
+final class GroupMember {
+    /** With its id, which has a bounded length. */
+    static final int HEAP_BYTES = 700;
+
+    final MemberIdentity identity;
+    MemberProfile profile;
+    ByteBuffer assignment = ByteBuffer.allocate(0);
+    long heardMs;
+
+    /** It has not asked for the assignment of this generation yet. */
+    boolean owesSync;
+
+    /** It was stored without its metadata, so no leader can assign to it until it joins again. */
+    boolean lacksMetadata;
+
+    /** It is known only from the store. The former coordinator may have given its instance a newer id. */
+    boolean inherited;
+
+    private @Nullable Promise<JoinOutcome> joining;
+    private @Nullable Promise<SyncOutcome> syncing;
+
+    GroupMember(MemberIdentity identity, MemberProfile profile) {
+        this.identity = identity;
+        this.profile = profile;
+    }
+
+    String id() {
+        return identity.memberId();
+    }
+
+    void hear(long nowMs) {
+        heardMs = nowMs;
+        inherited = false;
+    }
+
+    boolean isJoining() {
+        return joining != null;
+    }
+
+    /** A client sends no heartbeats while it waits for an answer. */
+    boolean hasTimedOut(long nowMs) {
+        return joining == null && syncing == null && nowMs - heardMs > profile.sessionTimeoutMs();
+    }
+
+    Future<JoinOutcome> awaitJoin() {
+        answer(JoinOutcome.refused(KafkaError.REBALANCE_IN_PROGRESS, id()), heardMs);
+        joining = Promise.promise();
+        return joining.future();
+    }
+
+    Future<SyncOutcome> awaitSync() {
+        answer(SyncOutcome.refused(KafkaError.REBALANCE_IN_PROGRESS), heardMs);
+        syncing = Promise.promise();
+        return syncing.future();
+    }
+
+    void answer(JoinOutcome outcome, long nowMs) {
+        Promise<JoinOutcome> open = joining;
+        if (open != null) {
+            joining = null;
+            heardMs = nowMs;
+            open.complete(outcome);
+        }
+    }
+
+    void answer(SyncOutcome outcome, long nowMs) {
+        Promise<SyncOutcome> open = syncing;
+        if (open != null) {
+            syncing = null;
+            heardMs = nowMs;
+            open.complete(outcome);
+        }
+    }
+
+    void dismiss(KafkaError error) {
+        answer(JoinOutcome.refused(error, id()), heardMs);
+        answer(SyncOutcome.refused(error), heardMs);
+    }
+
+    /** @param protocol null to leave out metadata and assignment */
+    MemberSummary summary(@Nullable String protocol) {
+        ByteBuffer none = ByteBuffer.allocate(0);
+        return new MemberSummary(
+                identity,
+                profile.clientId(),
+                profile.clientHost(),
+                protocol == null ? none : profile.protocols().getOrDefault(protocol, none),
+                protocol == null ? none : assignment);
+    }
+
+    long heapBytes() {
+        String instanceId = identity.instanceId();
+        return HEAP_BYTES
+                + profile.heapBytes()
+                + assignment.remaining()
+                + (instanceId == null ? 0 : 2L * instanceId.length());
+    }
+}

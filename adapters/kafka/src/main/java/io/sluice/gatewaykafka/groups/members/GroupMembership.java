@@ -1,0 +1,354 @@
+package io.sluice.gatewaykafka.groups.members;
+
+import io.sluice.gatewaykafka.wire.KafkaError;
+import io.sluice.protocol.ConsumerGroupEntries;
+import io.vertx.core.Future;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Admits and expels the members of one consumer group, and leads them through rebalances. Metadata and assignments are
+ * opaque, so eager and cooperative members differ only in what their clients do.
+ *
+ * <p><em>Invariants:</em> each request is answered once. No member gets an assignment before its generation is stored.
+ * Time passes only in {@link #pass}. Listeners of answers must not call back. <em>Confined to:</em> one thread.
+ */
+public final class GroupMembership {
+
+    public static final int MAX_MEMBERS = 2_000;
+
+    /** An empty group waits so long after each new member, so that members which start together rebalance once. */
+    public static final int GATHER_MS = 500;
+
+    private static final int MIN_SESSION_MS = 6_000;
+    private static final int MAX_SESSION_MS = 1_800_000;
+    private static final int MAX_BYTES = 8 << 20;
+    private static final int MAX_NAME_CHARS = 128;
+
+    /** A member may grow so far without room in the heap account, so that running groups can still rebalance. */
+    private static final int SMALL_MEMBER_BYTES = 2_048;
+
+    private final Host host;
+    private final MemberTable table;
+
+    /** The ids that clients were told to join with, and when each expires. */
+    private final Map<String, Long> offeredIds = new HashMap<>();
+
+    private long nowMs;
+
+    /** By when members must have joined, or asked for their assignments. */
+    private long deadlineMs;
+
+    private long gatherUntilMs;
+    private boolean assigned;
+
+    /** What a group needs of its coordinator. */
+    public interface Host {
+        /** Replaces the stored members. If that fails, the coordinator must {@link #close} the group. */
+        Future<Void> store(ConsumerGroupEntries.Head head, Map<String, String> members);
+
+        /** Returns false if the heap account has no room. */
+        boolean reserve(long bytes);
+
+        /** Never returns the same twice. */
+        String uniqueText();
+    }
+
+    /** @param state the entries of the group's presence */
+    public GroupMembership(Host host, Map<String, String> state) {
+        this.host = host;
+        this.table = MemberEntries.read(state);
+        this.deadlineMs = table.rebalanceTimeoutMs();
+    }
+
+    /** @param takesOffer whether the client understands {@code MEMBER_ID_REQUIRED} */
+    public Future<JoinOutcome> join(
+            MemberIdentity who, String protocolType, MemberProfile profile, boolean takesOffer) {
+        boolean offered = who.instanceId() == null && offeredIds.containsKey(who.memberId());
+        KafkaError error = check(protocolType, profile);
+        if (error == KafkaError.NONE && !offered && !who.memberId().isEmpty()) {
+            error = table.check(who);
+        }
+        if (error == KafkaError.NONE) {
+            error = checkRoom(new GroupMember(who, profile), offered);
+        }
+        if (error != KafkaError.NONE) {
+            return Future.succeededFuture(JoinOutcome.refused(error, who.memberId()));
+        }
+        GroupMember known = table.find(who);
+        if (known != null && !who.memberId().isEmpty()) {
+            return rejoin(known, profile);
+        }
+        String id = offered ? who.memberId() : newId(Objects.requireNonNullElse(who.instanceId(), profile.clientId()));
+        if (takesOffer && !offered && who.instanceId() == null) {
+            offeredIds.put(id, nowMs + profile.sessionTimeoutMs());
+            return Future.succeededFuture(JoinOutcome.refused(KafkaError.MEMBER_ID_REQUIRED, id));
+        }
+        offeredIds.remove(id);
+        table.protocolType = protocolType;
+        GroupMember member = new GroupMember(new MemberIdentity(id, who.instanceId()), profile);
+        return known == null ? admit(member) : replace(known, member);
+    }
+
+    private KafkaError check(String protocolType, MemberProfile profile) {
+        if (profile.sessionTimeoutMs() < MIN_SESSION_MS || profile.sessionTimeoutMs() > MAX_SESSION_MS) {
+            return KafkaError.INVALID_SESSION_TIMEOUT;
+        }
+        boolean typeFits = table.size() == 0
+                ? !protocolType.isEmpty() && protocolType.length() <= MAX_NAME_CHARS
+                : protocolType.equals(table.protocolType);
+        return typeFits && !table.sharedProtocols(profile).isEmpty()
+                ? KafkaError.NONE
+                : KafkaError.INCONSISTENT_GROUP_PROTOCOL;
+    }
+
+    private KafkaError checkRoom(GroupMember joiner, boolean offered) {
+        GroupMember known = table.find(joiner.identity);
+        long moreBytes = known == null ? joiner.heapBytes() : joiner.profile.heapBytes() - known.profile.heapBytes();
+        boolean tooMany = known == null && !offered && table.size() + offeredIds.size() >= MAX_MEMBERS;
+        if (tooMany || moreBytes > 0 && heapBytes() + moreBytes > MAX_BYTES) {
+            return KafkaError.GROUP_MAX_SIZE_REACHED;
+        }
+        boolean assured = moreBytes <= 0 || known != null && joiner.heapBytes() <= SMALL_MEMBER_BYTES;
+        return assured || host.reserve(moreBytes) ? KafkaError.NONE : KafkaError.COORDINATOR_NOT_AVAILABLE;
+    }
+
+    private String newId(String name) {
+        StringBuilder id = new StringBuilder();
+        name.codePoints().limit(MAX_NAME_CHARS).forEach(id::appendCodePoint);
+        return id + "-" + host.uniqueText();
+    }
+
+    private Future<JoinOutcome> admit(GroupMember member) {
+        if (table.phase == GroupPhase.EMPTY || nowMs < gatherUntilMs) {
+            gatherUntilMs = nowMs + GATHER_MS;
+        }
+        table.add(member);
+        return joinRebalance(member);
+    }
+
+    private Future<JoinOutcome> rejoin(GroupMember member, MemberProfile profile) {
+        // A leader joins a stable group again when it wants to assign anew, for example for new partitions.
+        boolean missedAnswer = profile.hasProtocolsOf(member.profile)
+                && (table.phase == GroupPhase.ASSIGNING
+                        || table.phase == GroupPhase.STABLE && !member.id().equals(table.leaderId));
+        member.profile = profile;
+        member.lacksMetadata = false;
+        member.hear(nowMs);
+        return missedAnswer ? Future.succeededFuture(table.outcomeFor(member)) : joinRebalance(member);
+    }
+
+    /**
+     * A static member has restarted. A leader is told that it still leads, since only leaders watch for new partitions.
+     * A stable group ignores the assignment that it then sends.
+     */
+    private Future<JoinOutcome> replace(GroupMember former, GroupMember member) {
+        table.remove(former, KafkaError.FENCED_INSTANCE_ID);
+        table.add(member);
+        member.assignment = former.assignment;
+        if (former.id().equals(table.leaderId)) {
+            table.leaderId = member.id();
+        }
+        if (table.phase != GroupPhase.STABLE || !table.electProtocol().equals(table.protocol)) {
+            return joinRebalance(member);
+        }
+        Future<JoinOutcome> answer = member.awaitJoin();
+        storeThen(() -> member.answer(table.outcomeFor(member), nowMs));
+        return answer;
+    }
+
+    private Future<JoinOutcome> joinRebalance(GroupMember member) {
+        Future<JoinOutcome> answer = member.awaitJoin();
+        rebalance();
+        return answer;
+    }
+
+    private void rebalance() {
+        if (table.phase != GroupPhase.JOINING) {
+            table.phase = GroupPhase.JOINING;
+            deadlineMs = nowMs + table.rebalanceTimeoutMs();
+            for (GroupMember member : table.all()) {
+                member.owesSync = false;
+                member.answer(SyncOutcome.refused(KafkaError.REBALANCE_IN_PROGRESS), nowMs);
+            }
+        }
+        endJoiningIfDue();
+    }
+
+    private void endJoiningIfDue() {
+        if (table.phase != GroupPhase.JOINING || nowMs <= deadlineMs && !haveAllJoined()) {
+            return;
+        }
+        // A static member keeps its place until its session ends.
+        table.expel(member -> !member.isJoining() && (member.identity.instanceId() == null || member.lacksMetadata));
+        gatherUntilMs = 0;
+        deadlineMs = nowMs + table.rebalanceTimeoutMs();
+        if (table.size() == 0) {
+            table.generation++;
+            table.phase = GroupPhase.EMPTY;
+            storeThen(() -> {});
+        } else if (table.electLeader()) {
+            table.generation++;
+            table.phase = GroupPhase.ASSIGNING;
+            table.protocol = table.electProtocol();
+            assigned = false;
+            for (GroupMember member : table.all()) {
+                member.owesSync = true;
+                member.answer(table.outcomeFor(member), nowMs);
+            }
+        }
+    }
+
+    private boolean haveAllJoined() {
+        return table.size() == 0
+                || nowMs >= gatherUntilMs
+                        && offeredIds.isEmpty()
+                        && table.all().stream().allMatch(GroupMember::isJoining);
+    }
+
+    /** The step is left out if another rebalance has begun meanwhile. */
+    private void storeThen(Runnable step) {
+        int generation = table.generation;
+        host.store(head(), MemberEntries.write(table)).onSuccess(stored -> {
+            if (table.generation == generation && table.phase != GroupPhase.JOINING) {
+                step.run();
+            }
+        });
+    }
+
+    /** @param assignments by member id; only the leader's count */
+    public Future<SyncOutcome> sync(MemberIdentity who, int generation, Map<String, ByteBuffer> assignments) {
+        KafkaError error = heartbeat(who, generation);
+        boolean assigns = table.phase == GroupPhase.ASSIGNING
+                && !assigned
+                && who.memberId().equals(table.leaderId);
+        if (error == KafkaError.NONE && assigns && !hasRoomFor(assignments)) {
+            error = KafkaError.COORDINATOR_NOT_AVAILABLE;
+        }
+        if (error != KafkaError.NONE) {
+            return Future.succeededFuture(SyncOutcome.refused(error));
+        }
+        GroupMember member = table.get(who);
+        member.owesSync = false;
+        if (table.phase == GroupPhase.STABLE) {
+            return Future.succeededFuture(new SyncOutcome(KafkaError.NONE, member.assignment));
+        }
+        Future<SyncOutcome> answer = member.awaitSync();
+        if (assigns) {
+            assigned = true;
+            table.all().forEach(each -> each.assignment = assignments.getOrDefault(each.id(), ByteBuffer.allocate(0)));
+            storeThen(() -> {
+                table.phase = GroupPhase.STABLE;
+                table.all().forEach(each -> each.answer(new SyncOutcome(KafkaError.NONE, each.assignment), nowMs));
+            });
+        }
+        return answer;
+    }
+
+    private boolean hasRoomFor(Map<String, ByteBuffer> assignments) {
+        long bytes =
+                assignments.values().stream().mapToLong(ByteBuffer::remaining).sum();
+        long moreBytes = bytes
+                - table.all().stream()
+                        .mapToLong(each -> each.assignment.remaining())
+                        .sum();
+        return moreBytes <= 0 || bytes <= (long) SMALL_MEMBER_BYTES * table.size() || host.reserve(moreBytes);
+    }
+
+    public KafkaError heartbeat(MemberIdentity who, int generation) {
+        return hear(who, generation, GroupPhase.JOINING);
+    }
+
+    /** Members may commit until the next generation begins. Other clients may while there are no members. */
+    public KafkaError admitCommit(MemberIdentity who, int generation) {
+        return generation < 0 && table.size() == 0 ? KafkaError.NONE : hear(who, generation, GroupPhase.ASSIGNING);
+    }
+
+    private KafkaError hear(MemberIdentity who, int generation, GroupPhase refusedIn) {
+        KafkaError error = table.check(who, generation);
+        if (error != KafkaError.NONE) {
+            return error;
+        }
+        table.get(who).hear(nowMs);
+        return table.phase == refusedIn ? KafkaError.REBALANCE_IN_PROGRESS : KafkaError.NONE;
+    }
+
+    /** An administrator names static members by their instance alone. */
+    public List<KafkaError> leave(List<MemberIdentity> leavers) {
+        int countBefore = table.size();
+        List<KafkaError> errors = new ArrayList<>();
+        for (MemberIdentity who : leavers) {
+            GroupMember member = table.find(who);
+            if (member != null && (who.memberId().isEmpty() || who.memberId().equals(member.id()))) {
+                table.remove(member, KafkaError.UNKNOWN_MEMBER_ID);
+                errors.add(KafkaError.NONE);
+            } else {
+                errors.add(offeredIds.remove(who.memberId()) == null ? table.check(who) : KafkaError.NONE);
+            }
+        }
+        if (table.size() < countBefore) {
+            rebalance();
+        }
+        return errors;
+    }
+
+    /** Lets time pass, and expels the members that are silent or late. */
+    public void pass(long elapsedMs) {
+        nowMs += elapsedMs;
+        offeredIds.values().removeIf(untilMs -> nowMs > untilMs);
+        if (table.expel(member -> member.hasTimedOut(nowMs) || member.owesSync && nowMs > deadlineMs)) {
+            rebalance();
+        } else {
+            endJoiningIfDue();
+        }
+    }
+
+    /** Answers all open requests with the error. */
+    public void close(KafkaError error) {
+        table.all().forEach(member -> member.dismiss(error));
+    }
+
+    public GroupPhase phase() {
+        return table.phase;
+    }
+
+    /** Whether it has no members, and expects none. */
+    public boolean isIdle() {
+        return table.phase == GroupPhase.EMPTY && offeredIds.isEmpty();
+    }
+
+    public ConsumerGroupEntries.Head head() {
+        return new ConsumerGroupEntries.Head(table.generation, table.size(), table.protocolType);
+    }
+
+    /** Empty unless the group is stable. */
+    public String protocol() {
+        return table.phase == GroupPhase.STABLE ? table.protocol : "";
+    }
+
+    /** With metadata and assignments only if the group is stable. */
+    public List<MemberSummary> members() {
+        return table.all().stream()
+                .map(member -> member.summary(table.phase == GroupPhase.STABLE ? table.protocol : null))
+                .toList();
+    }
+
+    /** Which of these topics the members subscribe to; null if they are no consumers. */
+    public @Nullable Set<String> subscribedAmong(Set<String> topics) {
+        return table.size() == 0 || table.protocolType.equals("consumer")
+                ? SubscribedTopics.among(topics, table.all())
+                : null;
+    }
+
+    /** Goes through all members. */
+    public long heapBytes() {
+        return (long) GroupMember.HEAP_BYTES * offeredIds.size()
+                + table.all().stream().mapToLong(GroupMember::heapBytes).sum();
+    }
+}

@@ -1,0 +1,33 @@
+package io.sluice.gatewaykafka.groups.members;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What a member says of itself when it joins. Immutable, and nobody moves the positions of its buffers.
+ *
+ * @param protocols the opaque metadata for each protocol that it supports, the preferred one first
+ */
+public record MemberProfile(
+        String clientId,
+        String clientHost,
+        int sessionTimeoutMs,
+        int rebalanceTimeoutMs,
+        Map<String, ByteBuffer> protocols) {
+    private static final int PROTOCOL_HEAP_BYTES = 160;
+
+    boolean hasProtocolsOf(MemberProfile other) {
+        return List.copyOf(protocols.entrySet()).equals(List.copyOf(other.protocols.entrySet()));
+    }
+
+    long heapBytes() {
+        long bytes = 2L * clientId.length();
+        for (Map.Entry<String, ByteBuffer> each : protocols.entrySet()) {
+            bytes += PROTOCOL_HEAP_BYTES
+                    + 2L * each.getKey().length()
+                    + each.getValue().remaining();
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,11 @@
+package io.sluice.gatewaykafka.groups.members;
+
+import io.sluice.gatewaykafka.wire.KafkaError;
+import java.nio.ByteBuffer;
+
+/** The answer to a SyncGroup. Immutable. */
+public record SyncOutcome(KafkaError error, ByteBuffer assignment) {
+    public static SyncOutcome refused(KafkaError error) {
+        return new SyncOutcome(error, ByteBuffer.allocate(0));
+    }
+}

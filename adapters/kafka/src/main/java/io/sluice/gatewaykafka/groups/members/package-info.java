@@ -1,0 +1,5 @@
+/** The members and rebalances of one consumer group, by Kafka's classic protocol. It knows no socket, clock or log. */
+@NullMarked
+package io.sluice.gatewaykafka.groups.members;
+
+import org.jspecify.annotations.NullMarked;
