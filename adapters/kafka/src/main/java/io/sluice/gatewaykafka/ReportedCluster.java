@@ -71,8 +71,9 @@ public final class ReportedCluster implements KafkaCluster {
      *
      * @param members ordered by id; this node is among them, and always has the addresses of its ports
      * @param leaderIds for each data shard; 0 while no leader is known
+     * @param holderIds for each data shard, the nodes that store it
      */
-    public record Reports(List<Member> members, List<Integer> leaderIds) {}
+    public record Reports(List<Member> members, List<Integer> leaderIds, List<List<Integer>> holderIds) {}
 
     private record Choice(
             long atNs, Brokers plain, Brokers tls, List<Member> coordinators, Map<Integer, Integer> leaders) {}
@@ -137,8 +138,7 @@ public final class ReportedCluster implements KafkaCluster {
         return new Brokers(
                 open.stream().map(member -> member.broker(tls)).toList(),
                 IntStream.range(0, open.isEmpty() ? 0 : now.leaderIds().size())
-                        .mapToObj(shard -> choose(open, shard, lastLeaders).broker(tls))
-                        .toList());
+                        .mapToObj(shard -> choose(open, shard, lastLeaders).broker(tls)).toList(), now.holderIds());
     }
 
     /**

@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ReportedClusterTest {
-    private Reports reports = new Reports(List.of(), List.of());
+    private Reports reports = new Reports(List.of(), List.of(), List.of());
     private long nowNs;
     private final ReportedCluster cluster = new ReportedCluster("c", 1, () -> reports, () -> nowNs);
 
@@ -76,7 +76,7 @@ class ReportedClusterTest {
     }
 
     private void report(int leaderId, Member... members) {
-        reports = new Reports(List.of(members), Collections.nCopies(16, leaderId));
+        reports = new Reports(List.of(members), Collections.nCopies(16, leaderId), List.of());
         nowNs += 1_000_000_000;
     }
 

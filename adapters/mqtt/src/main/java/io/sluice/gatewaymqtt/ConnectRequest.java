@@ -96,8 +96,8 @@ record ConnectRequest(
             return null;
         }
         String topic = payload.willTopic();
-        if (!TopicAccess.isValid(topic) || TopicAccess.queueOf(topic) != null) {
-            throw new PacketRefused(ReasonCode.BAD_TOPIC, "a will cannot go to a work queue, and " + TopicAccess.RULE);
+        if (!MqttAccess.isValid(topic) || MqttAccess.queueOf(topic) != null) {
+            throw new PacketRefused(ReasonCode.BAD_TOPIC, "a will cannot go to a work queue, and " + MqttAccess.RULE);
         }
         MqttProperties properties = payload.willProperties();
         return new Claim.Will(

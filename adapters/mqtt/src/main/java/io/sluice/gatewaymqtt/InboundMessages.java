@@ -156,7 +156,7 @@ final class InboundMessages {
         if (alias > 0 && topic.isEmpty()) {
             topic = aliases.getOrDefault(alias, "");
         } else if (alias > 0) {
-            String kept = TopicAccess.isValid(topic) ? topic : "";
+            String kept = MqttAccess.isValid(topic) ? topic : "";
             context.link().connection.heap().add(aliasBytes(kept) - aliasBytes(aliases.put(alias, kept)));
         }
         PacketRefused.unless(!topic.isEmpty(), "a PUBLISH needs a topic, or an alias that was set on this connection");
@@ -168,9 +168,9 @@ final class InboundMessages {
     }
 
     private boolean allows(String topic, Incoming incoming) {
-        QueueAddress queue = TopicAccess.queueOf(topic);
-        if (!TopicAccess.isValid(topic)) {
-            incoming.end(ReasonCode.BAD_TOPIC, TopicAccess.RULE);
+        QueueAddress queue = MqttAccess.queueOf(topic);
+        if (!MqttAccess.isValid(topic)) {
+            incoming.end(ReasonCode.BAD_TOPIC, MqttAccess.RULE);
         } else if (!context.access().mayPublish(topic)) {
             incoming.end(
                     ReasonCode.NOT_AUTHORIZED,
@@ -193,7 +193,7 @@ final class InboundMessages {
     }
 
     private void store(String topic, MqttPublishMessage packet, Incoming incoming) {
-        QueueAddress queue = TopicAccess.queueOf(topic);
+        QueueAddress queue = MqttAccess.queueOf(topic);
         int mostBytes = context.link().connection.maxMessageBytes();
         ByteBuffer message = context.link()
                 .loop

@@ -173,7 +173,7 @@ final class MqttLink implements AdapterClient, FrameInput.Framing {
         shown = null;
         wire.readToEnd();
         connection.heap().add(asked.sizeBytes());
-        TopicAccess access = new TopicAccess(Objects.requireNonNull(connection.principal()), asked.clientId());
+        MqttAccess access = new MqttAccess(Objects.requireNonNull(connection.principal()), asked.clientId());
         String problem = access.problem(asked);
         if (problem != null) {
             fail(ReasonCode.NOT_AUTHORIZED, problem);
@@ -188,7 +188,7 @@ final class MqttLink implements AdapterClient, FrameInput.Framing {
                 .onComplete(answer -> claimed(asked, access, answer), this::fail);
     }
 
-    private void claimed(ConnectRequest asked, TopicAccess access, Claimed claimed) {
+    private void claimed(ConnectRequest asked, MqttAccess access, Claimed claimed) {
         session = new MqttSession(new SessionContext(this, writer, asked, access, claimed.presenceId()));
         session.resume(claimed.state(), () -> accept(asked, claimed.resumed()));
     }

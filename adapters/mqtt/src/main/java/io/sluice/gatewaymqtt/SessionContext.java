@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 
 /** What the parts of one session share. @param id of its presence */
-record SessionContext(MqttLink link, PacketWriter writer, ConnectRequest request, TopicAccess access, long id) {
+record SessionContext(MqttLink link, PacketWriter writer, ConnectRequest request, MqttAccess access, long id) {
     static final String GROUP = TopicRules.QUEUE.group();
 
     /** Whether the session outlives its connection, so that its state must be stored. */

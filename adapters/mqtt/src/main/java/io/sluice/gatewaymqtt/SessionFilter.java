@@ -42,7 +42,7 @@ final class SessionFilter {
     private final boolean own;
 
     SessionFilter(SessionContext context, String text) {
-        QueueAddress named = TopicAccess.queueOf(text);
+        QueueAddress named = MqttAccess.queueOf(text);
         this.context = context;
         this.text = text;
         this.queue = named == null ? TopicRules.QUEUE : named;
@@ -74,7 +74,7 @@ final class SessionFilter {
     /** What is wrong with the text, for people, or null. */
     @Nullable
     String problem() {
-        if (text.startsWith(TopicAccess.QUEUE_PREFIX)) {
+        if (text.startsWith(MqttAccess.QUEUE_PREFIX)) {
             return isQueue() ? null : "a work queue is $queue/GROUP/QUEUE, without wildcards";
         }
         if (!own && (ByteBufUtil.utf8Bytes(text) > MAX_TEXT_BYTES || !text.matches("[$]share/[^/+#]+/.+"))) {

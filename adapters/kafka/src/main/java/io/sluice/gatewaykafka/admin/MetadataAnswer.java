@@ -1,5 +1,8 @@
 package io.sluice.gatewaykafka.admin;
 
+import java.util.List;
+import java.util.HashMap;
+import java.util.function.IntFunction;
 import io.sluice.gatewaykafka.brokers.Brokers;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.link.KafkaClient;
@@ -49,21 +52,31 @@ record MetadataAnswer(
 
     private static final int NO_EPOCH = -1;
 
+/** Node ids, with the leader first. Those that serve are shown as in sync. */
+private record ShardNodes(List<Integer> replicas, List<Integer> serving, List<Integer> away) {
+static ShardNodes of(Brokers brokers, int shard) {
+List<Integer> ids = brokers.replicaIds(shard);
+return new ShardNodes(ids, ids.stream().filter(id -> brokers.byId(id) != null).toList(), ids.stream().filter(id -> brokers.byId(id) == null).toList());
+}
+}
+
     @Override
     public void write(KafkaWriter out) {
         Brokers brokers = client.node().cluster().brokers(client.peer().hasTls());
         writeCluster(out, brokers);
+Map<Integer, ShardNodes> known = new HashMap<>();
+IntFunction<ShardNodes> shards = shard -> known.computeIfAbsent(shard, absent -> ShardNodes.of(brokers, shard));
         TopicLookup topics = TopicChange.lookup(client);
         if (names == null) {
             out.array(
                     topics.all(TopicAccess.DESCRIBE),
-                    topic -> writeTopic(out.error(KafkaError.NONE), topic.name(), topic, topics, brokers));
+                    topic -> writeTopic(out.error(KafkaError.NONE), topic.name(), topic, topics, shards));
         } else {
             out.array(names, name -> {
                 TopicLookup.Found found = topics.find(name, TopicAccess.DESCRIBE);
                 KafkaError error = found.error();
                 out.error(error == KafkaError.UNKNOWN_TOPIC_OR_PARTITION ? missing.getOrDefault(name, error) : error);
-                writeTopic(out, name, found.topic(), topics, brokers);
+                writeTopic(out, name, found.topic(), topics, shards);
             });
         }
         if (version >= WITH_OPERATIONS) {
@@ -90,32 +103,30 @@ record MetadataAnswer(
     }
 
     private void writeTopic(
-            KafkaWriter out, String name, @Nullable KafkaTopic topic, TopicLookup topics, Brokers brokers) {
+            KafkaWriter out, String name, @Nullable KafkaTopic topic, TopicLookup topics, IntFunction<ShardNodes> shards) {
         out.string(name);
         if (version >= 1) {
             out.bool(false); // internal
         }
         out.count(topic == null ? 0 : topic.partitions());
         for (int partition = 0; topic != null && partition < topic.partitions(); partition++) {
-            writePartition(out, partition, topic.group(partition).shard(), brokers);
+            writePartition(out, partition, shards.apply(topic.group(partition).shard()));
         }
         if (version >= WITH_OPERATIONS) {
             out.int32(topicOperations && topic != null ? allowed(topics, topic.queue()) : NOT_ASKED);
         }
     }
 
-    private void writePartition(KafkaWriter out, int partition, int shard, Brokers brokers) {
-        int leader = brokers.leader(shard).id();
-        out.error(KafkaError.NONE).int32(partition).int32(leader);
-        if (version >= WITH_EPOCH) {
-            out.int32(NO_EPOCH);
-        }
-        out.count(1).int32(leader); // replicas
-        out.count(1).int32(leader); // replicas in sync
-        if (version >= WITH_OFFLINE_REPLICAS) {
-            out.count(0); // offline replicas
-        }
-    }
+private void writePartition(KafkaWriter out, int partition, ShardNodes nodes) {
+out.error(KafkaError.NONE).int32(partition).int32(nodes.replicas.get(0));
+if (version >= WITH_EPOCH) {
+out.int32(NO_EPOCH);
+}
+out.array(nodes.replicas, out::int32).array(nodes.serving, out::int32);
+if (version >= WITH_OFFLINE_REPLICAS) {
+out.array(nodes.away, out::int32);
+}
+}
 
     private static int allowed(TopicLookup topics, String name) {
         return DESCRIBE

@@ -1,5 +1,6 @@
 package io.sluice.gatewaykafka.brokers;
 
+import java.util.stream.Stream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,8 +12,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param all the nodes that serve clients at that port
  * @param leaders the broker for each data shard
+ * @param holderIds for each data shard, the nodes that store it, also those that are no brokers now
  */
-public record Brokers(List<Broker> all, List<Broker> leaders) {
+public record Brokers(List<Broker> all, List<Broker> leaders, List<List<Integer>> holderIds) {
+public Brokers(List<Broker> all, List<Broker> leaders) {
+this(all, leaders, List.of());
+}
+
+/** The nodes that store a shard. Its {@link #leader} is the first, even if that is a substitute. */
+public List<Integer> replicaIds(int shard) {
+List<Integer> holders = shard >= 0 && shard < holderIds.size() ? holderIds.get(shard) : List.of();
+return Stream.concat(Stream.of(leader(shard).id()), holders.stream()).distinct().toList();
+}
+
     /**
      * The broker to which clients should send requests for a shard. It is the shard's leader if that serves the port,
      * and otherwise a substitute, since any node serves any partition.

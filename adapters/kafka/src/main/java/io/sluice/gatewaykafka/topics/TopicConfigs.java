@@ -108,8 +108,11 @@ public final class TopicConfigs {
     public QueueAdmin.Settings changeTo(Map<String, String> overrides) {
         TopicConfigs wanted = labelledWith(overrides);
         Map<String, Object> set = wanted.derivedOptions();
-        // An option that the change does not concern keeps its exact value.
-        set.entrySet().removeAll(labelledWith(overrides()).derivedOptions().entrySet());
+        // The admin API may have set a bound below a segment. It stays until a client changes the retention.
+long mostBytes = options.get(QueueOption.MAX_BYTES);
+if (wanted.labelledNumber(KafkaConfig.RETENTION_BYTES) == mostBytes && mostBytes != maxBytes(policy()) && mostBytes > 0 && wanted.labelled(KafkaConfig.CLEANUP_POLICY).contains("delete")) {
+set.remove(QueueOption.MAX_BYTES.label());
+}
         long mostMessages = options.get(QueueOption.MAX_MESSAGES);
         if (mostMessages == 0 || mostMessages == DEFAULT_MESSAGES) {
             set.put(QueueOption.MAX_MESSAGES.label(), ENDLESS_MESSAGES);

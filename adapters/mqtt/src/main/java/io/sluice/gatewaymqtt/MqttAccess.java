@@ -13,7 +13,7 @@ import io.sluice.tenantmanager.api.TopicRules;
 import org.jspecify.annotations.Nullable;
 
 /** What topics stand for, and which of them one client may use. The core lets it use the whole topic queue. */
-final class TopicAccess {
+final class MqttAccess {
     static final String QUEUE_PREFIX = SessionEntries.QUEUE_PREFIX;
     static final String RULE =
             "a topic has 1 to 1024 bytes without wildcards and control characters; a work queue is $queue/GROUP/QUEUE";
@@ -22,7 +22,7 @@ final class TopicAccess {
     private final TopicRules publish;
     private final TopicRules consume;
 
-    TopicAccess(Principal principal, String clientId) {
+    MqttAccess(Principal principal, String clientId) {
         this.principal = principal;
         this.publish = principal.permissions().publishTopics().forClient(clientId, device(principal));
         this.consume = principal.permissions().consumeTopics().forClient(clientId, device(principal));
