@@ -4168,7 +4168,7 @@ components:
       maximum: 315360000000
     Labels:
       description: >-
-        Texts that are kept for you and that nothing here reads, by name. Those that are not named stay; null removes
+        Texts that are kept for you and for other protocols, by name. Those that are not named stay; null removes
         one. At most 100 with 32,768 characters for a queue, and 1,000,000 characters for a tenant.
       type: object
       maxProperties: 100

@@ -138,7 +138,9 @@ public final class ReportedCluster implements KafkaCluster {
         return new Brokers(
                 open.stream().map(member -> member.broker(tls)).toList(),
                 IntStream.range(0, open.isEmpty() ? 0 : now.leaderIds().size())
-                        .mapToObj(shard -> choose(open, shard, lastLeaders).broker(tls)).toList(), now.holderIds());
+                        .mapToObj(shard -> choose(open, shard, lastLeaders).broker(tls))
+                        .toList(),
+                now.holderIds());
     }
 
     /**

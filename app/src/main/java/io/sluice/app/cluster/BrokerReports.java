@@ -28,7 +28,12 @@ record BrokerReports(SluiceConfig config, int selfId, ClusterReports reports) {
             LastReports.Leader leader = reports.last().leaderOf(ClusterMap.log(shard));
             leaderIds.add(leader == null ? 0 : map.number(leader.node()));
         }
-        return new Reports(members, leaderIds, map.replicas().stream().map(holders -> holders.stream().map(map::number).toList()).toList());
+        return new Reports(
+                members,
+                leaderIds,
+                map.replicas().stream()
+                        .map(holders -> holders.stream().map(map::number).toList())
+                        .toList());
     }
 
     /** Clients can connect a moment before the node has noted its ports. */

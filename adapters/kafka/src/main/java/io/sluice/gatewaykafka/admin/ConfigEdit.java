@@ -27,6 +27,10 @@ record ConfigEdit(String key, int operation, @Nullable String value) {
     static AdminOutcome applyToTopic(List<ConfigEdit> edits, Map<String, String> overrides) {
         AdminOutcome outcome = applyAll(edits, edit -> {
             KafkaConfig config = KafkaConfig.ofKey(edit.key);
+            if (config == null && edit.operation == DELETE) {
+                // MirrorMaker deletes each config that has its default at the source, which may know more of them.
+                return AdminOutcome.DONE;
+            }
             return config == null
                     ? invalid("Unknown topic config name: " + AdminOutcome.quote(edit.key))
                     : edit.apply(config.kind(), config.standard(), overrides);

@@ -1,8 +1,5 @@
 package io.sluice.gatewaykafka.admin;
 
-import java.util.List;
-import java.util.HashMap;
-import java.util.function.IntFunction;
 import io.sluice.gatewaykafka.brokers.Brokers;
 import io.sluice.gatewaykafka.link.KafkaAnswer;
 import io.sluice.gatewaykafka.link.KafkaClient;
@@ -12,8 +9,11 @@ import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.gatewaykafka.wire.KafkaWriter;
 import io.sluice.tenantmanager.api.Permissions;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,20 +52,23 @@ record MetadataAnswer(
 
     private static final int NO_EPOCH = -1;
 
-/** Node ids, with the leader first. Those that serve are shown as in sync. */
-private record ShardNodes(List<Integer> replicas, List<Integer> serving, List<Integer> away) {
-static ShardNodes of(Brokers brokers, int shard) {
-List<Integer> ids = brokers.replicaIds(shard);
-return new ShardNodes(ids, ids.stream().filter(id -> brokers.byId(id) != null).toList(), ids.stream().filter(id -> brokers.byId(id) == null).toList());
-}
-}
+    /** Node ids, with the leader first. Those that serve are shown as in sync. */
+    private record ShardNodes(List<Integer> replicas, List<Integer> serving, List<Integer> away) {
+        static ShardNodes of(Brokers brokers, int shard) {
+            List<Integer> ids = brokers.replicaIds(shard);
+            return new ShardNodes(
+                    ids,
+                    ids.stream().filter(id -> brokers.byId(id) != null).toList(),
+                    ids.stream().filter(id -> brokers.byId(id) == null).toList());
+        }
+    }
 
     @Override
     public void write(KafkaWriter out) {
         Brokers brokers = client.node().cluster().brokers(client.peer().hasTls());
         writeCluster(out, brokers);
-Map<Integer, ShardNodes> known = new HashMap<>();
-IntFunction<ShardNodes> shards = shard -> known.computeIfAbsent(shard, absent -> ShardNodes.of(brokers, shard));
+        Map<Integer, ShardNodes> known = new HashMap<>();
+        IntFunction<ShardNodes> shards = shard -> known.computeIfAbsent(shard, absent -> ShardNodes.of(brokers, shard));
         TopicLookup topics = TopicChange.lookup(client);
         if (names == null) {
             out.array(
@@ -103,7 +106,11 @@ IntFunction<ShardNodes> shards = shard -> known.computeIfAbsent(shard, absent ->
     }
 
     private void writeTopic(
-            KafkaWriter out, String name, @Nullable KafkaTopic topic, TopicLookup topics, IntFunction<ShardNodes> shards) {
+            KafkaWriter out,
+            String name,
+            @Nullable KafkaTopic topic,
+            TopicLookup topics,
+            IntFunction<ShardNodes> shards) {
         out.string(name);
         if (version >= 1) {
             out.bool(false); // internal
@@ -117,16 +124,16 @@ IntFunction<ShardNodes> shards = shard -> known.computeIfAbsent(shard, absent ->
         }
     }
 
-private void writePartition(KafkaWriter out, int partition, ShardNodes nodes) {
-out.error(KafkaError.NONE).int32(partition).int32(nodes.replicas.get(0));
-if (version >= WITH_EPOCH) {
-out.int32(NO_EPOCH);
-}
-out.array(nodes.replicas, out::int32).array(nodes.serving, out::int32);
-if (version >= WITH_OFFLINE_REPLICAS) {
-out.array(nodes.away, out::int32);
-}
-}
+    private void writePartition(KafkaWriter out, int partition, ShardNodes nodes) {
+        out.error(KafkaError.NONE).int32(partition).int32(nodes.replicas.get(0));
+        if (version >= WITH_EPOCH) {
+            out.int32(NO_EPOCH);
+        }
+        out.array(nodes.replicas, out::int32).array(nodes.serving, out::int32);
+        if (version >= WITH_OFFLINE_REPLICAS) {
+            out.array(nodes.away, out::int32);
+        }
+    }
 
     private static int allowed(TopicLookup topics, String name) {
         return DESCRIBE

@@ -1,7 +1,7 @@
 package io.sluice.gatewaykafka.brokers;
 
-import java.util.stream.Stream;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,15 +15,17 @@ import org.jspecify.annotations.Nullable;
  * @param holderIds for each data shard, the nodes that store it, also those that are no brokers now
  */
 public record Brokers(List<Broker> all, List<Broker> leaders, List<List<Integer>> holderIds) {
-public Brokers(List<Broker> all, List<Broker> leaders) {
-this(all, leaders, List.of());
-}
+    public Brokers(List<Broker> all, List<Broker> leaders) {
+        this(all, leaders, List.of());
+    }
 
-/** The nodes that store a shard. Its {@link #leader} is the first, even if that is a substitute. */
-public List<Integer> replicaIds(int shard) {
-List<Integer> holders = shard >= 0 && shard < holderIds.size() ? holderIds.get(shard) : List.of();
-return Stream.concat(Stream.of(leader(shard).id()), holders.stream()).distinct().toList();
-}
+    /** The nodes that store a shard. Its {@link #leader} is the first, even if that is a substitute. */
+    public List<Integer> replicaIds(int shard) {
+        List<Integer> holders = shard >= 0 && shard < holderIds.size() ? holderIds.get(shard) : List.of();
+        return Stream.concat(Stream.of(leader(shard).id()), holders.stream())
+                .distinct()
+                .toList();
+    }
 
     /**
      * The broker to which clients should send requests for a shard. It is the shard's leader if that serves the port,

@@ -109,10 +109,13 @@ public final class TopicConfigs {
         TopicConfigs wanted = labelledWith(overrides);
         Map<String, Object> set = wanted.derivedOptions();
         // The admin API may have set a bound below a segment. It stays until a client changes the retention.
-long mostBytes = options.get(QueueOption.MAX_BYTES);
-if (wanted.labelledNumber(KafkaConfig.RETENTION_BYTES) == mostBytes && mostBytes != maxBytes(policy()) && mostBytes > 0 && wanted.labelled(KafkaConfig.CLEANUP_POLICY).contains("delete")) {
-set.remove(QueueOption.MAX_BYTES.label());
-}
+        long mostBytes = options.get(QueueOption.MAX_BYTES);
+        if (wanted.labelledNumber(KafkaConfig.RETENTION_BYTES) == mostBytes
+                && mostBytes != maxBytes(policy())
+                && mostBytes > 0
+                && wanted.labelled(KafkaConfig.CLEANUP_POLICY).contains("delete")) {
+            set.remove(QueueOption.MAX_BYTES.label());
+        }
         long mostMessages = options.get(QueueOption.MAX_MESSAGES);
         if (mostMessages == 0 || mostMessages == DEFAULT_MESSAGES) {
             set.put(QueueOption.MAX_MESSAGES.label(), ENDLESS_MESSAGES);

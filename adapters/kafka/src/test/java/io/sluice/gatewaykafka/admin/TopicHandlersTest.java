@@ -1,256 +1,318 @@
 package io.sluice.gatewaykafka.admin;
 
-import io.sluice.protocol.QueueOption;
-import java.util.stream.Collectors;
-import java.util.List;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.gateway.testkit.FakeQueueAdmin;
 import io.sluice.gatewaykafka.KafkaRig;
-import io.vertx.core.Promise;
-import org.junit.jupiter.api.Test;
-import io.sluice.gatewaykafka.brokers.FixedCluster;
 import io.sluice.gatewaykafka.brokers.Broker;
-import java.util.ArrayList;
-import java.util.Map;
-import java.util.stream.IntStream;
 import io.sluice.gatewaykafka.brokers.Brokers;
+import io.sluice.gatewaykafka.brokers.FixedCluster;
 import io.sluice.gatewaykafka.wire.KafkaApi;
 import io.sluice.protocol.ErrorCode;
-import io.sluice.gateway.testkit.FakeQueueAdmin;
+import io.sluice.protocol.QueueOption;
 import io.sluice.tenantmanager.api.Verdict;
-import static org.assertj.core.api.Assertions.assertThat;
-import org.apache.kafka.common.message.MetadataRequestData;
-import org.apache.kafka.common.message.MetadataResponseData;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.message.AlterConfigsRequestData;
+import org.apache.kafka.common.message.AlterConfigsResponseData;
+import org.apache.kafka.common.message.CreatePartitionsRequestData;
+import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
-import org.apache.kafka.common.message.CreatePartitionsRequestData;
-import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
-import org.apache.kafka.common.message.AlterConfigsRequestData;
-import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
 
 class TopicHandlersTest {
-private static final byte TOPIC = 2;
-private static final byte BROKER = 4;
-private static final int SET = 0;
-private static final int DELETE = 1;
-private static final int APPEND = 2;
-private static final int SUBTRACT = 3;
+    private static final byte TOPIC = 2;
+    private static final byte BROKER = 4;
+    private static final int SET = 0;
+    private static final int DELETE = 1;
+    private static final int APPEND = 2;
+    private static final int SUBTRACT = 3;
 
-private final KafkaRig rig = new KafkaRig();
-private final FakeQueueAdmin admin = rig.node.admin;
-private KafkaRig.Client client = rig.logIn();
+    private final KafkaRig rig = new KafkaRig();
+    private final FakeQueueAdmin admin = rig.node.admin;
+    private KafkaRig.Client client = rig.logIn();
 
-@Test
-void metadataMakesATopicOfAnyNameInEachVersion() {
-Broker second = new Broker(2, "127.0.0.1", 9102, "b");
-rig.cluster.set(new Brokers(List.of(FixedCluster.SELF, second), List.of(second), List.of(List.of(1, 2, 3))));
-List<String> names = new ArrayList<>();
-for (int version : KafkaRig.versions(KafkaApi.METADATA)) {
-String name = List.of("__Mixed", ".dot", "x".repeat(248)).get(version % 3) + version;
-names.add(name);
-var partition = client.ask(naming(name), version, MetadataResponseData.class).topics().find(name).partitions().get(0);
-assertThat(partition.leaderId()).isEqualTo(2);
-assertThat(partition.replicaNodes()).containsExactly(2, 1, 3);
-assertThat(partition.isrNodes()).containsExactly(2, 1);
-var all = new MetadataRequestData().setTopics(version == 0 ? List.of() : null);
-assertThat(client.ask(all, version, MetadataResponseData.class).topics().valuesList()).extracting(MetadataResponseTopic::name).containsExactlyInAnyOrderElementsOf(names);
-}
-}
+    @Test
+    void metadataMakesATopicOfAnyNameInEachVersion() {
+        Broker second = new Broker(2, "127.0.0.1", 9102, "b");
+        rig.cluster.set(new Brokers(List.of(FixedCluster.SELF, second), List.of(second), List.of(List.of(1, 2, 3))));
+        List<String> names = new ArrayList<>();
+        for (int version : KafkaRig.versions(KafkaApi.METADATA)) {
+            String name = List.of("__Mixed", ".dot", "x".repeat(248)).get(version % 3) + version;
+            names.add(name);
+            var partition = client.ask(naming(name), version, MetadataResponseData.class)
+                    .topics()
+                    .find(name)
+                    .partitions()
+                    .get(0);
+            assertThat(partition.leaderId()).isEqualTo(2);
+            assertThat(partition.replicaNodes()).containsExactly(2, 1, 3);
+            assertThat(partition.isrNodes()).containsExactly(2, 1);
+            var all = new MetadataRequestData().setTopics(version == 0 ? List.of() : null);
+            assertThat(client.ask(all, version, MetadataResponseData.class)
+                            .topics()
+                            .valuesList())
+                    .extracting(MetadataResponseTopic::name)
+                    .containsExactlyInAnyOrderElementsOf(names);
+        }
+    }
 
-@Test
-void metadataSaysWhyATopicIsMissing() {
-admin.makeQueue("kafka/jobs", Map.of());
-assertThat(use("jobs")).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
-assertThat(delete("jobs", 3)).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
-assertThat(use("a b")).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
-assertThat(use("__consumer_offsets")).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-fail(ErrorCode.QUOTA_EXCEEDED);
-assertThat(use("full")).isEqualTo(Errors.POLICY_VIOLATION);
-admin.queueFaults.add(Promise.<Verdict>promise().future());
-assertThat(use("slow")).isEqualTo(Errors.LEADER_NOT_AVAILABLE);
+    @Test
+    void metadataSaysWhyATopicIsMissing() {
+        admin.makeQueue("kafka/jobs", Map.of());
+        assertThat(use("jobs")).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
+        assertThat(delete("jobs", 3)).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
+        assertThat(use("a b")).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
+        assertThat(use("__consumer_offsets")).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        fail(ErrorCode.QUOTA_EXCEEDED);
+        assertThat(use("full")).isEqualTo(Errors.POLICY_VIOLATION);
+        admin.queueFaults.add(Promise.<Verdict>promise().future());
+        assertThat(use("slow")).isEqualTo(Errors.LEADER_NOT_AVAILABLE);
 
-client = rig.logIn("acme", "key-of-acme");
-assertThat(use("new")).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-assertThat(use("secret")).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
-assertThat(create(topic("new"))).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
-assertThat(edit(BROKER, "", SET, "num.partitions", "4")).isEqualTo(Errors.CLUSTER_AUTHORIZATION_FAILED);
-}
+        client = rig.logIn("acme", "key-of-acme");
+        assertThat(use("new")).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        assertThat(use("secret")).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
+        assertThat(create(topic("new"))).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
+        assertThat(edit(BROKER, "", SET, "num.partitions", "4")).isEqualTo(Errors.CLUSTER_AUTHORIZATION_FAILED);
+    }
 
-@Test
-void aTopicIsMadeChangedAndDeletedInEachVersion() {
-for (int step = 0; step < 3; step++) {
-client.ask(making(topic("t", "retention.ms=5")), 2 + step, CreateTopicsResponseData.class);
-assertThat(overrides("t", 1 + step)).isEqualTo(Map.of("retention.ms", "5"));
-assertThat(grow("t", 5, step % 2)).isEqualTo(Errors.NONE);
-assertThat(grow("t", 5, step % 2)).isEqualTo(Errors.INVALID_PARTITIONS);
+    @Test
+    void aTopicIsMadeChangedAndDeletedInEachVersion() {
+        for (int step = 0; step < 3; step++) {
+            client.ask(making(topic("t", "retention.ms=5")), 2 + step, CreateTopicsResponseData.class);
+            assertThat(overrides("t", 1 + step)).isEqualTo(Map.of("retention.ms", "5"));
+            assertThat(grow("t", 5, step % 2)).isEqualTo(Errors.NONE);
+            assertThat(grow("t", 5, step % 2)).isEqualTo(Errors.INVALID_PARTITIONS);
 
-var resource = new AlterConfigsRequestData.AlterConfigsResource().setResourceType(TOPIC).setResourceName("t");
-resource.configs().add(new AlterConfigsRequestData.AlterableConfig().setName("flush.ms").setValue("7"));
-var replace = new AlterConfigsRequestData();
-replace.resources().add(resource);
-client.ask(replace, step % 2, AlterConfigsResponseData.class);
-assertThat(overrides("t", 1 + step)).isEqualTo(Map.of("flush.ms", "7"));
-assertThat(option("t", QueueOption.MAX_AGE_MS)).isEqualTo(604_800_000);
+            var resource = new AlterConfigsRequestData.AlterConfigsResource()
+                    .setResourceType(TOPIC)
+                    .setResourceName("t");
+            resource.configs()
+                    .add(new AlterConfigsRequestData.AlterableConfig()
+                            .setName("flush.ms")
+                            .setValue("7"));
+            var replace = new AlterConfigsRequestData();
+            replace.resources().add(resource);
+            client.ask(replace, step % 2, AlterConfigsResponseData.class);
+            assertThat(overrides("t", 1 + step)).isEqualTo(Map.of("flush.ms", "7"));
+            assertThat(option("t", QueueOption.MAX_AGE_MS)).isEqualTo(604_800_000);
 
-assertThat(delete("t", 1 + step)).isEqualTo(Errors.NONE);
-assertThat(delete("t", 1 + step)).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-}
-}
+            assertThat(delete("t", 1 + step)).isEqualTo(Errors.NONE);
+            assertThat(delete("t", 1 + step)).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        }
+    }
 
-@Test
-void retentionHoldsOnlyUnderThePolicyDelete() {
-create(topic("t", "cleanup.policy=compact", "retention.ms=0", "retention.bytes=1", "segment.bytes=2000000"));
-assertThat(bounds("t")).containsExactly(true, 0L, 0L);
-assertThat(option("t", QueueOption.MAX_MESSAGES)).isEqualTo(1_000_000_000_000L);
-edit(TOPIC, "t", APPEND, "cleanup.policy", "delete");
-assertThat(bounds("t")).containsExactly(true, 1L, 2_000_000L);
-assertThat(overrides("t", 3)).containsEntry("retention.ms", "0").containsEntry("retention.bytes", "1");
-edit(TOPIC, "t", SUBTRACT, "cleanup.policy", "compact");
-edit(TOPIC, "t", DELETE, "retention.bytes", "");
-for (long endless : List.of(-1L, Long.MAX_VALUE)) {
-edit(TOPIC, "t", SET, "retention.ms", "" + endless);
-assertThat(bounds("t")).containsExactly(false, 0L, 0L);
-assertThat(overrides("t", 3)).containsEntry("retention.ms", "" + endless);
-}
-}
+    @Test
+    void retentionHoldsOnlyUnderThePolicyDelete() {
+        create(topic("t", "cleanup.policy=compact", "retention.ms=0", "retention.bytes=1", "segment.bytes=2000000"));
+        assertThat(bounds("t")).containsExactly(true, 0L, 0L);
+        assertThat(option("t", QueueOption.MAX_MESSAGES)).isEqualTo(1_000_000_000_000L);
+        edit(TOPIC, "t", APPEND, "cleanup.policy", "delete");
+        assertThat(bounds("t")).containsExactly(true, 1L, 2_000_000L);
+        assertThat(overrides("t", 3)).containsEntry("retention.ms", "0").containsEntry("retention.bytes", "1");
+        edit(TOPIC, "t", SUBTRACT, "cleanup.policy", "compact");
+        edit(TOPIC, "t", DELETE, "retention.bytes", "");
+        for (long endless : List.of(-1L, Long.MAX_VALUE)) {
+            edit(TOPIC, "t", SET, "retention.ms", "" + endless);
+            assertThat(bounds("t")).containsExactly(false, 0L, 0L);
+            assertThat(overrides("t", 3)).containsEntry("retention.ms", "" + endless);
+        }
+    }
 
-@Test
-void aStreamOfTheAdminApiShowsAndKeepsItsRetention() {
-admin.makeQueue("kafka/t", Map.of("form", "stream", "overflow", "drop-oldest", "maxBytes", 1000L));
-assertThat(overrides("t", 3)).isEqualTo(Map.of("retention.ms", "-1", "retention.bytes", "1000"));
-assertThat(edit(TOPIC, "t", SET, "flush.ms", "1")).isEqualTo(Errors.NONE);
-assertThat(bounds("t")).containsExactly(false, 0L, 1000L);
-}
+    @Test
+    void aStreamOfTheAdminApiShowsAndKeepsItsRetention() {
+        admin.makeQueue("kafka/t", Map.of("form", "stream", "overflow", "drop-oldest", "maxBytes", 1000L));
+        assertThat(overrides("t", 3)).isEqualTo(Map.of("retention.ms", "-1", "retention.bytes", "1000"));
+        assertThat(edit(TOPIC, "t", SET, "flush.ms", "1")).isEqualTo(Errors.NONE);
+        assertThat(bounds("t")).containsExactly(false, 0L, 1000L);
+    }
 
-@Test
-void badValuesAreRefusedWithTheirCause() {
-for (String config : List.of("no.such=1", "retention.ms=soon", "retention.ms=-2", "cleanup.policy=keep", "min.cleanable.dirty.ratio=NaN")) {
-var result = client.ask(making(topic("t", config)), CreateTopicsResponseData.class).topics().find("t");
-assertThat(Errors.forCode(result.errorCode())).isEqualTo(Errors.INVALID_CONFIG);
-assertThat(result.errorMessage()).contains(config.substring(0, config.indexOf('=')));
-}
-assertThat(create(topic("t").setNumPartitions(0))).isEqualTo(Errors.INVALID_PARTITIONS);
-assertThat(create(topic("t").setNumPartitions(257))).isEqualTo(Errors.INVALID_PARTITIONS);
-assertThat(create(topic("t").setReplicationFactor((short) 0))).isEqualTo(Errors.INVALID_REPLICATION_FACTOR);
-assertThat(create(topic("t"), topic("t"))).isEqualTo(Errors.INVALID_REQUEST);
-assertThat(create(topic("t"))).isEqualTo(Errors.NONE);
-assertThat(edit(TOPIC, "t", APPEND, "retention.ms", "1")).isEqualTo(Errors.INVALID_CONFIG);
-assertThat(edit(BROKER, "1", SET, "log.retention.ms", "-1")).isEqualTo(Errors.INVALID_CONFIG);
-}
+    @Test
+    void badValuesAreRefusedWithTheirCause() {
+        for (String config : List.of(
+                "no.such=1",
+                "retention.ms=soon",
+                "retention.ms=-2",
+                "cleanup.policy=keep",
+                "min.cleanable.dirty.ratio=NaN")) {
+            var result = client.ask(making(topic("t", config)), CreateTopicsResponseData.class)
+                    .topics()
+                    .find("t");
+            assertThat(Errors.forCode(result.errorCode())).isEqualTo(Errors.INVALID_CONFIG);
+            assertThat(result.errorMessage()).contains(config.substring(0, config.indexOf('=')));
+        }
+        assertThat(create(topic("t").setNumPartitions(0))).isEqualTo(Errors.INVALID_PARTITIONS);
+        assertThat(create(topic("t").setNumPartitions(257))).isEqualTo(Errors.INVALID_PARTITIONS);
+        assertThat(create(topic("t").setReplicationFactor((short) 0))).isEqualTo(Errors.INVALID_REPLICATION_FACTOR);
+        assertThat(create(topic("t"), topic("t"))).isEqualTo(Errors.INVALID_REQUEST);
+        assertThat(create(topic("t"))).isEqualTo(Errors.NONE);
+        assertThat(edit(TOPIC, "t", DELETE, "no.such", "")).isEqualTo(Errors.NONE);
+        assertThat(edit(TOPIC, "t", APPEND, "retention.ms", "1")).isEqualTo(Errors.INVALID_CONFIG);
+        assertThat(edit(BROKER, "1", SET, "log.retention.ms", "-1")).isEqualTo(Errors.INVALID_CONFIG);
+    }
 
-@Test
-void aQueueGroupChoosesHowTopicsAreMade() {
-edit(BROKER, "", SET, "num.partitions", "4");
-use("used");
-edit(BROKER, "1", SET, "auto.create.topics.enable", "false");
-create(topic("made"));
+    @Test
+    void aQueueGroupChoosesHowTopicsAreMade() {
+        edit(BROKER, "", SET, "num.partitions", "4");
+        use("used");
+        edit(BROKER, "1", SET, "auto.create.topics.enable", "false");
+        create(topic("made"));
 
-assertThat(option("used", QueueOption.PARTITIONS)).isEqualTo(4);
-assertThat(option("made", QueueOption.PARTITIONS)).isEqualTo(4);
-assertThat(use("other")).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-}
+        assertThat(option("used", QueueOption.PARTITIONS)).isEqualTo(4);
+        assertThat(option("made", QueueOption.PARTITIONS)).isEqualTo(4);
+        assertThat(use("other")).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    }
 
-@Test
-void aChangeIsRepeatedUntilItsTimeIsOver() {
-fail(ErrorCode.THROTTLED);
-fail(ErrorCode.UNAVAILABLE);
-assertThat(create(topic("t"))).isEqualTo(Errors.NONE);
-fail(ErrorCode.UNAVAILABLE);
-fail(ErrorCode.NOT_FOUND);
-assertThat(delete("t", 3)).as("its first attempt has deleted it").isEqualTo(Errors.NONE);
-IntStream.range(0, 100).forEach(each -> fail(ErrorCode.UNAVAILABLE));
-assertThat(create(topic("u"))).isEqualTo(Errors.REQUEST_TIMED_OUT);
-}
+    @Test
+    void aChangeIsRepeatedUntilItsTimeIsOver() {
+        fail(ErrorCode.THROTTLED);
+        fail(ErrorCode.UNAVAILABLE);
+        assertThat(create(topic("t"))).isEqualTo(Errors.NONE);
+        fail(ErrorCode.UNAVAILABLE);
+        fail(ErrorCode.NOT_FOUND);
+        assertThat(delete("t", 3)).as("its first attempt has deleted it").isEqualTo(Errors.NONE);
+        IntStream.range(0, 100).forEach(each -> fail(ErrorCode.UNAVAILABLE));
+        assertThat(create(topic("u"))).isEqualTo(Errors.REQUEST_TIMED_OUT);
+    }
 
-@Test
-void aNodeThatLagsChangesATopicThatItDidNotKnow() {
-fail(ErrorCode.ALREADY_EXISTS);
-rig.node.time.after(10, () -> admin.makeQueue("kafka/t", Map.of("form", "stream", "overflow", "drop-oldest", "compact", true)));
+    @Test
+    void aNodeThatLagsChangesATopicThatItDidNotKnow() {
+        fail(ErrorCode.ALREADY_EXISTS);
+        rig.node.time.after(
+                10,
+                () -> admin.makeQueue("kafka/t", Map.of("form", "stream", "overflow", "drop-oldest", "compact", true)));
 
-assertThat(edit(TOPIC, "t", SET, "retention.ms", "5")).isEqualTo(Errors.NONE);
-assertThat(bounds("t")).containsExactly(true, 0L, 0L);
-}
+        assertThat(edit(TOPIC, "t", SET, "retention.ms", "5")).isEqualTo(Errors.NONE);
+        assertThat(bounds("t")).containsExactly(true, 0L, 0L);
+    }
 
-private void fail(ErrorCode code) {
-admin.queueFaults.add(FakeQueueAdmin.refused(code));
-}
+    private void fail(ErrorCode code) {
+        admin.queueFaults.add(FakeQueueAdmin.refused(code));
+    }
 
-private <T> T await(Class<T> answer) {
-for (int ms = 0; !client.hasAnswer() && ms < 30_000; ms += 100) {
-rig.node.time.pass(100);
-}
-return client.answer(answer);
-}
+    private <T> T await(Class<T> answer) {
+        for (int ms = 0; !client.hasAnswer() && ms < 30_000; ms += 100) {
+            rig.node.time.pass(100);
+        }
+        return client.answer(answer);
+    }
 
-private <T> T option(String queue, QueueOption<T> option) {
-return rig.node.tenants.tenant("acme").group("kafka").queues().get(queue).options().get(option);
-}
+    private <T> T option(String queue, QueueOption<T> option) {
+        return rig.node
+                .tenants
+                .tenant("acme")
+                .group("kafka")
+                .queues()
+                .get(queue)
+                .options()
+                .get(option);
+    }
 
-private List<Object> bounds(String queue) {
-return List.of(option(queue, QueueOption.COMPACT), option(queue, QueueOption.MAX_AGE_MS), option(queue, QueueOption.MAX_BYTES));
-}
+    private List<Object> bounds(String queue) {
+        return List.of(
+                option(queue, QueueOption.COMPACT),
+                option(queue, QueueOption.MAX_AGE_MS),
+                option(queue, QueueOption.MAX_BYTES));
+    }
 
-private static MetadataRequestData naming(String name) {
-return new MetadataRequestData().setTopics(List.of(new MetadataRequestData.MetadataRequestTopic().setName(name)));
-}
+    private static MetadataRequestData naming(String name) {
+        return new MetadataRequestData()
+                .setTopics(List.of(new MetadataRequestData.MetadataRequestTopic().setName(name)));
+    }
 
-private Errors use(String name) {
-client.send(naming(name));
-return Errors.forCode(await(MetadataResponseData.class).topics().find(name).errorCode());
-}
+    private Errors use(String name) {
+        client.send(naming(name));
+        return Errors.forCode(
+                await(MetadataResponseData.class).topics().find(name).errorCode());
+    }
 
-private static CreatableTopic topic(String name, String... configs) {
-CreatableTopic topic = new CreatableTopic().setName(name).setNumPartitions(-1).setReplicationFactor((short) 7);
-for (String config : configs) {
-String[] parts = config.split("=", 2);
-topic.configs().add(new CreateTopicsRequestData.CreatableTopicConfig().setName(parts[0]).setValue(parts[1]));
-}
-return topic;
-}
+    private static CreatableTopic topic(String name, String... configs) {
+        CreatableTopic topic =
+                new CreatableTopic().setName(name).setNumPartitions(-1).setReplicationFactor((short) 7);
+        for (String config : configs) {
+            String[] parts = config.split("=", 2);
+            topic.configs()
+                    .add(new CreateTopicsRequestData.CreatableTopicConfig()
+                            .setName(parts[0])
+                            .setValue(parts[1]));
+        }
+        return topic;
+    }
 
-private static CreateTopicsRequestData making(CreatableTopic... topics) {
-var request = new CreateTopicsRequestData();
-request.topics().addAll(List.of(topics));
-return request;
-}
+    private static CreateTopicsRequestData making(CreatableTopic... topics) {
+        var request = new CreateTopicsRequestData();
+        request.topics().addAll(List.of(topics));
+        return request;
+    }
 
-private Errors create(CreatableTopic... topics) {
-client.send(making(topics));
-return Errors.forCode(await(CreateTopicsResponseData.class).topics().find(topics[0].name()).errorCode());
-}
+    private Errors create(CreatableTopic... topics) {
+        client.send(making(topics));
+        return Errors.forCode(await(CreateTopicsResponseData.class)
+                .topics()
+                .find(topics[0].name())
+                .errorCode());
+    }
 
-private Errors delete(String name, int version) {
-client.send(new DeleteTopicsRequestData().setTopicNames(List.of(name)), version);
-return Errors.forCode(await(DeleteTopicsResponseData.class).responses().find(name).errorCode());
-}
+    private Errors delete(String name, int version) {
+        client.send(new DeleteTopicsRequestData().setTopicNames(List.of(name)), version);
+        return Errors.forCode(
+                await(DeleteTopicsResponseData.class).responses().find(name).errorCode());
+    }
 
-private Errors grow(String name, int count, int version) {
-var request = new CreatePartitionsRequestData();
-request.topics().add(new CreatePartitionsRequestData.CreatePartitionsTopic().setName(name).setCount(count).setAssignments(null));
-client.send(request, version);
-return Errors.forCode(await(CreatePartitionsResponseData.class).results().get(0).errorCode());
-}
+    private Errors grow(String name, int count, int version) {
+        var request = new CreatePartitionsRequestData();
+        request.topics()
+                .add(new CreatePartitionsRequestData.CreatePartitionsTopic()
+                        .setName(name)
+                        .setCount(count)
+                        .setAssignments(null));
+        client.send(request, version);
+        return Errors.forCode(
+                await(CreatePartitionsResponseData.class).results().get(0).errorCode());
+    }
 
-private Errors edit(byte type, String name, int operation, String key, String value) {
-var resource = new IncrementalAlterConfigsRequestData.AlterConfigsResource().setResourceType(type).setResourceName(name);
-resource.configs().add(new IncrementalAlterConfigsRequestData.AlterableConfig().setName(key).setConfigOperation((byte) operation).setValue(value));
-var request = new IncrementalAlterConfigsRequestData();
-request.resources().add(resource);
-client.send(request);
-return Errors.forCode(await(IncrementalAlterConfigsResponseData.class).responses().get(0).errorCode());
-}
+    private Errors edit(byte type, String name, int operation, String key, String value) {
+        var resource = new IncrementalAlterConfigsRequestData.AlterConfigsResource()
+                .setResourceType(type)
+                .setResourceName(name);
+        resource.configs()
+                .add(new IncrementalAlterConfigsRequestData.AlterableConfig()
+                        .setName(key)
+                        .setConfigOperation((byte) operation)
+                        .setValue(value));
+        var request = new IncrementalAlterConfigsRequestData();
+        request.resources().add(resource);
+        client.send(request);
+        return Errors.forCode(await(IncrementalAlterConfigsResponseData.class)
+                .responses()
+                .get(0)
+                .errorCode());
+    }
 
-private Map<String, String> overrides(String name, int version) {
-var request = new DescribeConfigsRequestData().setIncludeSynonyms(true);
-request.resources().add(new DescribeConfigsRequestData.DescribeConfigsResource().setResourceType(TOPIC).setResourceName(name));
-return client.ask(request, version, DescribeConfigsResponseData.class).results().get(0).configs().stream()
-.filter(config -> config.configSource() == 1).collect(Collectors.toMap(config -> config.name(), config -> config.value()));
-}
+    private Map<String, String> overrides(String name, int version) {
+        var request = new DescribeConfigsRequestData().setIncludeSynonyms(true);
+        request.resources()
+                .add(new DescribeConfigsRequestData.DescribeConfigsResource()
+                        .setResourceType(TOPIC)
+                        .setResourceName(name));
+        return client.ask(request, version, DescribeConfigsResponseData.class).results().get(0).configs().stream()
+                .filter(config -> config.configSource() == 1)
+                .collect(Collectors.toMap(config -> config.name(), config -> config.value()));
+    }
 }

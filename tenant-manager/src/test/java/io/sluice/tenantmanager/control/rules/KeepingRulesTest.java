@@ -1,7 +1,5 @@
 package io.sluice.tenantmanager.control.rules;
 
-import io.sluice.tenantmanager.control.identity.ClientTrust;
-import io.sluice.tenantmanager.control.command.ImportStep;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -14,9 +12,11 @@ import io.sluice.tenantmanager.control.SnapshotFile;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
+import io.sluice.tenantmanager.control.command.ImportStep;
 import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.command.NodeCommand;
 import io.sluice.tenantmanager.control.command.OffboardingCommand;
+import io.sluice.tenantmanager.control.identity.ClientTrust;
 import io.sluice.tenantmanager.control.placement.ShardTask;
 import io.sluice.tenantmanager.control.placement.ShardTask.Kind;
 import io.sluice.tenantmanager.control.state.ControlState;
@@ -118,42 +118,49 @@ class KeepingRulesTest {
     }
 
     @Test
-void aStreamKeepsItsLastingIdUntilItIsMadeAgain() throws IOException {
-ControlCommand make = Commands.tenant("acme", Commands.group("a", new ControlCommand.QueueSpec("s", Map.of("form", "stream"), Map.of())));
-apply(make);
-long id = queue("s").lastingId(tenant().id());
+    void aStreamKeepsItsLastingIdUntilItIsMadeAgain() throws IOException {
+        ControlCommand make = Commands.tenant(
+                "acme", Commands.group("a", new ControlCommand.QueueSpec("s", Map.of("form", "stream"), Map.of())));
+        apply(make);
+        long id = queue("s").lastingId(tenant().id());
 
-for (int imports = 0; imports < 2; imports++) {
-TenantRecord exported = tenant();
-apply(new ControlCommand.DeleteTenant("acme"));
-apply(new ImportStep.BeginImport("acme", exported, "n1", 2));
-apply(new ImportStep.FinishImport("acme", state.imports().get(0).tenant().id(), List.of(), state.plan(exported.plan()), ClientTrust.NONE, ""));
-assertThat(tenant().id()).isNotEqualTo(exported.id());
-undelete(delete("s"), "a", "s");
-assertThat(queue("s").lastingId(tenant().id())).isEqualTo(id);
-}
+        for (int imports = 0; imports < 2; imports++) {
+            TenantRecord exported = tenant();
+            apply(new ControlCommand.DeleteTenant("acme"));
+            apply(new ImportStep.BeginImport("acme", exported, "n1", 2));
+            apply(new ImportStep.FinishImport(
+                    "acme",
+                    state.imports().get(0).tenant().id(),
+                    List.of(),
+                    state.plan(exported.plan()),
+                    ClientTrust.NONE,
+                    ""));
+            assertThat(tenant().id()).isNotEqualTo(exported.id());
+            undelete(delete("s"), "a", "s");
+            assertThat(queue("s").lastingId(tenant().id())).isEqualTo(id);
+        }
 
-delete("s");
-apply(make);
-assertThat(queue("s").lastingId(tenant().id())).isNotEqualTo(id);
-}
+        delete("s");
+        apply(make);
+        assertThat(queue("s").lastingId(tenant().id())).isNotEqualTo(id);
+    }
 
-@Test
-void aConditionalChangeIsRefusedAfterAnyOtherChange() throws IOException {
-long seen = queue("q").version();
-var spec = new ControlCommand.QueueSpec("q", Map.of(), Map.of("owner", "me"));
-var change = new ControlCommand.PutQueue("acme", "a", spec, ControlCommand.PutQueue.Mode.PATCH, seen);
+    @Test
+    void aConditionalChangeIsRefusedAfterAnyOtherChange() throws IOException {
+        long seen = queue("q").version();
+        var spec = new ControlCommand.QueueSpec("q", Map.of(), Map.of("owner", "me"));
+        var change = new ControlCommand.PutQueue("acme", "a", spec, ControlCommand.PutQueue.Mode.PATCH, seen);
 
-assertThat(apply(change)).isInstanceOf(Done.class);
-assertThat(apply(change)).asString().contains("has changed meanwhile");
-}
+        assertThat(apply(change)).isInstanceOf(Done.class);
+        assertThat(apply(change)).asString().contains("has changed meanwhile");
+    }
 
-private QueueRecord queue(String name) {
-return tenant().groups().get("a").queues().get(name);
-}
+    private QueueRecord queue(String name) {
+        return tenant().groups().get("a").queues().get(name);
+    }
 
-@Test
-void allPartitionsReturnAndTheirSiblingsEndWithTheErasure() throws IOException {
+    @Test
+    void allPartitionsReturnAndTheirSiblingsEndWithTheErasure() throws IOException {
         apply(Commands.tenant(
                 "acme", Commands.group("a", new ControlCommand.QueueSpec("wide", Map.of("partitions", 3), Map.of()))));
         List<Long> ids = queueIds();
