@@ -3,6 +3,8 @@ package io.sluice.gatewaykafka;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gatewaykafka.admin.TopicHandlers;
 import io.sluice.gatewaykafka.groups.ConsumerGroupApis;
+import io.sluice.gatewaykafka.fetch.FetchCall;
+import io.sluice.gatewaykafka.fetch.ListOffsetsCall;
 import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.wire.KafkaApi;
@@ -29,6 +31,8 @@ final class KafkaHandlers {
         // Producers
 
         // Consumers
+        table.put(KafkaApi.FETCH, FetchCall::handle);
+        table.put(KafkaApi.LIST_OFFSETS, ListOffsetsCall::handle);
 
         // Consumer groups
         groups.open(services, table);

@@ -18,6 +18,7 @@ public final class TenantFlow {
     public final TenantFigures figures;
     public final Pace publishPace;
     public final Pace deliverPace;
+    public final ReadTurns reads;
     public final OperationPace operations;
     public final CreditBudget windows;
     public final UnackedWaiters unackedWaiters;
@@ -32,6 +33,7 @@ public final class TenantFlow {
         this.unackedWaiters = new UnackedWaiters(timers);
         this.publishPace = new Pace(timers);
         this.deliverPace = new Pace(timers);
+        this.reads = new ReadTurns(deliverPace);
         this.operations = new OperationPace(gate, timers);
     }
 

@@ -1,6 +1,7 @@
 package io.sluice.gateway.session;
 
 import io.sluice.gateway.flow.Refusal;
+import io.sluice.gateway.read.ReadSession;
 import io.sluice.gateway.spi.BatchPace;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientLink;
@@ -8,6 +9,7 @@ import io.sluice.gateway.spi.ConsumerControl;
 import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.PublishRules;
+import io.sluice.gateway.spi.StreamReader;
 import io.sluice.gateway.spi.SubscriptionPlace;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.protocol.ErrorCode;
@@ -361,6 +363,11 @@ final class Connection implements ClientConnection {
     @Override
     public @Nullable PublishRules publishRules() {
         return session != null && state == State.OPEN && session.rules().applyToPublishes() ? session.rules() : null;
+    }
+
+    @Override
+    public StreamReader streams() {
+        return session == null ? ReadSession.ended() : session.streams();
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.sluice.gateway.link.GatheredOutput;
 import io.sluice.gateway.link.PacedInput;
 import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.memory.MemoryWaiters;
+import io.sluice.gateway.read.ReadUsage;
 import io.sluice.gateway.shards.PullReceives;
 import io.sluice.gateway.shards.ReceiptSettles;
 import io.sluice.gateway.shards.Route;
@@ -66,6 +67,7 @@ public final class Loop implements LoopServices {
 
     final Map<PulledPartitions.Key, PulledPartitions> pulledPartitions = new HashMap<>();
 
+    final ReadUsage readUsage;
     private final NodeServices node;
     private final Timers timers;
     private final Executor executor;
@@ -101,6 +103,7 @@ public final class Loop implements LoopServices {
         this.heavy = new HeavyTenants(node.router().contention());
         this.backlog = new TurnBacklog(turn, timers, heavy);
         this.shards = new ShardLink(node.router(), index, node.directory(), timers, node.tokens()::randomNumber);
+        this.readUsage = new ReadUsage(node.router(), timers);
         this.pulls = new PullReceives(shards, turn);
         this.receipts = new ReceiptSettles(shards, turn);
         this.tenants = new TenantSessions(node.admission(), node.meters(), timers, this::weight, heavy);
@@ -209,6 +212,7 @@ public final class Loop implements LoopServices {
     /** Ends what is left. */
     public void stop(GoAway reason) {
         stopped = true;
+        readUsage.flush();
         List.copyOf(connections).forEach(connection -> connection.dismiss(reason));
     }
 

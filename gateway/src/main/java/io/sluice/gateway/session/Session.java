@@ -3,6 +3,7 @@ package io.sluice.gateway.session;
 import io.sluice.gateway.flow.Pace;
 import io.sluice.gateway.flow.Prefetch;
 import io.sluice.gateway.flow.SessionRules;
+import io.sluice.gateway.read.ReadSession;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.LocalQueueIds;
@@ -68,6 +69,7 @@ final class Session {
     private final RoutingSession routing;
     private final DurabilityNotices durabilities;
     private final PartitionNotices partitions;
+    private @Nullable ReadSession reads;
     private int lastHandle;
     private boolean ended;
 
@@ -87,6 +89,13 @@ final class Session {
 
     SessionRules rules() {
         return scope.rules;
+    }
+
+    ReadSession streams() {
+        if (reads == null) {
+            reads = new ReadSession(scope.forReads());
+        }
+        return reads;
     }
 
     private int nextHandle() {
@@ -481,6 +490,9 @@ final class Session {
         consumers.open().forEach(consumer -> consumer.end(graceMs, crashed));
         consumers.opening().forEach(consumer -> consumer.end(0, false));
         pulls.end();
+        if (reads != null) {
+            reads.end();
+        }
         declarations.end();
         presences.end();
         replies.end();

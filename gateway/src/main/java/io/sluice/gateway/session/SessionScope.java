@@ -4,6 +4,7 @@ import io.sluice.gateway.flow.Pace;
 import io.sluice.gateway.flow.Refusal;
 import io.sluice.gateway.flow.SessionRules;
 import io.sluice.gateway.flow.TenantFlow;
+import io.sluice.gateway.read.ReadScope;
 import io.sluice.gateway.shards.ShardLink;
 import io.sluice.gateway.spi.ClientLink;
 import io.sluice.gateway.spi.Peer;
@@ -116,6 +117,22 @@ final class SessionScope {
     /** The client costs more than it may: the connection ends, whatever the protocol. */
     void abused(String message) {
         fatal.accept(Refusal.of(ErrorCode.BAD_FRAME, message));
+    }
+
+    ReadScope forReads() {
+        return new ReadScope(
+                loop,
+                loop.router(),
+                loop.directory(),
+                loop.readUsage,
+                shards.origin().pack(),
+                loop.tokens().randomNumber(),
+                principal,
+                peer,
+                flow,
+                rules,
+                heap.clients,
+                delivered::add);
     }
 
     boolean isLight() {

@@ -97,6 +97,11 @@ public interface ClientConnection {
         return null;
     }
 
+    /** Only after the login. */
+    default StreamReader streams() {
+        throw new IllegalStateException("the client has not logged in");
+    }
+
     /** Empty once that consumer has ended. */
     default Optional<ConsumerControl> consumer(int handle) {
         return Optional.empty();

@@ -42,6 +42,7 @@ public final class AdapterRig {
     public final FakeTenants tenants = new FakeTenants().add(ACME, "acme");
     public final FakeShards shards = new FakeShards(() -> time, machine);
     public final FakeQueueAdmin admin = new FakeQueueAdmin(tenants, machine);
+    public final InlineReads reads = new InlineReads(machine, time);
     public final NoMeters meters = new NoMeters();
     public final Loop loop;
 
@@ -61,6 +62,7 @@ public final class AdapterRig {
                 new ClientList(() -> NOW_MS),
                 MessageTracer.off());
         loop = new Loop(node, 0, time, time);
+        shards.reads = reads;
         tenants.version = FormatVersion.NEWEST;
         tenants.onChange(loop::changed);
         admin.makeQueue(JOBS, Map.of("maxMessages", 3L));

@@ -25,6 +25,8 @@ import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardRouter;
+import io.sluice.queuegroups.api.StreamPage;
+import io.sluice.queuegroups.api.StreamRead;
 import io.sluice.queuegroups.api.SubscriptionList;
 import io.sluice.queuegroups.api.UsagePage;
 import io.vertx.core.Future;
@@ -50,6 +52,9 @@ import org.jspecify.annotations.Nullable;
 public final class FakeShards implements ShardRouter {
     /** What the commands of {@link #lose} are told. */
     public volatile String whyLost = "no leader";
+
+    @Nullable
+    InlineReads reads;
 
     private final Supplier<Executor> contexts;
     private final Map<Long, LoopPort> ports = new HashMap<>();
@@ -259,6 +264,9 @@ public final class FakeShards implements ShardRouter {
 
     @Override
     public Future<Void> tell(int shard, ShardCommand command) {
+        if (real != null) {
+            real.define(command);
+        }
         return define(shard, command);
     }
 
@@ -288,6 +296,11 @@ public final class FakeShards implements ShardRouter {
                 ? Future.failedFuture("no leader")
                 : Future.succeededFuture(new SubscriptionList(
                         real == null ? List.of() : real.subscriptions(groupId, queueId, after, most)));
+    }
+
+    @Override
+    public Future<StreamPage> read(int shard, StreamRead read) {
+        return reads == null ? Future.failedFuture("these shards have no streams") : reads.answer(shard, read);
     }
 
     @Override

@@ -27,6 +27,14 @@ final class InlineMachine {
         define(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
     }
 
+    ShardMachine state() {
+        return machine;
+    }
+
+    ByteBuffer entry(long index) {
+        return log.get((int) index - 1).duplicate();
+    }
+
     void define(ShardCommand command) {
         apply(command, (origin, event) -> {});
     }

@@ -47,6 +47,9 @@ public interface ShardRouter {
     /** Messages of a queue for somebody who only looks: nothing is given out, counted or changed. */
     Future<PeekedMessages> peek(int shard, Peek peek);
 
+    /** Reads streams by offset; asks once. Only from format version 4 on. */
+    Future<StreamPage> read(int shard, StreamRead read);
+
     /** What queues hold, and what a change would drop. Only from format version 4 on. */
     Future<QueueSurvey> survey(int shard, QueueSurvey.Query query);
 

@@ -29,6 +29,7 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
     private static final byte USED = 20;
     private static final byte EXPORTING = 21;
     private static final byte OVERDUE = 22;
+    private static final byte STREAMS = 30;
 
     @Override
     public void write(Buffer target, ShardAsk ask) {
@@ -36,6 +37,8 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
         if (ask instanceof ShardAsk.Define define) {
             target.appendByte(DEFINE);
             CommandWire.writeCommand(target, define.command());
+        } else if (ask instanceof ShardAsk.OfStreams streams) {
+            RecordWire.STREAM_READ.write(target.appendByte(STREAMS), streams.read());
         } else if (ask instanceof ShardAsk.Stats stats) {
             target.appendByte(STATS).appendInt(stats.queues().size());
             stats.queues().forEach(queue -> target.appendLong(queue.groupId()).appendLong(queue.queueId()));
@@ -83,6 +86,7 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
         CommandWire.requireVersion(source.getByte(position), VERSION);
         return switch (source.getByte(position + 1)) {
             case DEFINE -> define(source, position + 2);
+            case STREAMS -> new ShardAsk.OfStreams(RecordWire.STREAM_READ.read(source, position + 2));
             case STATS -> new ShardAsk.Stats(queues(source, position + 2));
             case SURVEYING -> new ShardAsk.Surveying(RecordWire.SURVEY_QUERY.read(source, position + 2));
             case LOCALS -> new ShardAsk.Locals(RecordWire.LOCALS_QUERY.read(source, position + 2));

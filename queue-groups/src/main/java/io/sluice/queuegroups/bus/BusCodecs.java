@@ -15,6 +15,7 @@ public final class BusCodecs {
     private static final String MOVE_STATUS = "sluice.move-status";
     private static final String MOVE_PROGRESS = "sluice.move-progress";
     private static final String PEEKED = "sluice.peeked";
+    private static final String STREAM_PAGE = "sluice.stream-page";
     private static final String ROUTE = "sluice.route";
     private static final String ROUTING = "sluice.routing";
     private static final String LOCALS = "sluice.locals";
@@ -36,6 +37,7 @@ public final class BusCodecs {
         bus.registerCodec(new LocalCodec<>(MOVE_STATUS, RecordWire.MOVE_STATUS));
         bus.registerCodec(new LocalCodec<>(MOVE_PROGRESS, RecordWire.MOVE_PROGRESS));
         bus.registerCodec(new LocalCodec<>(PEEKED, RecordWire.PEEKED));
+        bus.registerCodec(new LocalCodec<>(STREAM_PAGE, RecordWire.STREAM_PAGE));
         bus.registerCodec(new LocalCodec<>(ROUTE, RecordWire.ROUTE));
         bus.registerCodec(new LocalCodec<>(ROUTING, RecordWire.ROUTING));
         bus.registerCodec(new LocalCodec<>(LOCALS, RecordWire.LOCALS));
@@ -60,6 +62,7 @@ public final class BusCodecs {
                         MOVE_STATUS,
                         MOVE_PROGRESS,
                         PEEKED,
+                        STREAM_PAGE,
                         EXPORT,
                         LOCALS,
                         CONSUMER_GROUPS,
@@ -152,5 +155,10 @@ public final class BusCodecs {
     /** Options for a reply of {@link io.sluice.queuegroups.api.ExpiryPage}. */
     public static DeliveryOptions forExpiry() {
         return new DeliveryOptions().setCodecName(EXPIRY);
+    }
+
+    /** Options for a reply of {@link io.sluice.queuegroups.api.StreamPage}. */
+    public static DeliveryOptions forStreamPage() {
+        return new DeliveryOptions().setCodecName(STREAM_PAGE);
     }
 }

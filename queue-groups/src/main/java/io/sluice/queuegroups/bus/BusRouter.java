@@ -24,6 +24,8 @@ import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardRouter;
+import io.sluice.queuegroups.api.StreamPage;
+import io.sluice.queuegroups.api.StreamRead;
 import io.sluice.queuegroups.api.SubscriptionList;
 import io.sluice.queuegroups.api.UsagePage;
 import io.vertx.core.Future;
@@ -118,6 +120,11 @@ public final class BusRouter implements ShardRouter {
     @Override
     public Future<QueueReports> stats(int shard, List<QueueId> queues) {
         return ask(shard, new ShardAsk.Stats(queues), nowMs() + REQUEST_TIMEOUT_MS);
+    }
+
+    @Override
+    public Future<StreamPage> read(int shard, StreamRead read) {
+        return request(shard, new ShardAsk.OfStreams(read));
     }
 
     @Override

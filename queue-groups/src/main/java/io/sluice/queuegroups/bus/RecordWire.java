@@ -12,6 +12,8 @@ import io.sluice.queuegroups.api.PolicyQuery;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.RouteProbe;
 import io.sluice.queuegroups.api.RoutingPage;
+import io.sluice.queuegroups.api.StreamPage;
+import io.sluice.queuegroups.api.StreamRead;
 import io.sluice.queuegroups.api.UsagePage;
 import io.vertx.core.buffer.Buffer;
 
@@ -31,6 +33,8 @@ final class RecordWire<T> implements LocalCodec.WireForm<T> {
     static final RecordWire<UsagePage> USAGE = new RecordWire<>(UsagePage.class);
     static final RecordWire<ExpiryPage.Query> EXPIRY_QUERY = new RecordWire<>(ExpiryPage.Query.class);
     static final RecordWire<ExpiryPage> EXPIRY = new RecordWire<>(ExpiryPage.class);
+    static final RecordWire<StreamRead> STREAM_READ = new RecordWire<>(StreamRead.class);
+    static final RecordWire<StreamPage> STREAM_PAGE = new RecordWire<>(StreamPage.class);
     static final RecordWire<MoveStatus> MOVE_STATUS = new RecordWire<>(MoveStatus.class);
     static final RecordWire<MoveProgress> MOVE_PROGRESS = new RecordWire<>(MoveProgress.class);
     static final RecordWire<RouteProbe> ROUTE_PROBE = new RecordWire<>(RouteProbe.class);

@@ -12,6 +12,7 @@ import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.RouteProbe;
 import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.StreamRead;
 import io.sluice.queuegroups.api.UsagePage;
 import java.util.List;
 
@@ -71,4 +72,7 @@ public sealed interface ShardAsk {
 
     /** The reply is a {@link UsagePage}. */
     record Used(UsagePage.Query query) implements ShardAsk {}
+
+    /** The reply is a {@link io.sluice.queuegroups.api.StreamPage}. */
+    record OfStreams(StreamRead read) implements ShardAsk {}
 }

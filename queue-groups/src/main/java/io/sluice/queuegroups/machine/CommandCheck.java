@@ -9,6 +9,7 @@ import io.sluice.queuegroups.api.command.ChangeRoutingCommand;
 import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand;
 import io.sluice.queuegroups.api.command.ClaimCommand;
 import io.sluice.queuegroups.api.command.CloseProducerCommand;
+import io.sluice.queuegroups.api.command.CountReadsCommand;
 import io.sluice.queuegroups.api.command.DeclareCommand;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
@@ -141,6 +142,7 @@ public final class CommandCheck {
             case SKIP_SEQUENCES -> checkSkip(SkipSequencesCommand.read(in));
             case RECEIVE -> ReceiveCommand.read(in);
             case SETTLE_RECEIPTS -> SettleReceiptsCommand.read(in);
+            case COUNT_READS -> CountReadsCommand.read(in);
             case CHANGE_ROUTING -> ChangeRoutingCommand.read(in);
             case CLAIM -> checkClaim(ClaimCommand.read(in));
             case CHANGE_PRESENCE -> ChangePresenceCommand.read(in);

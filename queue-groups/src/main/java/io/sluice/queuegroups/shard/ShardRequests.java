@@ -36,6 +36,7 @@ import io.sluice.queuegroups.shard.dispatch.StoredMessageReader;
 import io.sluice.queuegroups.shard.leader.ShardLeader;
 import io.sluice.queuegroups.shard.move.GroupMover;
 import io.sluice.queuegroups.shard.move.ShardExports;
+import io.sluice.queuegroups.shard.read.StreamReads;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -57,6 +58,8 @@ final class ShardRequests {
     private final DeliveryOptions progressOptions = BusCodecs.forMoveProgress();
     private final DeliveryOptions peekedOptions = BusCodecs.forPeeked();
     private final DeliveryOptions subscriptionsOptions = BusCodecs.forSubscriptions();
+    private final DeliveryOptions pageOptions = BusCodecs.forStreamPage();
+    private final StreamReads reads;
     private final PeekReader peeks;
     private final ShardReplica replica;
     private final NodeParts node;
@@ -77,6 +80,7 @@ final class ShardRequests {
         this.leader = leader;
         this.internalAnswers = internalAnswers;
         StoredMessageReader messages = replica.messages(node);
+        this.reads = new StreamReads(new ReplicaReadHost(context, replica, node, leader), messages);
         this.peeks = new PeekReader(messages);
         QueueGroupsEnvironment env = node.env();
         GroupMover.Here here = new GroupMover.Here(
@@ -102,6 +106,9 @@ final class ShardRequests {
             message.reply(node.env().allowedVersion().getAsInt());
         } else if (!leader.leads()) {
             message.fail(ErrorCode.UNAVAILABLE.wire(), "shard " + replica.shard() + " does not lead here");
+        } else if (body instanceof ShardAsk.OfStreams streams) {
+            reads.answer(streams.read())
+                    .onComplete(page -> message.reply(page, pageOptions), failure -> fail(message, failure));
         } else if (body instanceof ShardAsk.Define define) {
             define(define.command(), message);
         } else if (body instanceof ShardAsk.Stats stats) {

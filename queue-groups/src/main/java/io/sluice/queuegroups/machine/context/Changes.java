@@ -1,7 +1,9 @@
 package io.sluice.queuegroups.machine.context;
 
+import it.unimi.dsi.fastutil.longs.LongLinkedOpenHashSet;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +14,14 @@ import org.jspecify.annotations.Nullable;
 public final class Changes {
     private final ArrayDeque<Place> queues = new ArrayDeque<>();
     private final ArrayDeque<Place> groups = new ArrayDeque<>();
+    private final LongLinkedOpenHashSet watched = new LongLinkedOpenHashSet(0);
+    private LongConsumer watcher = queueId -> {};
+
+    /** Reports the next change of a queue, once and while it is applied. All queues share the latest listener. */
+    public void watch(long queueId, LongConsumer listener) {
+        watched.add(queueId);
+        watcher = listener;
+    }
 
     /** A queue, or a group as a whole. Each has one, and says there that it changed. */
     public static final class Place {
@@ -47,9 +57,12 @@ public final class Changes {
         }
 
         public void changed() {
+            Changes changes = group.shard().changes();
+            if (!changes.watched.isEmpty() && changes.watched.remove(queueId)) {
+                changes.watcher.accept(queueId);
+            }
             if (!listed) {
                 listed = true;
-                Changes changes = group.shard().changes();
                 (queueId == 0 ? changes.groups : changes.queues).addLast(this);
             }
         }

@@ -107,10 +107,14 @@ public final class UsageBook {
     }
 
     public void delivered(GroupContext group, QueueDefinition queue, Run run) {
-        QueueCounts counts = open(group, queue, run.count());
+        delivered(group, queue, run.count(), run.bytes());
+    }
+
+    public void delivered(GroupContext group, QueueDefinition queue, long count, long bytes) {
+        QueueCounts counts = open(group, queue, count);
         if (counts != null) {
-            counts.delivered += run.count();
-            counts.deliveredBytes += run.bytes();
+            counts.delivered += count;
+            counts.deliveredBytes += bytes;
         }
     }
 

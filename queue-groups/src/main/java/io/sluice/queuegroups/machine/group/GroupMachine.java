@@ -262,6 +262,7 @@ public final class GroupMachine {
             case FAN_OUT -> queues.touchWaiting();
             case PICK_MESSAGES -> queueCommands.pick(command);
             case RESTORE_MESSAGES -> restore().messages(command, area, firstOrdinal);
+            case COUNT_READS -> queueCommands.countReads(command);
             case RESTORE_COUNTERS -> restore().counters(command);
             case RESTORE_PRODUCER -> lastEpoch = Math.max(lastEpoch, restore().producer(command));
             case SUSPEND_GROUP -> suspend(command);

@@ -8,6 +8,7 @@ import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand;
+import io.sluice.queuegroups.api.command.CountReadsCommand;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.DropCommand;
 import io.sluice.queuegroups.api.command.ForwardCommand;
@@ -279,6 +280,14 @@ final class QueueCommands {
         if (queue != null && backlog != null) {
             backlog.sort(answer);
             queues.touch(queue);
+        }
+    }
+
+    void countReads(CommandReader command) {
+        CountReadsCommand reads = CountReadsCommand.read(command.payload());
+        Queue queue = queues.findStored(reads.queueId());
+        if (queue != null) {
+            context.shard().usage().delivered(context, queue.definition(), reads.count(), reads.bytes());
         }
     }
 }

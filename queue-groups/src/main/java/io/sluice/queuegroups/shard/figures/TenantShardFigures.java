@@ -128,7 +128,7 @@ public final class TenantShardFigures {
         bodyReads.add(1);
     }
 
-    void delivered(long count, long bytes) {
+    public void delivered(long count, long bytes) {
         delivered.add(count);
         deliveredBytes.add(bytes);
     }

@@ -149,6 +149,7 @@ class CommandLayoutsTest {
     static Stream<Payload> ofLockouts() {
         return Stream.of(
                 new OutageCommand(1),
+                new CountReadsCommand(1, 2, 3),
                 new SuspendGroupCommand(true, false),
                 new SuspendGroupCommand(true, true),
                 new HoldExpiryCommand(5, true),

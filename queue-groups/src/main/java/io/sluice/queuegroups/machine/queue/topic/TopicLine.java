@@ -25,6 +25,7 @@ import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
 import io.sluice.queuegroups.machine.store.SessionMarks;
 import io.sluice.queuegroups.machine.store.SharedRuns;
+import io.sluice.queuegroups.machine.store.TimeIndex;
 import io.sluice.queuegroups.machine.store.Ttl;
 import it.unimi.dsi.fastutil.objects.ObjectLinkedOpenHashSet;
 import java.nio.ByteBuffer;
@@ -50,6 +51,9 @@ public final class TopicLine {
     /** How long a connected session has for a message before a bound may push that out. */
     private static final int BURST_MS = 30_000;
 
+    private static final int SHRINKING = 1;
+    private static final int HAS_TIMES = 2;
+
     public final long id;
     final String filter;
     final LineMatch match;
@@ -64,6 +68,7 @@ public final class TopicLine {
     private final QueueTotals totals;
     private final Positions positions;
     private final Function<TopicLine, List<LineReader>> readers;
+    private @Nullable TimeIndex times;
     private DelayedRuns delayed;
 
     /** Whether ticks have yet to bring it within the bounds of the last definition. */
@@ -299,6 +304,18 @@ public final class TopicLine {
         }
     }
 
+    /** After {@link #publish}. @param position of the run's first message in the entry */
+    public void noteTimes(Run run, ByteBuffer entry, int position) {
+        if (retains() && context.shard().has(FormatFeature.KAFKA)) {
+            times = RecordTimes.add(times, ready, run, entry, position);
+        }
+    }
+
+    /** See {@link RecordTimes#candidate}. */
+    public long candidate(long from, long timeMs) {
+        return RecordTimes.candidate(times, ready, from, timeMs);
+    }
+
     private void spareOthers(SessionLine own, WorkBudget budget) {
         for (Run first = ready.first(); first != null && budget.take(1); first = ready.first()) {
             int count = own.excess(first, ready.bytes(), context.nowMs());
@@ -484,7 +501,10 @@ public final class TopicLine {
     }
 
     long heapBytes() {
-        return ready.heapBytes() + delayed.heapBytes() + (compaction == null ? 0 : Compaction.HEAP_BYTES);
+        return (times == null ? 0 : times.heapBytes())
+                + ready.heapBytes()
+                + delayed.heapBytes()
+                + (compaction == null ? 0 : Compaction.HEAP_BYTES);
     }
 
     public void forEachDelayed(Consumer<Run> visitor) {
@@ -503,6 +523,9 @@ public final class TopicLine {
         });
         Check.same(sums[0], messages(), "messages of a line");
         Check.same(sums[1], bytes(), "bytes of a line");
+        if (times != null) {
+            times.verify(ready);
+        }
     }
 
     void write(StateWriter out) {
@@ -517,7 +540,10 @@ public final class TopicLine {
         ready.write(out);
         delayed.write(out);
         if (out.has(FormatFeature.STEPWISE_SHRINKING)) {
-            out.bool(shrinking);
+            out.u8((shrinking ? SHRINKING : 0) | (times == null ? 0 : HAS_TIMES));
+        }
+        if (times != null) {
+            times.write(out);
         }
         if (compaction != null) {
             compaction.write(out);
@@ -535,7 +561,9 @@ public final class TopicLine {
         DelayedRuns delayed = DelayedRuns.read(in);
         delayed.buckets().forEach(bucket -> bucket.forEach(shared.context().ledger()::hold));
         TopicLine line = new TopicLine(id, match, shared, ready, delayed, session);
-        line.shrinking = in.has(FormatFeature.STEPWISE_SHRINKING) && in.bool();
+        int flags = in.has(FormatFeature.STEPWISE_SHRINKING) ? in.u8() : 0;
+        line.shrinking = (flags & SHRINKING) != 0;
+        line.times = (flags & HAS_TIMES) == 0 ? null : TimeIndex.read(in);
         if (line.compaction != null) {
             line.compaction.read(in);
         }

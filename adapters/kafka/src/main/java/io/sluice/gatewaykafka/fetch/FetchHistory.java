@@ -1,0 +1,73 @@
+package io.sluice.gatewaykafka.fetch;
+
+import io.sluice.gateway.spi.StreamReader;
+import io.sluice.gatewaykafka.link.KafkaClient;
+import io.sluice.protocol.QueueAddress;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** What a connection has fetched of late. <em>Confined to:</em> its event loop. */
+final class FetchHistory {
+    private static final int MOST_PARTITIONS = 4_096;
+    private static final int PARTITION_HEAP_BYTES = 250;
+    private static final int SHORTEST_WAIT_MS = 10;
+
+    private final KafkaClient client;
+    /** The oldest first. */
+    private final Map<QueueAddress, Position> positions = new LinkedHashMap<>();
+
+    private boolean wasBehind;
+    private long behindNs;
+
+    private record Position(long queueId, long offset) {}
+
+    private FetchHistory(KafkaClient client) {
+        this.client = client;
+    }
+
+    static FetchHistory of(KafkaClient client) {
+        return client.state(FetchHistory.class, FetchHistory::new);
+    }
+
+    /**
+     * Whether the client goes on with its offset in an earlier topic of that name, and so would skip the first records of
+     * the new one. True only once.
+     */
+    boolean isStale(QueueAddress partition, long queueId, long offset) {
+        Position last = positions.get(partition);
+        if (last == null || last.queueId == queueId) {
+            return false;
+        }
+        forget(partition);
+        return offset > 0 && offset == last.offset;
+    }
+
+    void forget(QueueAddress partition) {
+        if (positions.remove(partition) != null) {
+            client.heap().add(-PARTITION_HEAP_BYTES);
+        }
+    }
+
+    void answered(StreamReader.From from, FetchedPartition partition) {
+        if (positions.remove(from.stream()) == null) {
+            client.heap().add(PARTITION_HEAP_BYTES);
+        }
+        positions.put(from.stream(), new Position(from.queueId(), partition.nextOffset));
+        if (positions.size() > MOST_PARTITIONS) {
+            forget(positions.keySet().iterator().next());
+        }
+        if (partition.offset < partition.nextOffset && partition.nextOffset < partition.endOffset) {
+            wasBehind = true;
+            behindNs = client.services().timers().nowNs();
+        }
+    }
+
+    /**
+     * While a client works on the records of one partition, it may fetch only its idle ones. A long wait for those would
+     * hold up its backlog. So waits begin short after an answer that left records behind, and then double.
+     */
+    int waitMs(int wantedMs) {
+        long sinceMs = (client.services().timers().nowNs() - behindNs) / 1_000_000;
+        return wasBehind ? (int) Math.min(wantedMs, Math.max(SHORTEST_WAIT_MS, sinceMs)) : wantedMs;
+    }
+}

@@ -1,0 +1,114 @@
+package io.sluice.gateway.read;
+
+import io.sluice.gateway.shards.QueueRef;
+import io.sluice.gateway.spi.StreamReader.Place;
+import io.sluice.gateway.spi.StreamReader.Search;
+import io.sluice.gateway.spi.StreamReader.Status;
+import io.sluice.queuegroups.api.StreamPage.Part;
+import io.sluice.queuegroups.api.StreamRead;
+import io.sluice.queuegroups.api.StreamRead.Cursor;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks shards for offsets, step by step until each stream has its answer. Each step costs an operation.
+ *
+ * <p><em>Confined to:</em> one event loop.
+ */
+final class OffsetSearch {
+    /** Outlasts an election, which some clients would not retry. */
+    private static final int AWAY_MS = 4_000;
+    /** Less than clients wait for an answer. */
+    private static final int LONGEST_MS = 20_000;
+
+    final Promise<List<Place>> result = Promise.promise();
+    private final ReadScope scope;
+    private final List<Item> items = new ArrayList<>();
+    private final long beganMs;
+    private int openCount;
+    private boolean retries;
+
+    private static final class Item {
+        final Search search;
+        long queueId;
+        long offset;
+
+        @Nullable
+        Place place;
+
+        Item(Search search) {
+            this.search = search;
+        }
+    }
+
+    OffsetSearch(ReadScope scope, List<Search> searches) {
+        this.scope = scope;
+        this.beganMs = scope.nowMs();
+        searches.forEach(search -> items.add(new Item(search)));
+    }
+
+    void step() {
+        if (result.future().isComplete() || scope.flow().operations.holds(this::step)) {
+            return;
+        }
+        scope.flow().operations.charge(1);
+        Map<Integer, Map<Item, Cursor>> byShard = new LinkedHashMap<>();
+        items.stream().filter(item -> item.place == null).forEach(item -> locate(item, byShard));
+        openCount = byShard.size();
+        retries = false;
+        byShard.forEach((shard, asked) -> scope.ask(
+                shard,
+                StreamRead.search(scope.tenantId(), List.copyOf(asked.values())),
+                parts -> answered(List.copyOf(asked.keySet()), parts)));
+        if (byShard.isEmpty()) {
+            endStep();
+        }
+    }
+
+    private void locate(Item item, Map<Integer, Map<Item, Cursor>> byShard) {
+        QueueRef queue = scope.locate(item.search.stream());
+        if (queue == null) {
+            item.place = Place.of(Status.NOT_FOUND);
+            return;
+        }
+        item.offset = item.queueId == queue.queueId() ? item.offset : 0;
+        item.queueId = queue.queueId();
+        byShard.computeIfAbsent(queue.shard(), any -> new LinkedHashMap<>())
+                .put(item, new Cursor(queue.groupId(), item.queueId, item.offset, 0, 0, item.search.timeMs()));
+    }
+
+    private void answered(List<Item> asked, List<Part> parts) {
+        long elapsedMs = scope.nowMs() - beganMs;
+        for (int i = 0; i < parts.size(); i++) {
+            Item item = asked.get(i);
+            Part part = parts.get(i);
+            if (!part.isAway() && (part.timeMs() != StreamRead.NO_TIME || part.offset() == part.endOffset())) {
+                item.place = new Place(Status.OK, part.firstOffset(), part.endOffset(), part.offset(), part.timeMs());
+            } else if (elapsedMs >= (part.isAway() ? AWAY_MS : LONGEST_MS)) {
+                item.place = Place.of(Status.UNAVAILABLE);
+            } else if (part.isAway()) {
+                retries = true;
+            } else {
+                item.offset = part.offset();
+            }
+        }
+        if (--openCount == 0) {
+            endStep();
+        }
+    }
+
+    private void endStep() {
+        if (items.stream().anyMatch(item -> item.place == null)) {
+            scope.loop().timers().after(retries ? ReadScope.RETRY_MS : 0, this::step);
+        } else {
+            result.tryComplete(items.stream()
+                    .map(item -> Objects.requireNonNull(item.place))
+                    .toList());
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package io.sluice.gateway.read;
+
+import io.sluice.gateway.flow.Pace;
+import io.sluice.gateway.shards.QueueRef;
+import io.sluice.gateway.spi.StreamReader.From;
+import io.sluice.gateway.spi.StreamReader.Place;
+import io.sluice.gateway.spi.StreamReader.Status;
+import io.sluice.queuegroups.api.StreamPage.Part;
+import io.sluice.queuegroups.api.StreamRead;
+import io.sluice.queuegroups.api.StreamRead.Cursor;
+import io.sluice.tenantmanager.api.RuleGate;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** One stream of a poll, and what is known of it. <em>Confined to:</em> one event loop. */
+final class PolledStream {
+    final int number;
+    final From from;
+    Part part = Part.AWAY;
+    List<RuleGate> rules = List.of();
+    /** How long a rule still holds it back. */
+    long pauseMs;
+
+    private @Nullable QueueRef queue;
+    private @Nullable Status refusal;
+
+    PolledStream(int number, From from) {
+        this.number = number;
+        this.from = from;
+    }
+
+    /** Returns whether it exists, and the client may read it. */
+    boolean locate(ReadScope scope) {
+        QueueRef found = scope.locate(from.stream());
+        if (!scope.principal()
+                .permissions()
+                .mayConsume(from.stream().group(), from.stream().queue())) {
+            refusal = Status.FORBIDDEN;
+        } else if (found == null || found.queueId() != from.queueId()) {
+            refusal = Status.NOT_FOUND;
+        } else {
+            queue = found;
+            checkRules(scope);
+        }
+        return refusal == null;
+    }
+
+    void checkRules(ReadScope scope) {
+        rules = scope.rules().deliverGates(queue().group(), queue().queue());
+        Pace pace = scope.rules().pauseOf(rules);
+        pauseMs = pace == null ? 0 : Math.max(1, pace.waitMs());
+    }
+
+    QueueRef queue() {
+        return Objects.requireNonNull(queue);
+    }
+
+    /** The most that it counts towards the poll's minimum. */
+    int countedBytes() {
+        return refusal != null || pauseMs > 0 ? 0 : Math.max(1, from.maxBytes());
+    }
+
+    long readyBytes() {
+        return Math.min(part.unread().bytes(), countedBytes());
+    }
+
+    boolean hasMessages() {
+        return refusal == null && part.unread().count() > 0;
+    }
+
+    boolean isUrgent() {
+        return refusal != null || part.displaces(from.offset());
+    }
+
+    Cursor cursor(long maxCount, long maxBytes) {
+        return new Cursor(
+                queue().groupId(), from.queueId(), from.offset(), (int) maxCount, (int) maxBytes, StreamRead.NO_TIME);
+    }
+
+    Place place() {
+        if (refusal != null || part.isAway()) {
+            return Place.of(refusal == null ? Status.UNAVAILABLE : refusal);
+        }
+        Status status = part.contains(from.offset()) ? Status.OK : Status.OUT_OF_RANGE;
+        return new Place(status, part.firstOffset(), part.endOffset(), part.offset(), StreamRead.NO_TIME);
+    }
+}

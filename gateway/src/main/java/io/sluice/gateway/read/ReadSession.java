@@ -1,0 +1,82 @@
+package io.sluice.gateway.read;
+
+import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.StreamReader;
+import io.sluice.gateway.spi.session.GatewayRefusal;
+import io.sluice.protocol.ErrorCode;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** The reads by offset of one session. <em>Confined to:</em> the connection's event loop. */
+public final class ReadSession implements StreamReader {
+    /** For each stream of an open request, with what its protocol keeps. */
+    private static final int STREAM_HEAP_BYTES = 400;
+
+    private final ReadScope scope;
+    private final StreamRotation rotation;
+    private final Set<Promise<?>> open = new LinkedHashSet<>();
+
+    private boolean ended;
+
+    public ReadSession(ReadScope scope) {
+        this.scope = scope;
+        this.rotation = new StreamRotation(scope.heap());
+    }
+
+    @Override
+    public Future<Polled> poll(List<From> streams, int minBytes, int maxBytes, int waitMs, Sink sink) {
+        StreamPoll.Demand demand = new StreamPoll.Demand(minBytes, maxBytes, scope.nowMs() + waitMs);
+        StreamPoll poll = new StreamPoll(scope, rotation, streams, demand, sink);
+        Future<Polled> polled = track(poll.result, streams.size());
+        poll.begin();
+        return polled;
+    }
+
+    @Override
+    public Future<List<Place>> find(List<Search> searches) {
+        OffsetSearch search = new OffsetSearch(scope, searches);
+        Future<List<Place>> found = track(search.result, searches.size());
+        search.step();
+        return found;
+    }
+
+    private <T> Future<T> track(Promise<T> request, int streamCount) {
+        HeapCharge charge = scope.heap().part((long) STREAM_HEAP_BYTES * streamCount);
+        open.add(request);
+        if (ended) {
+            end();
+        }
+        return request.future().onComplete(done -> {
+            open.remove(request);
+            charge.close();
+        });
+    }
+
+    /** Fails what is open. */
+    public void end() {
+        ended = true;
+        List.copyOf(open).forEach(request -> request.tryFail(noSession()));
+    }
+
+    /** For a connection without a session. */
+    public static StreamReader ended() {
+        return new StreamReader() {
+            @Override
+            public Future<Polled> poll(List<From> streams, int minBytes, int maxBytes, int waitMs, Sink sink) {
+                return Future.failedFuture(noSession());
+            }
+
+            @Override
+            public Future<List<Place>> find(List<Search> searches) {
+                return Future.failedFuture(noSession());
+            }
+        };
+    }
+
+    private static GatewayRefusal noSession() {
+        return new GatewayRefusal(ErrorCode.UNAVAILABLE, "the session has ended", 0);
+    }
+}

@@ -1,0 +1,165 @@
+package io.sluice.queuegroups.machine;
+
+import io.sluice.queuegroups.api.StreamPage.Part;
+import io.sluice.queuegroups.api.StreamPage.Unread;
+import io.sluice.queuegroups.api.StreamRead;
+import io.sluice.queuegroups.api.StreamRead.Cursor;
+import io.sluice.queuegroups.machine.group.GroupMachine;
+import io.sluice.queuegroups.machine.queue.TopicQueue;
+import io.sluice.queuegroups.machine.queue.topic.TopicLine;
+import io.sluice.queuegroups.machine.store.Line;
+import io.sluice.queuegroups.machine.store.LineCursor;
+import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.store.TimeIndex;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds what a {@link StreamRead} asks for, in steps between which entries may be applied. Changes no state.
+ *
+ * <p><em>Confined to:</em> one thread at a time.
+ */
+public final class StreamLookup {
+    /** Of one request. Each may need the read of an entry. */
+    private static final int MOST_RUNS = 4_096;
+    /** A look counts so many runs of a stream, and takes the rest to be alike. */
+    private static final int COUNTED_RUNS = 64;
+    /** The work of finding a position in its chunk, in runs. */
+    private static final int SEEK_WORK = 128;
+
+    private static final int STREAM_WORK = 4;
+    private static final int SEARCH_BYTES = 4 * TimeIndex.BLOCK_BYTES;
+
+    private final StreamRead request;
+    private final LongConsumer watcher;
+    private final List<Part> parts = new ArrayList<>();
+    private final List<Found> runs = new ArrayList<>();
+    private long foundBytes;
+    private int work;
+
+    /** Messages to read for a cursor. @param cursor its number in the request */
+    public record Found(int cursor, Run run) {}
+
+    /** @param watcher is told the id of a stream at its next change, if the request may wait */
+    public StreamLookup(StreamRead request, LongConsumer watcher) {
+        this.request = request;
+        this.watcher = watcher;
+    }
+
+    public StreamRead request() {
+        return request;
+    }
+
+    /** By cursor, without messages. */
+    public List<Part> parts() {
+        return parts;
+    }
+
+    /** By cursor, then by offset. */
+    public List<Found> runs() {
+        return runs;
+    }
+
+    public boolean isDone() {
+        return parts.size() == request.cursors().size();
+    }
+
+    /** @param mostWork in runs; the last stream may exceed it */
+    public void step(ShardMachine machine, int mostWork) {
+        work = 0;
+        while (!isDone() && work < mostWork) {
+            Cursor cursor = request.cursors().get(parts.size());
+            TopicLine stream = stream(machine, cursor);
+            if (stream != null && request.waitMs() > 0) {
+                machine.scope().changes().watch(cursor.queueId(), watcher);
+            }
+            work += STREAM_WORK;
+            parts.add(stream == null ? Part.AWAY : look(stream, cursor));
+        }
+    }
+
+    private @Nullable TopicLine stream(ShardMachine machine, Cursor cursor) {
+        GroupMachine group = machine.groups().find(cursor.groupId());
+        if (group == null
+                || group.tenantId() != request.tenantId()
+                || group.deleted()
+                || group.isStill()
+                || group.isKept()
+                || group.queues().outboxes().has(cursor.queueId())) {
+            return null;
+        }
+        return group.queues().find(cursor.queueId()) instanceof TopicQueue topic
+                        && topic.definition().isStream()
+                ? topic.all().wholeLine()
+                : null;
+    }
+
+    private Part look(TopicLine stream, Cursor cursor) {
+        Line line = stream.ready;
+        long from = request.kind() == StreamRead.Kind.SEARCH ? candidate(stream, cursor) : cursor.offset();
+        if (from < line.front() || from >= line.end()) {
+            return Part.at(line.front(), line.end(), line.end(), Unread.NONE);
+        }
+        work += SEEK_WORK;
+        LineCursor walk = new LineCursor(line);
+        Run first = from(walk, from);
+        if (first == null) {
+            return Part.at(line.front(), line.end(), line.end(), Unread.NONE);
+        }
+        Unread unread = Unread.NONE;
+        switch (request.kind()) {
+            case LOOK -> unread = estimate(line, walk, first);
+            case READ -> collect(walk, first, cursor.maxCount(), cursor.maxBytes());
+            case SEARCH ->
+                collect(walk, first, foundBytes < SEARCH_BYTES ? Integer.MAX_VALUE : 0, TimeIndex.BLOCK_BYTES);
+        }
+        return Part.at(line.front(), line.end(), first.position(), unread);
+    }
+
+    private long candidate(TopicLine stream, Cursor cursor) {
+        if (cursor.timeMs() == StreamRead.NO_TIME) {
+            return stream.ready.end();
+        }
+        work += 8 * SEEK_WORK;
+        return stream.candidate(cursor.offset(), cursor.timeMs());
+    }
+
+    private @Nullable Run from(LineCursor walk, long position) {
+        work++;
+        Run run = walk.at(position);
+        return run == null || run.position() >= position ? run : run.after((int) (position - run.position()));
+    }
+
+    private Unread estimate(Line line, LineCursor walk, Run first) {
+        long count = 0;
+        long bytes = 0;
+        Run run = first;
+        for (int i = 0; run != null && i < COUNTED_RUNS; i++) {
+            count += run.count();
+            bytes += run.bytes();
+            run = from(walk, run.endPosition());
+        }
+        long rest = run == null ? 0 : Math.min(line.end() - run.position(), line.messages() - count);
+        return new Unread(count + rest, bytes + rest * (bytes / Math.max(1, count)), first.bytesOf(1));
+    }
+
+    private void collect(LineCursor walk, Run first, int maxCount, long maxBytes) {
+        long countLeft = maxCount;
+        long bytesLeft = Math.max(maxBytes, first.bytesOf(1) + 1);
+        Run run = first;
+        while (run != null && runs.size() < MOST_RUNS) {
+            int count = (int)
+                    Math.min(Math.min(run.count(), countLeft), bytesLeft * run.count() / Math.max(1, run.bytes()));
+            if (count <= 0) {
+                return;
+            }
+            runs.add(new Found(parts.size(), run.first(count)));
+            countLeft -= count;
+            bytesLeft -= run.bytesOf(count);
+            foundBytes += run.bytesOf(count);
+            run = count < run.count() ? null : from(walk, run.endPosition());
+        }
+    }
+}

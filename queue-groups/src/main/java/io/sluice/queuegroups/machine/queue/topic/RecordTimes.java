@@ -1,0 +1,50 @@
+package io.sluice.queuegroups.machine.queue.topic;
+
+import io.sluice.protocol.KafkaOrigin;
+import io.sluice.protocol.MessageFormat;
+import io.sluice.queuegroups.machine.store.Line;
+import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.store.TimeIndex;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The times of a stream's messages. Until the first record of Kafka these are the server's, which only rise. From that
+ * record on, a {@link TimeIndex} has them.
+ */
+final class RecordTimes {
+    private RecordTimes() {}
+
+    /**
+     * Returns the index with the run, or null while the stream needs none.
+     *
+     * @param position of the run's first message in the entry
+     */
+    static @Nullable TimeIndex add(@Nullable TimeIndex index, Line line, Run run, ByteBuffer entry, int position) {
+        boolean needed = index != null;
+        long greatestMs = Long.MIN_VALUE;
+        int at = position;
+        for (int i = 0; i < run.count(); i++) {
+            needed = needed || KafkaOrigin.metadataPosition(entry, at) >= 0;
+            greatestMs = Math.max(
+                    greatestMs, needed ? KafkaOrigin.timestampMs(entry, at, run.publishedMs()) : run.publishedMs());
+            at += MessageFormat.sizeBytes(entry, at);
+        }
+        if (!needed) {
+            return null;
+        }
+        TimeIndex extended = index == null ? new TimeIndex(run.position()) : index;
+        extended.add(run, greatestMs, line);
+        return extended;
+    }
+
+    /** No message between {@code from} and the result has that time or a later one. */
+    static long candidate(@Nullable TimeIndex index, Line line, long from, long timeMs) {
+        long position = Math.max(from, line.front());
+        if (index != null && position >= index.start()) {
+            return index.candidate(position, timeMs);
+        }
+        long entered = Math.max(position, line.positionAt(timeMs));
+        return index == null || entered < index.start() ? entered : index.candidate(position, timeMs);
+    }
+}

@@ -1,0 +1,76 @@
+package io.sluice.queuegroups.shard;
+
+import io.sluice.config.HeapUse;
+import io.sluice.log.api.DamagedLogException;
+import io.sluice.queuegroups.api.command.TickCommand;
+import io.sluice.queuegroups.machine.ShardMachine;
+import io.sluice.queuegroups.shard.append.Pending;
+import io.sluice.queuegroups.shard.leader.ShardLeader;
+import io.sluice.queuegroups.shard.read.ReadHost;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects reads by offset to a replica on this node. */
+record ReplicaReadHost(Context context, ShardReplica replica, NodeParts node, ShardLeader leader) implements ReadHost {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaReadHost.class);
+
+    @Override
+    public boolean leads() {
+        return leader.leads() && replica.machine().term() != 0;
+    }
+
+    @Override
+    public Future<Void> withMachine(Consumer<ShardMachine> task) {
+        return leader.ask(machine -> {
+                    task.accept(machine);
+                    return true;
+                })
+                .mapEmpty();
+    }
+
+    @Override
+    public Future<Void> commit() {
+        Promise<Void> applied = Promise.promise();
+        leader.propose(new Pending(new TickCommand().forShard(), failure -> applied.complete(null, failure)));
+        return applied.future();
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        context.runOnContext(now -> task.run());
+    }
+
+    @Override
+    public Runnable after(long delayMs, Runnable task) {
+        long timerId = context.owner().setTimer(delayMs, fired -> task.run());
+        return () -> context.owner().cancelTimer(timerId);
+    }
+
+    @Override
+    public long nowMs() {
+        return node.env().clocks().steadyMs().getAsLong();
+    }
+
+    @Override
+    public void charge(long tenantId, long bytes) {
+        node.figures().heap().charge(tenantId, HeapUse.BUFFERS, bytes);
+    }
+
+    @Override
+    public void delivered(long tenantId, long count, long bytes) {
+        node.figures().tenant(tenantId).delivered(count, bytes);
+    }
+
+    @Override
+    public void unreadable(Throwable failure) {
+        String name = ShardReplica.name(replica.shard());
+        LOG.warn("{}: cannot read the messages of a stream: {}", name, failure.toString());
+        if (failure instanceof DamagedLogException damage) {
+            node.env().fatal().onFatal(name, damage);
+        }
+    }
+}
