@@ -2,9 +2,9 @@ package io.sluice.gatewaykafka;
 
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gatewaykafka.admin.TopicHandlers;
-import io.sluice.gatewaykafka.groups.ConsumerGroupApis;
 import io.sluice.gatewaykafka.fetch.FetchCall;
 import io.sluice.gatewaykafka.fetch.ListOffsetsCall;
+import io.sluice.gatewaykafka.groups.ConsumerGroupApis;
 import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.wire.KafkaApi;

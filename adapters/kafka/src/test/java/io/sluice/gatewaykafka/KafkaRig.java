@@ -32,10 +32,19 @@ import org.apache.kafka.common.protocol.MessageUtil;
 
 /** The adapter on an {@link AdapterRig}. Its clients write and parse with the message classes of kafka-clients. */
 public final class KafkaRig {
-    public final AdapterRig node = new AdapterRig();
+    public final AdapterRig node;
     public final FixedCluster cluster = new FixedCluster();
-    private final KafkaLoop loop = (KafkaLoop)
-            new KafkaProtocol(List.of(), node.tenants, node.admin, cluster, () -> AdapterRig.NOW_MS).open(node.loop);
+    private final KafkaLoop loop;
+
+    public KafkaRig() {
+        this(new AdapterRig());
+    }
+
+    public KafkaRig(AdapterRig node) {
+        this.node = node;
+        this.loop = (KafkaLoop) new KafkaProtocol(List.of(), node.tenants, node.admin, cluster, () -> AdapterRig.NOW_MS)
+                .open(node.loop);
+    }
 
     /** All that are served. */
     public static List<Integer> versions(KafkaApi api) {

@@ -1,39 +1,51 @@
 package io.sluice.gateway.flow;
 
+import io.sluice.gateway.spi.Timers;
 import io.sluice.gateway.turn.TurnTasks;
-import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
- * Lets one tenant's reads of streams on one event loop go to their shards in the order of arrival. It bounds the bodies
- * on the bus, and the debt that readers can run up together before the delivery rate stops them.
+ * Lets one tenant's reads of streams on one event loop go to their shards. It bounds the bodies on the bus, and the debt
+ * that readers can run up together before a rate stops them.
  *
- * <p><em>Confined to:</em> one event loop.
+ * <p>The lowest ticket goes first. A session keeps its ticket until it is served, also over polls that end empty.
+ * <em>Confined to:</em> one event loop.
  */
 public final class ReadTurns {
     /** The weight of a read of the largest size. */
     public static final int FULL = 64;
 
     private static final int WINDOW = 3 * FULL;
+    private static final int AGAIN_MS = 2;
 
     private final Pace pace;
-    private final Set<Runnable> waiting = new LinkedHashSet<>();
+    private final Timers timers;
+    private final TreeMap<Long, Runnable> waiting = new TreeMap<>();
     private final Runnable pump = this::pump;
+    private long lastTicket;
     private long weight;
     private boolean pumping;
+    private boolean armed;
 
-    ReadTurns(Pace pace) {
+    ReadTurns(Pace pace, Timers timers) {
         this.pace = pace;
+        this.timers = timers;
     }
 
-    /** Runs the reader once in its turn, perhaps now. Adding it twice is adding it once. */
-    public void await(Runnable reader) {
-        waiting.add(reader);
-        pump();
+    public long ticket() {
+        return ++lastTicket;
     }
 
-    public void forget(Runnable reader) {
-        waiting.remove(reader);
+    /** Offers the reader a turn, perhaps now, and further ones until its ticket is forgotten. */
+    public void await(long ticket, Runnable reader) {
+        if (waiting.put(ticket, reader) == null) {
+            pump();
+        }
+    }
+
+    public void forget(long ticket) {
+        waiting.remove(ticket);
     }
 
     public void began(int readWeight) {
@@ -50,14 +62,22 @@ public final class ReadTurns {
             return;
         }
         pumping = true;
-        while (!waiting.isEmpty() && weight < WINDOW && !pace.paused()) {
-            Runnable next = waiting.iterator().next();
-            waiting.remove(next);
-            TurnTasks.runOne(next);
+        Map.Entry<Long, Runnable> next = waiting.firstEntry();
+        for (; next != null && weight < WINDOW && !pace.paused(); next = waiting.higherEntry(next.getKey())) {
+            TurnTasks.runOne(next.getValue());
         }
         pumping = false;
-        if (!waiting.isEmpty() && weight < WINDOW) {
+        if (waiting.isEmpty() || weight >= WINDOW) {
+            return;
+        }
+        if (pace.paused()) {
             pace.await(pump);
+        } else if (!armed) {
+            armed = true;
+            timers.after(AGAIN_MS, () -> {
+                armed = false;
+                pump();
+            });
         }
     }
 }

@@ -33,7 +33,7 @@ public final class TenantFlow {
         this.unackedWaiters = new UnackedWaiters(timers);
         this.publishPace = new Pace(timers);
         this.deliverPace = new Pace(timers);
-        this.reads = new ReadTurns(deliverPace);
+        this.reads = new ReadTurns(deliverPace, timers);
         this.operations = new OperationPace(gate, timers);
     }
 

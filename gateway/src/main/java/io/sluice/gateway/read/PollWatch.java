@@ -57,8 +57,11 @@ final class PollWatch {
             } else {
                 waitMs = 0;
             }
-            waitMs = stream.pauseMs > 0 ? Math.min(waitMs, stream.pauseMs) : waitMs;
+            waitMs = stream.hiddenMs() > 0 ? Math.min(waitMs, stream.hiddenMs()) : waitMs;
             waitMs = round > 0 && stream.part.isAway() ? Math.min(waitMs, ReadScope.RETRY_MS) : waitMs;
+        }
+        if (round > 0 && readyBytes(streams) >= minBytes) {
+            waitMs = 0;
         }
         int asked = round;
         if (byShard.isEmpty()) {

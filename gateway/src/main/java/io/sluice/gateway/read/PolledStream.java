@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One stream of a poll, and what is known of it. <em>Confined to:</em> one event loop. */
 final class PolledStream {
+    /** So long before a rule's pause ends, its readers line up. Else the quickest would always win. */
+    private static final int LINE_UP_MS = 25;
+
     final int number;
     final From from;
     Part part = Part.AWAY;
@@ -52,13 +55,18 @@ final class PolledStream {
         pauseMs = pace == null ? 0 : Math.max(1, pace.waitMs());
     }
 
+    /** For how long its messages do not count as ready. */
+    long hiddenMs() {
+        return Math.max(0, pauseMs - LINE_UP_MS);
+    }
+
     QueueRef queue() {
         return Objects.requireNonNull(queue);
     }
 
     /** The most that it counts towards the poll's minimum. */
     int countedBytes() {
-        return refusal != null || pauseMs > 0 ? 0 : Math.max(1, from.maxBytes());
+        return refusal != null || hiddenMs() > 0 ? 0 : Math.max(1, from.maxBytes());
     }
 
     long readyBytes() {

@@ -23,7 +23,7 @@ public final class ReadSession implements StreamReader {
 
     public ReadSession(ReadScope scope) {
         this.scope = scope;
-        this.rotation = new StreamRotation(scope.heap());
+        this.rotation = new StreamRotation(scope);
     }
 
     @Override

@@ -45,8 +45,11 @@ final class StreamPoll {
     private final Sink sink;
     private final MemoryAccount memory;
     private final Backlog.Share share;
-    private final Runnable turn = this::read;
-    private final MemoryWaiters.Waiter waiter = this::awaitTurn;
+    private final Runnable turn = this::takeTurn;
+    private final MemoryWaiters.Waiter waiter = () -> {
+        awaitTurn();
+        return false;
+    };
     private final ArrayDeque<PolledStream> toHandOver = new ArrayDeque<>();
     private long beganMs;
     private long turnDeadlineMs;
@@ -71,6 +74,10 @@ final class StreamPoll {
 
     void begin() {
         beganMs = scope.nowMs();
+        watch();
+    }
+
+    private void watch() {
         new PollWatch(scope, streams, demand.minBytes, demand.deadlineMs, result.future(), this::watched).ask();
     }
 
@@ -80,28 +87,34 @@ final class StreamPoll {
             return;
         }
         turnDeadlineMs = Math.max(demand.deadlineMs, scope.nowMs() + TURN_WAIT_MS);
-        if (!awaitTurn()) {
-            scope.peer().memory().waiters().add(waiter);
-        }
+        scope.peer().memory().waiters().add(waiter);
+        awaitTurn();
     }
 
-    /** Returns whether the wait is over. */
-    private boolean awaitTurn() {
+    /** Repeated until the read begins or the poll ends. */
+    private void awaitTurn() {
         if (scope.nowMs() >= turnDeadlineMs) {
             finish((int) Math.min(MOST_THROTTLE_MS, scope.flow().deliverPace.waitMs()));
         } else if (scope.peer().writable()) {
-            scope.flow().reads.await(turn);
+            scope.flow().reads.await(rotation.ticket(), turn);
         }
-        return weight > 0 || result.future().isComplete();
     }
 
-    private void read() {
+    private void takeTurn() {
         List<PolledStream> ready = rotation.order(streams);
         ready.forEach(stream -> stream.checkRules(scope));
         ready.removeIf(stream -> stream.pauseMs > 0);
-        if (ready.isEmpty()) {
-            return;
+        if (!ready.isEmpty()) {
+            scope.flow().reads.forget(rotation.ticket());
+            read(ready);
+        } else if (PollWatch.readyBytes(streams) == 0) {
+            // Others have used up the rule's rate. Streams without the rule must not wait for it.
+            release();
+            watch();
         }
+    }
+
+    private void read(List<PolledStream> ready) {
         ReadPlan plan = new ReadPlan(scope, ready, demand.maxBytes);
         if (memory.isShortOf(COPIES * plan.maxBytes()) || memory.lacksHeapFor(COPIES * plan.maxBytes())) {
             plan = new ReadPlan(scope, ready, Math.min(demand.maxBytes, SCARCE_BYTES));
@@ -218,7 +231,7 @@ final class StreamPoll {
 
     /** The turn lasts until the shards have answered, so a client gains nothing by hanging up. */
     private void release() {
-        scope.flow().reads.forget(turn);
+        scope.flow().reads.forget(rotation.ticket());
         scope.peer().memory().waiters().remove(waiter);
         toHandOver.clear();
         memory.waitNoMore();

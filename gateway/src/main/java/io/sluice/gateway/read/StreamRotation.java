@@ -1,5 +1,6 @@
 package io.sluice.gateway.read;
 
+import io.sluice.gateway.flow.ReadTurns;
 import io.sluice.gateway.spi.HeapCharge;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,10 +23,18 @@ final class StreamRotation {
     private final Map<Long, Long> servedAt = new LinkedHashMap<>();
 
     private final HeapCharge heap;
-    private long clock;
+    private final ReadTurns turns;
+    private long ticket;
 
-    StreamRotation(HeapCharge heap) {
-        this.heap = heap;
+    StreamRotation(ReadScope scope) {
+        this.heap = scope.heap();
+        this.turns = scope.flow().reads;
+        this.ticket = turns.ticket();
+    }
+
+    /** The session's place among the readers of its tenant. */
+    long ticket() {
+        return ticket;
     }
 
     /** Those that have messages, in a list that the caller may change. */
@@ -44,6 +53,7 @@ final class StreamRotation {
                 servedAt.remove(servedAt.keySet().iterator().next());
             }
         }
-        servedAt.put(stream.from.queueId(), ++clock);
+        ticket = turns.ticket();
+        servedAt.put(stream.from.queueId(), ticket);
     }
 }

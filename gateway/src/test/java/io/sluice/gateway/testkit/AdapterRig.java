@@ -1,5 +1,6 @@
 package io.sluice.gateway.testkit;
 
+import io.github.bucket4j.TimeMeter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sluice.gateway.api.FailedLogins;
@@ -21,6 +22,8 @@ import io.sluice.protocol.frame.GoAway;
 import io.sluice.protocol.frame.OpenReplies;
 import io.sluice.protocol.frame.RepliesOpened;
 import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.tenantmanager.admission.AdmissionControl;
+import io.sluice.tenantmanager.admission.LocalTokenSource;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.GroupView;
 import java.util.List;
@@ -47,11 +50,16 @@ public final class AdapterRig {
     public final Loop loop;
 
     public AdapterRig() {
+        this(false);
+    }
+
+    /** @param realRates whether the real admission applies the tenants' limits, in place of their {@link FakeGate}s */
+    public AdapterRig(boolean realRates) {
         NodeServices node = new NodeServices(
                 "n1",
                 TestSettings.plain(),
                 tenants,
-                tenants,
+                realRates ? realAdmission() : tenants,
                 FakeTenants.KEYS,
                 shards,
                 new FailedLogins(),
@@ -66,6 +74,23 @@ public final class AdapterRig {
         tenants.version = FormatVersion.NEWEST;
         tenants.onChange(loop::changed);
         admin.makeQueue(JOBS, Map.of("maxMessages", 3L));
+    }
+
+    private AdmissionControl realAdmission() {
+        TimeMeter clock = new TimeMeter() {
+            @Override
+            public long currentTimeNanos() {
+                return time.nowNs();
+            }
+
+            @Override
+            public boolean isWallClockBased() {
+                return false;
+            }
+        };
+        AdmissionControl real = new AdmissionControl(tenants, new LocalTokenSource(clock), meters);
+        tenants.onChange(real::changed);
+        return real;
     }
 
     public Socket connect(GatewayProtocol protocol) {
@@ -142,6 +167,10 @@ public final class AdapterRig {
 
         public boolean isReadByNode() {
             return wire.reads;
+        }
+
+        public void stopReading() {
+            wire.inbox = null;
         }
 
         public boolean isClosedByNode() {

@@ -127,7 +127,7 @@ public final class FakeTenants implements Directory, Admission {
         return put(tenantId, "orders", change.apply(views.get(tenantId).groups().get("orders")));
     }
 
-    TenantChange put(long tenantId, String name, GroupView group) {
+    public TenantChange put(long tenantId, String name, GroupView group) {
         views.computeIfPresent(tenantId, (id, view) -> {
             Map<String, GroupView> groups = new HashMap<>(view.groups());
             groups.put(name, group);

@@ -50,7 +50,7 @@ public enum CommandType {
     CHANGE_PRESENCE(30, 3),
     DECLARE(31, 3, 4),
     CHANGE_ROUTING(60, 3, 4),
-    COUNT_READS(62, 4),
+    COUNT_READS(63, 4),
     /** From the shard's leader. */
     TICK(32),
     RELOCATE(33, 1, 3),

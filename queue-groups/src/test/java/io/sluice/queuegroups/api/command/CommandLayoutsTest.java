@@ -276,6 +276,11 @@ class CommandLayoutsTest {
         }
     }
 
+    @Test
+    void eachCommandHasANumberOfItsOwn() {
+        assertThat(CommandType.values()).extracting(CommandType::wire).doesNotHaveDuplicates();
+    }
+
     private static String names(Enum<?>[] values) {
         return String.join(" ", Arrays.stream(values).map(Enum::name).toList());
     }
