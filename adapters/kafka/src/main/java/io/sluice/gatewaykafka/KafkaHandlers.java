@@ -7,6 +7,8 @@ import io.sluice.gatewaykafka.fetch.ListOffsetsCall;
 import io.sluice.gatewaykafka.groups.ConsumerGroupApis;
 import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.link.KafkaNode;
+import io.sluice.gatewaykafka.produce.ProduceHandler;
+import io.sluice.gatewaykafka.produce.ProducerIds;
 import io.sluice.gatewaykafka.wire.KafkaApi;
 import java.util.EnumMap;
 import java.util.Map;
@@ -29,6 +31,9 @@ final class KafkaHandlers {
         table.putAll(TopicHandlers.open(services.timers()));
 
         // Producers
+        ProducerIds ids = new ProducerIds();
+        table.put(KafkaApi.INIT_PRODUCER_ID, ids);
+        table.put(KafkaApi.PRODUCE, new ProduceHandler(ids));
 
         // Consumers
         table.put(KafkaApi.FETCH, FetchCall::handle);

@@ -1,0 +1,40 @@
+package io.sluice.gatewaykafka.produce;
+
+import io.sluice.gateway.spi.session.GatewayRefusal;
+import io.sluice.gatewaykafka.wire.KafkaError;
+
+/**
+ * Why a batch has no offset.
+ *
+ * @param recordIndex of the record that is the cause, or -1
+ */
+record BatchRefusal(KafkaError error, String message, int recordIndex) {
+    static final BatchRefusal TRANSACTION = new BatchRefusal(
+            KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+            "Kafka's transactions are not supported: remove transactional.id");
+
+    static final BatchRefusal IN_DOUBT = new BatchRefusal(
+            KafkaError.REQUEST_TIMED_OUT, "the shard did not answer, so the batch may be stored or not");
+
+    static final BatchRefusal BEHIND = retry("an earlier batch was refused");
+
+    BatchRefusal(KafkaError error, String message) {
+        this(error, message, -1);
+    }
+
+    /** All clients retry this error, take it to mean "not stored", and keep their metadata and their epoch. */
+    static BatchRefusal retry(String cause) {
+        return new BatchRefusal(KafkaError.NOT_ENOUGH_REPLICAS, "not stored, send it again: " + cause);
+    }
+
+    static BatchRefusal of(GatewayRefusal refusal) {
+        KafkaError error = switch (refusal.code) {
+            case CONFLICT -> KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER;
+            case ALREADY_EXISTS -> KafkaError.INVALID_PRODUCER_EPOCH;
+            case FORBIDDEN -> KafkaError.POLICY_VIOLATION;
+            case BAD_FRAME -> KafkaError.INVALID_RECORD;
+            default -> KafkaError.of(refusal.code);
+        };
+        return new BatchRefusal(error, refusal.reason);
+    }
+}

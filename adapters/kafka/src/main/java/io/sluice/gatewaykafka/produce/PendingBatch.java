@@ -1,0 +1,151 @@
+package io.sluice.gatewaykafka.produce;
+
+import io.sluice.gatewaykafka.records.BadBatch;
+import io.sluice.gatewaykafka.records.BatchIdentity;
+import io.sluice.gatewaykafka.records.ProducedBatch;
+import io.sluice.gatewaykafka.records.RecordDecoder;
+import io.sluice.gatewaykafka.topics.KafkaConfig;
+import io.sluice.gatewaykafka.topics.TopicConfigs;
+import io.sluice.gatewaykafka.wire.KafkaError;
+import io.sluice.protocol.Stamp;
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
+
+/** What a request has for one partition. It is decoded only when it may go, since it may grow a thousandfold. */
+final class PendingBatch {
+    static final Comparator<PendingBatch> OLDEST_FIRST = Comparator.comparingLong(batch -> batch.number);
+
+    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
+    private static final int WITH_ZSTD = 7;
+
+    final ProduceCall call;
+    final ProduceLane.Key key;
+    final BatchIdentity identity;
+
+    /** Ascends within the connection. */
+    long number;
+
+    @Nullable
+    ProduceLane lane;
+
+    /** The client's, or else the lane's from its first attempt on. */
+    @Nullable
+    Stamp stamp;
+
+    /** Whether an attempt has ended without a known outcome. */
+    boolean inDoubt;
+
+    long appendTimeMs = RecordDecoder.CREATE_TIME;
+
+    /** In the stream, where offsets begin at 1. */
+    long firstOffset;
+
+    @Nullable
+    BatchRefusal refusal;
+
+    /** Kafka's records, and after {@link #decode} the messages. */
+    private ByteBuffer content;
+
+    private int count;
+    private int inflatedBytes;
+
+    PendingBatch(ProduceCall call, ProduceLane.Key key, ByteBuffer records) {
+        this.call = call;
+        this.key = key;
+        this.content = records;
+        this.identity = BatchIdentity.of(records);
+        this.stamp = identity.stamp();
+    }
+
+    boolean isIdempotent() {
+        return identity.stamp() != null;
+    }
+
+    boolean isDecoded() {
+        return count > 0;
+    }
+
+    int count() {
+        return count;
+    }
+
+    ByteBuffer messages() {
+        return content;
+    }
+
+    int bytes() {
+        return content.remaining();
+    }
+
+    /** What decoding has produced beyond the bytes that arrived. */
+    int inflatedBytes() {
+        return Math.max(0, inflatedBytes);
+    }
+
+    /** Returns why a topic with these configs does not take it, or null. */
+    @Nullable
+    BatchRefusal decode(RecordDecoder decoder, TopicConfigs configs, int maxBytes, long nowMs) {
+        if (bytes() > configs.maxMessageBytes()) {
+            return new BatchRefusal(
+                    KafkaError.MESSAGE_TOO_LARGE,
+                    "the batch has " + bytes() + " bytes: raise the topic's max.message.bytes of "
+                            + configs.maxMessageBytes());
+        }
+        if (call.version < WITH_ZSTD && RecordDecoder.isZstd(content)) {
+            return new BatchRefusal(KafkaError.UNSUPPORTED_COMPRESSION_TYPE, "zstd needs version 7 of Produce");
+        }
+        appendTimeMs = configs.appendsTime() ? nowMs : RecordDecoder.CREATE_TIME;
+        try {
+            ProducedBatch decoded = decoder.decode(content, maxBytes, appendTimeMs);
+            inflatedBytes = decoded.messages().remaining() - bytes();
+            content = decoded.messages();
+            count = decoded.count();
+            return checkRecords(decoded, configs, nowMs);
+        } catch (BadBatch e) {
+            inflatedBytes = e.inflatedBytes();
+            return new BatchRefusal(e.error(), e.getMessage());
+        }
+    }
+
+    private static @Nullable BatchRefusal checkRecords(ProducedBatch batch, TopicConfigs configs, long nowMs) {
+        if (configs.compacted() && batch.firstKeylessIndex() >= 0) {
+            return new BatchRefusal(
+                    KafkaError.INVALID_RECORD,
+                    "the topic is compacted: give each record a key",
+                    batch.firstKeylessIndex());
+        }
+        long eitherMs = configs.number(KafkaConfig.MESSAGE_TIMESTAMP_DIFFERENCE_MAX_MS);
+        long afterMs = Math.min(eitherMs, configs.number(KafkaConfig.MESSAGE_TIMESTAMP_AFTER_MAX_MS));
+        long beforeMs = Math.min(eitherMs, configs.number(KafkaConfig.MESSAGE_TIMESTAMP_BEFORE_MAX_MS));
+        if (batch.maxTimestampMs() > nowMs && batch.maxTimestampMs() - nowMs > afterMs) {
+            return badTime(batch.maxTimestampMs(), afterMs, "after");
+        }
+        // A record without a timestamp has -1.
+        return batch.minTimestampMs() >= 0 && nowMs - batch.minTimestampMs() > beforeMs
+                ? badTime(batch.minTimestampMs(), beforeMs, "before")
+                : null;
+    }
+
+    private static BatchRefusal badTime(long timestampMs, long mostMs, String side) {
+        return new BatchRefusal(
+                KafkaError.INVALID_TIMESTAMP,
+                "timestamp " + timestampMs + " is more than " + mostMs + " ms " + side
+                        + " the server's time: check the clock, or raise message.timestamp." + side + ".max.ms");
+    }
+
+    void stored(long offset) {
+        firstOffset = offset;
+        end();
+    }
+
+    void refuse(BatchRefusal why) {
+        refusal = inDoubt ? BatchRefusal.IN_DOUBT : why;
+        end();
+    }
+
+    private void end() {
+        content = NOTHING;
+        call.batchEnded();
+    }
+}

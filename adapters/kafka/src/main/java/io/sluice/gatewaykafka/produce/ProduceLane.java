@@ -1,0 +1,301 @@
+package io.sluice.gatewaykafka.produce;
+
+import io.sluice.gateway.spi.session.AdapterAppender;
+import io.sluice.gateway.spi.session.GatewayRefusal;
+import io.sluice.gatewaykafka.topics.KafkaTopic;
+import io.sluice.gatewaykafka.topics.TopicAccess;
+import io.sluice.gatewaykafka.topics.TopicLookup;
+import io.sluice.gatewaykafka.wire.KafkaError;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.Stamp;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The batches of one connection for one partition. After a refusal that may pass, it sends them again in order. It
+ * stamps those of a client without idempotence itself, so that its own retries neither double nor reorder them.
+ *
+ * <p><em>Invariants:</em> no more batches are under way than a stream remembers. After a refusal nothing is sent until
+ * all of them have an outcome.
+ */
+final class ProduceLane {
+    private static final int FIRST_BACKOFF_MS = 20;
+    private static final int MOST_BACKOFF_MS = 1_000;
+
+    /** This node may hear of a new topic later than the client. It looks so often, which takes about 0.6 s. */
+    private static final int TOPIC_ATTEMPTS = 5;
+
+    private final ProducingClient owner;
+    private final Key key;
+    private final ArrayDeque<PendingBatch> waiting = new ArrayDeque<>(2);
+    private final List<PendingBatch> returned = new ArrayList<>(0);
+    private int sentCount;
+    private int failureCount;
+    private boolean backsOff;
+    private String lastFailure = "";
+    private @Nullable QueueAddress address;
+    private @Nullable RetryBarrier barrier;
+
+    /** The earliest batch of an idempotent client that was refused, and has not been stored since. */
+    private @Nullable Stamp missing;
+
+    /** Of its own stamps; 0 once a refusal has left a gap in them. */
+    private int epoch;
+
+    private int nextSequence;
+    private long usedNs;
+
+    record Key(String topic, int partition) implements Comparable<Key> {
+        @Override
+        public int compareTo(Key other) {
+            return partition == other.partition
+                    ? topic.compareTo(other.topic)
+                    : Integer.compare(partition, other.partition);
+        }
+    }
+
+    ProduceLane(ProducingClient owner, Key key) {
+        this.owner = owner;
+        this.key = key;
+    }
+
+    void add(PendingBatch batch) {
+        usedNs = owner.nowNs();
+        batch.lane = this;
+        if (barrier != null && (!batch.call.wantsAnswer() || barrier.opensFor(batch, usedNs))) {
+            barrier = null;
+            owner.retried(batch.call);
+        }
+        if (barrier == null && owner.refusesBacklog() && batch.call.wantsAnswer()) {
+            barrier = new RetryBarrier(batch, BatchRefusal.BEHIND);
+        }
+        if (barrier != null) {
+            refuse(batch, barrier.reason);
+        } else {
+            waiting.add(batch);
+            owner.hold(batch.bytes());
+        }
+    }
+
+    /** Its outcome is being written to the client. */
+    void answered(PendingBatch batch) {
+        usedNs = owner.nowNs();
+        if (barrier != null && batch.refusal != null) {
+            barrier.refusalWritten(batch, usedNs);
+        }
+    }
+
+    long rateWaitMs() {
+        return address == null ? 0 : owner.appender.rateWaitMs(address);
+    }
+
+    boolean isIdle() {
+        return sentCount == 0 && waiting.isEmpty();
+    }
+
+    boolean isIdleSince(long ns) {
+        return isIdle() && usedNs - ns <= 0;
+    }
+
+    boolean isOverdue(long nowNs) {
+        return !waiting.isEmpty() && waiting.element().call.isOverdue(nowNs);
+    }
+
+    /** Whether only credit or rates could hold back its {@link #next} batch. */
+    boolean wantsToSend() {
+        return !waiting.isEmpty()
+                && !backsOff
+                && returned.isEmpty()
+                && sentCount < (epoch == 0 && !next().isIdempotent() ? 1 : Stamp.REMEMBERED_BATCHES);
+    }
+
+    PendingBatch next() {
+        return waiting.element();
+    }
+
+    /** Sends or refuses the next batch. Returns false if that must wait. */
+    boolean advance(TopicLookup topics) {
+        TopicLookup.Found found = topics.find(key.topic, key.partition, TopicAccess.PUBLISH);
+        KafkaTopic topic = found.topic();
+        if (topic == null) {
+            return lacksTopic(new BatchRefusal(found.error(), found.message()));
+        }
+        QueueAddress to = address == null ? topic.address(key.partition) : address;
+        address = to;
+        if (!owner.appender.isReady(to)) {
+            return false;
+        }
+        PendingBatch batch = take();
+        BatchRefusal refusal = batch.isDecoded() ? null : owner.decode(batch, topic.configs());
+        if (refusal == null) {
+            send(batch, to);
+        } else {
+            refuse(batch, refusal);
+        }
+        return true;
+    }
+
+    private boolean lacksTopic(BatchRefusal refusal) {
+        if (sentCount > 0) {
+            return false;
+        }
+        if (refusal.error() != KafkaError.UNKNOWN_TOPIC_OR_PARTITION) {
+            refuseWaiting(refusal);
+        } else if (failureCount < TOPIC_ATTEMPTS) {
+            backOff(refusal.message());
+        } else {
+            askForRetry(refusal);
+        }
+        return true;
+    }
+
+    private PendingBatch take() {
+        owner.hold(-next().bytes());
+        return waiting.remove();
+    }
+
+    private void send(PendingBatch batch, QueueAddress to) {
+        Stamp stamp = batch.stamp;
+        if (stamp == null || !batch.isIdempotent() && stamp.epoch() != epoch) {
+            stamp = ownStamp(batch.count());
+            batch.stamp = stamp;
+        }
+        boolean first = sentCount++ == 0;
+        owner.underWay(batch.bytes());
+        owner.appender.append(
+                to,
+                new Stamp(stamp.producerId(), stamp.epoch(), stamp.sequence(), first && !followsMissing(batch)),
+                batch.count(),
+                batch.messages(),
+                new Attempt(batch, first));
+    }
+
+    private Stamp ownStamp(int count) {
+        if (epoch == 0) {
+            epoch = owner.nextEpoch();
+            nextSequence = 0;
+        }
+        Stamp stamp = new Stamp(owner.producerId, epoch, nextSequence, false);
+        nextSequence = Stamp.next(nextSequence, count);
+        return stamp;
+    }
+
+    private boolean followsMissing(PendingBatch batch) {
+        return missing != null && batch.stamp != null && batch.stamp.follows(missing);
+    }
+
+    /** One append of a batch. */
+    private final class Attempt implements AdapterAppender.Appended {
+        private final PendingBatch batch;
+        private final boolean first;
+
+        /** @param first whether no other batch was under way */
+        Attempt(PendingBatch batch, boolean first) {
+            this.batch = batch;
+            this.first = first;
+        }
+
+        @Override
+        public void stored(long firstOffset) {
+            owner.underWay(-batch.bytes());
+            failureCount = 0;
+            if (missing != null && batch.stamp != null && !missing.follows(batch.stamp)) {
+                missing = null;
+            }
+            batch.stored(firstOffset);
+            attemptEnded();
+        }
+
+        @Override
+        public void refused(GatewayRefusal refusal) {
+            owner.underWay(-batch.bytes());
+            ErrorCode code = refusal.code;
+            batch.inDoubt |= code == ErrorCode.UNAVAILABLE || code == ErrorCode.INTERNAL;
+            // A shard may hear of a new topic later than this node.
+            boolean mayPass = code.retryable() || code == ErrorCode.INTERNAL || code == ErrorCode.NOT_FOUND;
+            if (mayPass || !returned.isEmpty() || code == ErrorCode.CONFLICT && !first) {
+                returned.add(batch);
+                owner.hold(batch.bytes());
+                if (mayPass) {
+                    backOff(refusal.reason);
+                }
+            } else if (batch.inDoubt) {
+                // Later batches may be stored too, so they must not get new stamps.
+                askForRetry(BatchRefusal.BEHIND);
+                barrier = new RetryBarrier(batch, BatchRefusal.BEHIND);
+                refuse(batch, BatchRefusal.IN_DOUBT);
+            } else {
+                // After a gap librdkafka changes its epoch, which would double a missing batch that is in doubt.
+                refuse(
+                        batch,
+                        code == ErrorCode.CONFLICT && followsMissing(batch)
+                                ? BatchRefusal.BEHIND
+                                : BatchRefusal.of(refusal));
+            }
+            attemptEnded();
+        }
+    }
+
+    private void attemptEnded() {
+        if (--sentCount == 0 && !returned.isEmpty()) {
+            returned.sort(PendingBatch.OLDEST_FIRST.reversed());
+            returned.forEach(waiting::addFirst);
+            returned.clear();
+            if (barrier != null) {
+                askForRetry(barrier.reason);
+            }
+        }
+        owner.sendSoon();
+    }
+
+    void notOpened(String group, String reason) {
+        if (address != null && address.group().equals(group)) {
+            backOff(reason);
+        }
+    }
+
+    private void backOff(String reason) {
+        lastFailure = reason;
+        if (!backsOff) {
+            backsOff = true;
+            long delayMs = Math.min(MOST_BACKOFF_MS, FIRST_BACKOFF_MS << Math.min(failureCount++, Short.SIZE));
+            owner.after(delayMs, () -> {
+                backsOff = false;
+                owner.sendSoon();
+            });
+        }
+    }
+
+    /** The client would soon time out: gives all batches back to it that are not under way. */
+    void giveBack() {
+        if (!waiting.isEmpty() && next().call.wantsAnswer()) {
+            askForRetry(BatchRefusal.retry(
+                    failureCount > 0 ? lastFailure : "it waited too long for a publish rate, or for its shard"));
+        }
+    }
+
+    private void askForRetry(BatchRefusal reason) {
+        if (!waiting.isEmpty() && (barrier == null || barrier.isBehind(next()))) {
+            barrier = new RetryBarrier(next(), reason);
+        }
+        refuseWaiting(reason);
+    }
+
+    private void refuseWaiting(BatchRefusal reason) {
+        while (!waiting.isEmpty()) {
+            refuse(take(), reason);
+        }
+    }
+
+    private void refuse(PendingBatch batch, BatchRefusal reason) {
+        if (batch.isIdempotent()) {
+            missing = followsMissing(batch) ? missing : batch.stamp;
+        } else if (batch.stamp != null) {
+            epoch = 0;
+        }
+        batch.refuse(reason);
+    }
+}

@@ -1,0 +1,306 @@
+package io.sluice.gatewaykafka.produce;
+
+import io.sluice.gateway.spi.Backlog;
+import io.sluice.gateway.spi.BatchSender;
+import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.session.AdapterAppender;
+import io.sluice.gateway.spi.session.GatewayRefusal;
+import io.sluice.gatewaykafka.link.KafkaClient;
+import io.sluice.gatewaykafka.records.RecordDecoder;
+import io.sluice.gatewaykafka.topics.TopicConfigs;
+import io.sluice.gatewaykafka.topics.TopicLookup;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.KafkaNames;
+import io.sluice.protocol.Stamp;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The batches of one connection: sends the oldest that may go, and pauses the socket while too many wait.
+ *
+ * <p>A client that times out sends again what it has no answer for, which without idempotence doubles records. So
+ * shortly before that, all that waits here and in the socket is refused with an error that clients retry.
+ * <em>Confined to:</em> the connection's event loop.
+ */
+final class ProducingClient implements AdapterAppender.Listener {
+    private static final int CLIENT_BYTES = 1_200;
+    private static final int LANE_BYTES = 500;
+
+    /** A client that was let in may write to so many partitions, also if its tenant lacks heap. */
+    private static final int ASSURED_LANES = 64;
+
+    /** Fewer than a connection may have open, so that each pause is known here. */
+    private static final int MOST_CALLS = 200;
+
+    private static final int MOST_UNDER_WAY_BYTES = 4 << 20;
+    private static final int WATCH_MS = 200;
+    private static final int IDLE_WATCH_MS = 5_000;
+    private static final long LANE_IDLE_NS = TimeUnit.MINUTES.toNanos(1);
+
+    final AdapterAppender appender;
+
+    /** For the stamps of batches that have none. */
+    final long producerId;
+
+    private final KafkaClient client;
+    private final RecordDecoder decoder;
+    private final Backlog.Share share;
+    private final RequestAges ages;
+    private final HeapCharge heap;
+    private final Map<ProduceLane.Key, ProduceLane> lanes = new HashMap<>(2);
+    private final Set<ProduceLane> busy = new LinkedHashSet<>(2);
+
+    /** From the oldest open one on, since answers leave in order. */
+    private final ArrayDeque<ProduceCall> calls = new ArrayDeque<>(2);
+
+    private long lastNumber;
+    private int lastEpoch;
+
+    private long waitingBytes;
+    private long underWayBytes;
+    private int inflatedBytes;
+    private long refuseUntilNs;
+    private boolean paused;
+    private boolean sendScheduled;
+    private boolean watching;
+
+    ProducingClient(KafkaClient client, RecordDecoder decoder, long producerId) {
+        this.client = client;
+        this.decoder = decoder;
+        this.producerId = producerId;
+        this.appender = client.gateway().appender(this);
+        this.share = client.services().backlog().share(client.peer().memory());
+        this.heap = client.heap().part(CLIENT_BYTES);
+        this.refuseUntilNs = client.services().timers().nowNs();
+        this.ages = new RequestAges(refuseUntilNs);
+        client.onClose(this::close);
+    }
+
+    void take(ProduceCall call) {
+        call.sentAt(ages.arrived(
+                call.batches.stream().mapToLong(PendingBatch::bytes).sum(), nowNs()));
+        calls.add(call);
+        hold(call.heapBytes());
+        BatchRefusal problem = call.problem();
+        for (PendingBatch batch : call.batches) {
+            batch.number = ++lastNumber;
+            if (problem != null) {
+                batch.refuse(problem);
+            } else {
+                ProduceLane lane = lane(batch.key);
+                busy.add(lane);
+                lane.add(batch);
+            }
+        }
+        pauseIfFull();
+        sendSoon();
+        watch();
+    }
+
+    private ProduceLane lane(ProduceLane.Key key) {
+        ProduceLane lane = lanes.get(key);
+        if (lane == null) {
+            String refusal =
+                    lanes.size() < ASSURED_LANES && KafkaNames.isTopic(key.topic()) ? null : heap.refusal(bytesOf(key));
+            if (refusal != null) {
+                throw new GatewayRefusal(ErrorCode.QUOTA_EXCEEDED, refusal, 0);
+            }
+            if (lanes.isEmpty()) {
+                after(IDLE_WATCH_MS, this::forgetIdleLanes);
+            }
+            heap.add(bytesOf(key));
+            lane = new ProduceLane(this, key);
+            lanes.put(key, lane);
+        }
+        return lane;
+    }
+
+    private static long bytesOf(ProduceLane.Key key) {
+        return LANE_BYTES + 2L * key.topic().length();
+    }
+
+    private void forgetIdleLanes() {
+        long sinceNs = nowNs() - LANE_IDLE_NS;
+        lanes.entrySet().removeIf(each -> {
+            boolean idle = each.getValue().isIdleSince(sinceNs);
+            if (idle) {
+                heap.add(-bytesOf(each.getKey()));
+            }
+            return idle;
+        });
+        if (!lanes.isEmpty()) {
+            after(IDLE_WATCH_MS, this::forgetIdleLanes);
+        }
+    }
+
+    /** Most clients have five requests open at most. Those are all read, so that their ages are exact. */
+    private void pauseIfFull() {
+        while (!calls.isEmpty() && calls.element().isDone()) {
+            hold(-calls.remove().heapBytes());
+        }
+        boolean full = calls.size() >= MOST_CALLS
+                || waitingBytes >= BatchSender.HELD_BYTES
+                        && (calls.size() > Stamp.REMEMBERED_BATCHES
+                                || !client.peer().inflow().hasRoomFor(BatchSender.HELD_BYTES));
+        if (full != paused) {
+            paused = full;
+            client.pause(full);
+            if (!full) {
+                ages.resumed(nowNs());
+            }
+        }
+    }
+
+    void sendSoon() {
+        if (!sendScheduled) {
+            sendScheduled = true;
+            client.gateway().atEndOfTurn(this::sendInTurn);
+        }
+    }
+
+    private void sendInTurn() {
+        if (busy.isEmpty() || share.admits()) {
+            sendScheduled = false;
+            send();
+        } else {
+            share.goOnLater(this::sendInTurn);
+        }
+    }
+
+    @Override
+    public void rateAllows() {
+        send();
+    }
+
+    private void send() {
+        if (client.gateway().hasEnded()) {
+            return;
+        }
+        share.admitAnyway();
+        busy.removeIf(ProduceLane::isIdle);
+        PriorityQueue<ProduceLane> ready =
+                new PriorityQueue<>(Comparator.comparing(ProduceLane::next, PendingBatch.OLDEST_FIRST));
+        busy.stream().filter(ProduceLane::wantsToSend).forEach(ready::add);
+        TopicLookup topics = new TopicLookup(
+                client.tenant(), client.group(), client.principal().permissions());
+        boolean hasTime = true;
+        while (!ready.isEmpty() && hasTime && hasRoom()) {
+            ProduceLane lane = ready.remove();
+            if (lane.wantsToSend() && lane.advance(topics)) {
+                hasTime = share.hasTime();
+                if (lane.wantsToSend()) {
+                    ready.add(lane);
+                }
+            }
+        }
+        share.served(0, inflatedBytes);
+        inflatedBytes = 0;
+        if (!hasTime && !ready.isEmpty() && !sendScheduled) {
+            sendScheduled = true;
+            share.goOnLater(this::sendInTurn);
+        }
+        pauseIfFull();
+    }
+
+    private boolean hasRoom() {
+        return underWayBytes < BatchSender.HELD_BYTES
+                || underWayBytes < MOST_UNDER_WAY_BYTES
+                        && client.peer().inflow().hasRoomFor(BatchSender.HELD_BYTES);
+    }
+
+    @Nullable
+    BatchRefusal decode(PendingBatch batch, TopicConfigs configs) {
+        BatchRefusal refusal = batch.decode(
+                decoder,
+                configs,
+                client.gateway().maxPublishBytes(),
+                client.node().nowMs().getAsLong());
+        inflatedBytes += batch.inflatedBytes();
+        return refusal;
+    }
+
+    private void watch() {
+        if (!watching && !calls.isEmpty()) {
+            watching = true;
+            after(WATCH_MS, this::giveBackIfOverdue);
+        }
+    }
+
+    private void giveBackIfOverdue() {
+        long nowNs = nowNs();
+        if (busy.stream().anyMatch(lane -> lane.isOverdue(nowNs))) {
+            refuseUntilNs = paused ? nowNs + RetryBarrier.RETRY_NS : nowNs;
+            List.copyOf(busy).forEach(ProduceLane::giveBack);
+        }
+        pauseIfFull();
+        watching = false;
+        watch();
+    }
+
+    /** Whether the requests that arrive now are as overdue as those that were given back. */
+    boolean refusesBacklog() {
+        return nowNs() - refuseUntilNs < 0;
+    }
+
+    /** A retry has come, so the socket holds no older request. */
+    void retried(ProduceCall call) {
+        if (refusesBacklog()) {
+            refuseUntilNs = nowNs();
+            ages.caughtUp(refuseUntilNs);
+            call.sentAt(refuseUntilNs);
+        }
+    }
+
+    @Override
+    public void creditChanged() {
+        sendSoon();
+    }
+
+    @Override
+    public void notOpened(String group, GatewayRefusal refusal) {
+        busy.forEach(lane -> lane.notOpened(group, refusal.reason));
+    }
+
+    /** Charges what waits. Less than 0 gives back. */
+    void hold(long bytes) {
+        if (!client.gateway().hasEnded()) {
+            waitingBytes += bytes;
+            client.peer().inflow().hold(bytes);
+        }
+    }
+
+    /** The gateway charges these bytes. */
+    void underWay(long moreBytes) {
+        underWayBytes += moreBytes;
+    }
+
+    int nextEpoch() {
+        return ++lastEpoch;
+    }
+
+    long nowNs() {
+        return client.services().timers().nowNs();
+    }
+
+    void after(long delayMs, Runnable task) {
+        if (!client.gateway().hasEnded()) {
+            client.gateway().after(delayMs, task);
+        }
+    }
+
+    private void close() {
+        client.peer().inflow().hold(-waitingBytes);
+        waitingBytes = 0;
+        calls.clear();
+        busy.clear();
+        lanes.clear();
+    }
+}
