@@ -5,6 +5,7 @@ import io.sluice.queuegroups.api.ConsumerGroupPage;
 import io.sluice.queuegroups.api.ConsumerGroupPage.Commit;
 import io.sluice.queuegroups.api.ConsumerGroupPage.Row;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +56,7 @@ public final class ConsumerGroupPages {
         if (head == null) {
             return null;
         }
-        List<Commit> commits = ConsumerGroupEntries.offsets(withOffsets ? state : Map.of()).stream()
+        List<Commit> commits = ConsumerGroupEntries.offsets(withOffsets ? state : Collections.emptySortedMap()).stream()
                 .map(each ->
                         new Commit(each.queue(), each.partition(), each.topicId(), each.offset(), each.committedMs()))
                 .toList();
