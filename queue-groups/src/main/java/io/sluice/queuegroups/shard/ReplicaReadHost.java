@@ -11,6 +11,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,10 +26,13 @@ record ReplicaReadHost(Context context, ShardReplica replica, NodeParts node, Sh
 
     @Override
     public Future<Void> withMachine(Consumer<ShardMachine> task) {
-        return leader.ask(machine -> {
-                    task.accept(machine);
-                    return true;
-                })
+        Function<ShardMachine, Boolean> look = machine -> {
+            task.accept(machine);
+            return true;
+        };
+        return node.threads()
+                .reads()
+                .executeBlocking(() -> replica.machine().read(look), false)
                 .mapEmpty();
     }
 

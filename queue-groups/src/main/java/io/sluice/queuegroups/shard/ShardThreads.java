@@ -13,16 +13,20 @@ import io.vertx.core.WorkerExecutor;
  * @param bodies read messages from disk
  * @param leaders look at machines for their leaders
  * @param questions look at machines for tenants and the operator, a few at a time: the next entry waits for each look
+ * @param reads look at machines for readers of streams, who must not wait behind questions
  */
-record ShardThreads(BodyReaders bodies, WorkerExecutor leaders, WorkerExecutor questions) implements AutoCloseable {
+record ShardThreads(BodyReaders bodies, WorkerExecutor leaders, WorkerExecutor questions, WorkerExecutor reads)
+        implements AutoCloseable {
     private static final int LEADER_THREADS = 4;
     private static final int QUESTION_THREADS = 2;
+    private static final int READ_THREADS = 4;
 
     static ShardThreads start(Vertx vertx, int bodyReaders, Contention contention) {
         return new ShardThreads(
                 new BodyReaders(bodyReaders, new HeavyTenants(contention)),
                 vertx.createSharedWorkerExecutor("sluice-shard-leaders", LEADER_THREADS),
-                vertx.createSharedWorkerExecutor("sluice-shard-questions", QUESTION_THREADS));
+                vertx.createSharedWorkerExecutor("sluice-shard-questions", QUESTION_THREADS),
+                vertx.createSharedWorkerExecutor("sluice-shard-reads", READ_THREADS));
     }
 
     @Override
@@ -30,5 +34,6 @@ record ShardThreads(BodyReaders bodies, WorkerExecutor leaders, WorkerExecutor q
         bodies.close();
         leaders.close();
         questions.close();
+        reads.close();
     }
 }

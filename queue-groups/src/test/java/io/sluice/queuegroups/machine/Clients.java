@@ -6,6 +6,7 @@ import static io.sluice.queuegroups.machine.Harness.TENANT;
 import static io.sluice.queuegroups.machine.Harness.only;
 import static io.sluice.queuegroups.machine.Harness.publish;
 
+import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ShardCommand;
@@ -15,6 +16,7 @@ import io.sluice.queuegroups.api.command.DetachConsumerCommand;
 import io.sluice.queuegroups.api.command.HoldGroupCommand;
 import io.sluice.queuegroups.api.command.ImportMessagesCommand;
 import io.sluice.queuegroups.api.command.ImportStateCommand;
+import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
@@ -23,6 +25,7 @@ import io.sluice.queuegroups.api.command.UnsubscribeCommand;
 import io.sluice.queuegroups.machine.Harness.Sent;
 import io.sluice.queuegroups.machine.move.CopyPlan;
 import io.sluice.queuegroups.machine.move.GroupImage;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -137,6 +140,12 @@ final class Clients {
         List<Sent> sent = apply(publish(PRODUCER, epoch, sequence, false, queueId, messages));
         sequence += messages.size();
         return sent;
+    }
+
+    void send(long queueId, ByteBuffer message) {
+        var section = new PublishCommand.Section(queueId, 1, message.remaining(), MessageFormat.flags(message, 0));
+        apply(new PublishCommand(epoch, sequence++, false, List.of(section), message)
+                .from(Harness.TENANT, Harness.GROUP, Harness.ORIGIN, PRODUCER));
     }
 
     List<Sent> sendAtomically(long queueId, List<Messages.Spec> messages) {

@@ -79,6 +79,16 @@ class FeatureSimulationTest {
         assertThat(cluster.control.movedCount()).isEqualTo(6);
     }
 
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void readersByOffsetSkipNothing(long seed) {
+        Cluster cluster = new Cluster(seed, folder);
+        cluster.begin(List.of(OffsetReadWorkload::new));
+        cluster.suffer(SimulatedFault.chosen(), Faults.CHAOS_MS);
+        cluster.settle();
+        cluster.assertNoViolation();
+    }
+
     @Test
     void sameSeedGivesTheSameRun() {
         assertThat(trace("one")).isEqualTo(trace("two"));

@@ -1,5 +1,6 @@
 package io.sluice.simulation;
 
+import io.sluice.gateway.spi.StreamReader;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.frame.Claimed;
@@ -15,6 +16,7 @@ import io.sluice.protocol.frame.PresenceChanged;
 import io.sluice.protocol.frame.ReceiptsSettled;
 import io.sluice.protocol.frame.Received;
 import io.sluice.protocol.frame.RoutingChanged;
+import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -82,6 +84,11 @@ final class SimClient implements Socket.Receiver {
             sentSinceHeard = true;
             socket.send(cluster.misread.apply(frame));
         }
+    }
+
+    /** No answer comes if the connection ends first. */
+    <T> void read(Function<StreamReader, Future<T>> request, Consumer<T> answer) {
+        socket.read(request, answer);
     }
 
     int nextRequest() {

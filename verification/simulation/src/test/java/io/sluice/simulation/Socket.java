@@ -5,11 +5,15 @@ import io.netty.buffer.Unpooled;
 import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.session.Loop;
 import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.StreamReader;
 import io.sluice.gateway.testkit.OpenLink;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.FrameDecoder;
 import io.sluice.protocol.frame.FrameEncoder;
 import io.sluice.protocol.frame.FrameType;
+import io.vertx.core.Future;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** A connection of a client to a node: in order both ways, until one side closes it or fails. */
 final class Socket {
@@ -66,6 +70,11 @@ final class Socket {
                 new FrameDecoder(FrameType.Sender.CLIENT, 1 << 24).decode(bytes, connection::accept);
             }
         });
+    }
+
+    /** Reads by offset, as an adapter does for its client. */
+    <T> void read(Function<StreamReader, Future<T>> request, Consumer<T> answer) {
+        toNode(() -> request.apply(connection.streams()).onSuccess(result -> toClient(() -> answer.accept(result))));
     }
 
     /** The client gives the connection up; the node sees it later. */

@@ -1,0 +1,37 @@
+package io.sluice.queuegroups.bus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.queuegroups.Golden;
+import io.sluice.queuegroups.api.StreamPage;
+import io.sluice.queuegroups.api.StreamRead;
+import io.vertx.core.buffer.Buffer;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class StreamWireTest {
+    @Test
+    void aReadKeepsItsBytes() {
+        StreamRead.Cursor cursor = new StreamRead.Cursor(6, 7, 8, 9, 10, 11);
+        roundTrip(
+                new AskWire(),
+                new ShardAsk.OfStreams(new StreamRead(StreamRead.Kind.SEARCH, 1, 2, 3, 4, 5, List.of(cursor))));
+    }
+
+    @Test
+    void aPageKeepsItsBytes() {
+        StreamPage.Piece piece = new StreamPage.Piece(8, 9, 10, ByteBuffer.wrap(new byte[] {11}));
+        roundTrip(
+                RecordWire.STREAM_PAGE,
+                new StreamPage(
+                        List.of(new StreamPage.Part(1, 2, 3, 4, new StreamPage.Unread(5, 6, 7), List.of(piece)))));
+    }
+
+    private static <T> void roundTrip(LocalCodec.WireForm<T> form, T value) {
+        Buffer buffer = Buffer.buffer();
+        form.write(buffer, value);
+        assertThat(form.read(buffer, 0)).isEqualTo(value);
+        Golden.assertPinned("bus.hex", form.getClass().getSimpleName(), buffer.getBytes());
+    }
+}

@@ -1,0 +1,155 @@
+package io.sluice.simulation;
+
+import io.sluice.gateway.spi.StreamReader;
+import io.sluice.gateway.spi.StreamReader.Place;
+import io.sluice.gateway.spi.StreamReader.Status;
+import io.sluice.protocol.Message;
+import io.sluice.protocol.MessageFormat;
+import io.sluice.protocol.MessageReader;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.frame.Frame;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * A reader on each node polls two streams in two shards. The readers share their offsets, so one that is cut off asks a
+ * deposed leader for what lies beyond its end. None may be told that it is out of range, or an end that is too low.
+ */
+final class OffsetReadWorkload implements Workload {
+    private static final String QUEUE = "log";
+
+    private final Cluster cluster;
+    private final List<Written> streams;
+    private int endCount;
+
+    private record Written(SimGroup group, List<String> confirmed, List<String> read) {
+        Written(SimGroup group) {
+            this(
+                    group.queue(QUEUE, Map.of("form", "stream", "overflow", "drop-oldest")),
+                    new ArrayList<>(),
+                    new ArrayList<>());
+        }
+
+        QueueAddress address() {
+            return new QueueAddress(group.name, QUEUE);
+        }
+
+        StreamReader.From next() {
+            return new StreamReader.From(address(), group.queueId(QUEUE), read.size() + 1L, 200);
+        }
+    }
+
+    OffsetReadWorkload(Cluster cluster) {
+        this.cluster = cluster;
+        streams = List.of(
+                new Written(cluster.control.group("acme", "left", 0)),
+                new Written(cluster.control.group("acme", "right", 1)));
+    }
+
+    @Override
+    public void begin() {
+        for (Written stream : streams) {
+            SimProducer producer = new SimProducer(cluster.client(stream.group), stream.group.name);
+            producer.repeat(250, () -> {
+                String body = "%020d".formatted(cluster.world.nowNs());
+                producer.publishIfRoom(
+                        SimProducer.to(QUEUE, Message.of(body)), () -> stream.confirmed.add(body), () -> {});
+            });
+        }
+        for (SimNode node : cluster.nodes()) {
+            SimClient client = cluster.client(streams.get(0).group).at(node);
+            client.add(new Poller(client));
+        }
+    }
+
+    private final class Poller implements SimClient.Use, StreamReader.Sink {
+        private final SimClient client;
+
+        Poller(SimClient client) {
+            this.client = client;
+        }
+
+        @Override
+        public void connected() {
+            poll();
+            findEnd();
+        }
+
+        private void poll() {
+            List<StreamReader.From> wanted = streams.stream().map(Written::next).toList();
+            client.read(reader -> reader.poll(wanted, 1, 300, 500, this), polled -> {
+                polled.places().forEach(this::isServed);
+                poll();
+            });
+        }
+
+        private void findEnd() {
+            Written stream = cluster.world.pick(streams);
+            int confirmedCount = stream.confirmed.size();
+            client.read(
+                    reader -> reader.find(List.of(new StreamReader.Search(stream.address(), StreamReader.NO_TIME))),
+                    found -> {
+                        if (isServed(found.get(0))) {
+                            endCount++;
+                            check(found.get(0).endOffset() > confirmedCount, "an end lies before confirmed messages");
+                        }
+                        client.later(this::findEnd);
+                    });
+        }
+
+        private boolean isServed(Place place) {
+            check(place.status() == Status.OK || place.status() == Status.UNAVAILABLE, "a reader is told " + place);
+            return place.status() == Status.OK;
+        }
+
+        @Override
+        public int take(int stream, long offset, long publishedMs, ByteBuffer messages) {
+            List<String> read = streams.get(stream).read;
+            int count = 0;
+            for (int at = 0; at < messages.limit(); at += MessageFormat.sizeBytes(messages, at)) {
+                String body = new String(MessageReader.body(messages, at), StandardCharsets.UTF_8);
+                int index = (int) offset - 1 + count++;
+                if (index == read.size()) {
+                    read.add(body);
+                }
+                check(
+                        index < read.size() && read.get(index).equals(body),
+                        "a message is skipped or changed at " + offset);
+            }
+            return count;
+        }
+
+        @Override
+        public void expect(int bytes) {}
+
+        @Override
+        public void received(Frame frame) {}
+
+        @Override
+        public void lost() {}
+    }
+
+    private void check(boolean holds, String violation) {
+        if (!holds) {
+            cluster.world.violation(violation);
+        }
+    }
+
+    @Override
+    public Stream<String> missing() {
+        return streams.stream()
+                .filter(each ->
+                        !each.read.equals(each.confirmed.stream().sorted().toList()))
+                .map(each -> each.read.size() + " messages were read, which are not the " + each.confirmed.size()
+                        + " confirmed");
+    }
+
+    @Override
+    public Map<String, Integer> counts() {
+        return Map.of("messages read by offset", streams.get(0).read.size(), "ends of streams", endCount);
+    }
+}
