@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * A reader on each node polls two streams in two shards. The readers share their offsets, so one that is cut off asks a
+ * A reader on each node polls two streams in two shards. The readers share their offsets, so one may ask a
  * deposed leader for what lies beyond its end. None may be told that it is out of range, or an end that is too low.
  */
 final class OffsetReadWorkload implements Workload {
