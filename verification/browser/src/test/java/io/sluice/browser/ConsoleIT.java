@@ -346,6 +346,27 @@ class ConsoleIT {
     }
 
     @Test
+    void aTenantSeesTheLagOfAConsumerGroup(LocalCluster cluster, Tenant shop) throws Exception {
+        shop.createQueue("kafka/orders", "{\"form\": \"stream\"}");
+        try (var orders = shop.connect().publisher("kafka")) {
+            for (int i = 0; i < 5; i++) {
+                orders.publish("orders", Message.of("a")).get(30, TimeUnit.SECONDS);
+            }
+        }
+        String id = "<b>billing/eu?a=1&b#50%+";
+        KafkaCommit.send(cluster.node(0), shop, id, "orders", 2);
+        KafkaCommit.send(cluster.node(0), shop, "x".repeat(200), "orders", 5);
+        signIn(cluster.node(0), shop.name(), shop.key());
+        browser.click("Consumer groups");
+        browser.sees(id + " orders none 3 0");
+        browser.fitsAPhone("consumer-groups");
+        browser.click(id);
+        browser.sees("orders 0 2 5 3 0");
+        assertThat(browser.barriers()).isEmpty();
+        browser.fitsAPhone("consumer-group");
+    }
+
+    @Test
     void everyPageCanBeUsedByPeopleWithADisability(LocalCluster cluster, Tenant shop) throws Exception {
         shop.createQueue("orders/dead");
         shop.createQueue("orders/created", "{\"deadLetterQueue\": \"dead\"}");

@@ -1,0 +1,102 @@
+package io.sluice.protocols.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.protocols.Account;
+import io.sluice.protocols.SharedNodes;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Consumer groups as operators see them. */
+@ExtendWith(SharedNodes.class)
+class KafkaLagIT {
+    private static final String ODD = "a \"b\"\\/é+%&\n<i>";
+    private static final String LONG = "x".repeat(1_500);
+
+    @Test
+    void showsGroupsWithoutMembersUnderAnyId(Account account) throws Exception {
+        try (Admin admin = KafkaClients.admin(account)) {
+            fill(account, admin);
+            List<String> ids = List.of(ODD, "null", LONG + 1, LONG + 2);
+            for (String id : ids) {
+                admin.alterConsumerGroupOffsets(
+                                id,
+                                Map.of(
+                                        new TopicPartition("t", 0),
+                                        new OffsetAndMetadata(0),
+                                        new TopicPartition("t", 1),
+                                        new OffsetAndMetadata(3)))
+                        .all()
+                        .get();
+            }
+            assertThat(idsPageByPage(account)).containsExactlyInAnyOrderElementsOf(ids);
+            assertThat(group(account, LONG + 2).getMap())
+                    .containsEntry("lag", 7)
+                    .containsEntry("missed", 0);
+            assertThat(group(account, ODD).encode())
+                    .contains(
+                            "\"partition\":0,\"offset\":0,\"endOffset\":0,\"lag\":0",
+                            "\"partition\":1,\"offset\":3,\"endOffset\":10,\"lag\":7");
+
+            String own = "/v1/tenants/" + account.name() + "/metrics";
+            for (String path : List.of(own, "/metrics")) {
+                Account.eventually(() -> values(account, path, "lag").equals(List.of(7.0, 7.0, 7.0, 7.0)));
+                assertThat(values(account, path, "offset")).containsOnly(3.0);
+            }
+
+            admin.deleteTopics(List.of("t")).all().get();
+            fill(account, admin);
+            assertThat(group(account, ODD).getJsonArray("topics")).isEmpty();
+        }
+    }
+
+    private static void fill(Account account, Admin admin) throws Exception {
+        admin.createTopics(List.of(new NewTopic("t", 2, (short) 1))).all().get();
+        try (var producer = KafkaClients.producer(account)) {
+            for (int i = 0; i < 10; i++) {
+                producer.send(new ProducerRecord<>("t", 1, null, "v")).get();
+            }
+        }
+    }
+
+    private static List<Double> values(Account account, String path, String figure) throws IOException {
+        return account.node()
+                .admin("GET", path, "")
+                .lines()
+                .filter(line -> line.startsWith("sluice_consumer_group_" + figure + "{"))
+                .filter(line -> line.contains("tenant=\"" + account.name() + "\""))
+                .map(line -> Double.valueOf(line.substring(line.lastIndexOf(' ') + 1)))
+                .toList();
+    }
+
+    private static List<String> idsPageByPage(Account account) throws IOException {
+        List<String> ids = new ArrayList<>();
+        for (String after = ""; after != null; ) {
+            JsonObject page = ask(account, "limit=1&after=", after);
+            ids.add(page.getJsonArray("consumerGroups").getJsonObject(0).getString("id"));
+            after = page.getString("next");
+        }
+        return ids;
+    }
+
+    private static JsonObject group(Account account, String id) throws IOException {
+        return ask(account, "id=", id).getJsonArray("consumerGroups").getJsonObject(0);
+    }
+
+    private static JsonObject ask(Account account, String query, String value) throws IOException {
+        return account.admin(
+                "GET", "/groups/kafka/consumer-groups?" + query + URLEncoder.encode(value, StandardCharsets.UTF_8), "");
+    }
+}
