@@ -58,11 +58,6 @@ public final class BadBatch extends Exception {
         return Objects.requireNonNull(super.getMessage());
     }
 
-    /** Kafka's code. */
-    public short errorCode() {
-        return (short) error.code;
-    }
-
     public KafkaError error() {
         return error;
     }
