@@ -60,6 +60,11 @@ class ClientChargesIT {
     }
 
     @Test
+    void kafkaConnections() throws Exception {
+        assertEachCharged(300, clients::kafka);
+    }
+
+    @Test
     void mqttConnections() throws Exception {
         assertEachCharged(300, clients::mqtt);
     }

@@ -41,6 +41,10 @@ final class ClientsOfEachKind implements AfterEachCallback {
         return keep(new FramePeer(tenant, tenant.key()));
     }
 
+    KafkaSocket kafka(Account tenant) throws IOException {
+        return keep(new KafkaSocket(tenant)).logIn(tenant, tenant.key());
+    }
+
     RawDevice mqtt(Account tenant) throws IOException {
         return keep(RawDevice.connect(tenant.port("mqtt"), RawDevice.login(tenant, "device-" + open.size())));
     }
