@@ -33,6 +33,7 @@ final class HeapScale implements BeforeAllCallback, AfterAllCallback {
     private static final List<String> FLAGS = List.of(
             "--amqp-port=0",
             "--mqtt-port=0",
+            "--kafka-port=0",
             "--amqp-tls-port=0",
             "--gateway-tls-ports=dedicated",
             "--gateway-heartbeat-ms=60s",
