@@ -289,10 +289,10 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
         pause(full);
     }
 
-    /** A client that waits for an answer is not idle, and a rebalance may take any time. */
+    /** A client that waits for a rebalance or a rate is not idle. The wait of a Fetch is its own choice. */
     @Override
     public void heartbeatDue() {
-        if (line.awaited() != null) {
+        if (line.awaited() != null && line.awaited() != KafkaApi.FETCH) {
             gateway.core.received(0);
         }
     }

@@ -15,8 +15,11 @@ import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
@@ -66,7 +69,10 @@ final class KafkaFuzzTest {
 
     private List<Call> calls(Random random) {
         List<Call> calls = new ArrayList<>();
-        for (KafkaApi api : KafkaApi.values()) {
+        for (var listed : rig.connect()
+                .ask(new ApiVersionsRequestData(), ApiVersionsResponseData.class)
+                .apiKeys()) {
+            KafkaApi api = Objects.requireNonNull(KafkaApi.find(listed.apiKey()));
             for (int version : KafkaRig.versions(api)) {
                 for (int i = 0; i < 4; i++) {
                     calls.add(new Call(api, version, i % 2 == 0));
