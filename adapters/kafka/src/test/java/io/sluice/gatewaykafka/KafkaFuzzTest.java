@@ -14,9 +14,11 @@ import io.sluice.gatewaykafka.wire.MalformedRequest;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -37,6 +39,7 @@ final class KafkaFuzzTest {
 
     private final KafkaRig rig = new KafkaRig();
     private final List<Throwable> failures = new ArrayList<>();
+    private final Set<KafkaApi> succeeded = EnumSet.noneOf(KafkaApi.class);
 
     private record Call(KafkaApi api, int version, boolean damaged) {}
 
@@ -62,6 +65,8 @@ final class KafkaFuzzTest {
         }
         rig.node.time.pass(1_000L * LONGEST_WAIT_SECONDS);
         assertThat(failures).isEmpty();
+        assertThat(succeeded).as("kinds of request that got past their checks").hasSizeGreaterThan(10);
+
         assertThat(rig.node.tenants.heap.heldBytes(AdapterRig.ACME))
                 .as("charged after seed " + seed)
                 .isZero();
@@ -115,14 +120,20 @@ final class KafkaFuzzTest {
             }
         }
         failures.clear();
-        if (!mayBeSilent
-                && !(call.damaged && client.socket.isClosedByNode())
-                && client.answer(ApiMessage.class) instanceof JoinGroupResponseData joined
-                && !joined.memberId().isEmpty()) {
+        if (!mayBeSilent && !(call.damaged && client.socket.isClosedByNode())) {
+            learn(client.answer(ApiMessage.class), requests);
+        }
+        client.socket.close();
+    }
+
+    private void learn(ApiMessage answer, RandomRequests requests) {
+        if (answer instanceof JoinGroupResponseData joined && !joined.memberId().isEmpty()) {
             requests.memberId = joined.memberId();
             requests.generation = joined.generationId();
         }
-        client.socket.close();
+        if (answer.toString().contains("errorCode=0")) {
+            succeeded.add(KafkaApi.find(answer.apiKey()));
+        }
     }
 
     private KafkaHandler watched(KafkaHandler handler) {
