@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,8 +85,12 @@ record TenantEntry(TenantRecord tenant, TenantView view, List<Signer> signers) {
     /** Without queues that their shard has not confirmed yet, since they cannot be used. */
     private static GroupView view(TenantRecord tenant, GroupRecord group) {
         Map<String, QueueView> queues = new LinkedHashMap<>();
+        List<GroupRecord> siblings = IntStream.range(1, Partitions.MAX_COUNT)
+                .mapToObj(partition -> tenant.groups().get(Partitions.group(group.name(), partition)))
+                .takeWhile(Objects::nonNull)
+                .toList();
         for (QueueRecord queue : group.queues().values()) {
-            int count = group.holdsPartitions() ? queue.partitions() : readyPartitions(tenant, group, queue);
+            int count = group.holdsPartitions() ? queue.partitions() : readyPartitions(siblings, queue);
             if (queue.ready() && count > 0) {
                 QueueOptions options = count == queue.partitions()
                         ? queue.options()
@@ -101,11 +106,11 @@ record TenantEntry(TenantRecord tenant, TenantView view, List<Signer> signers) {
     }
 
     /** Partitions that were made together appear together, so that a key changes its partition only once. */
-    private static int readyPartitions(TenantRecord tenant, GroupRecord home, QueueRecord first) {
+    private static int readyPartitions(List<GroupRecord> siblings, QueueRecord first) {
         int earlierCount = 0;
         long madeAt = ControlState.indexOf(first.id());
         for (int partition = 1; partition < first.partitions(); partition++) {
-            GroupRecord sibling = Objects.requireNonNull(tenant.groups().get(Partitions.group(home.name(), partition)));
+            GroupRecord sibling = siblings.get(partition - 1);
             QueueRecord queue = Objects.requireNonNull(sibling.queues().get(first.name()));
             if (ControlState.indexOf(queue.id()) != madeAt) {
                 earlierCount = partition;

@@ -78,8 +78,8 @@ public record PartitionPolicies(ControlService control, DataShards shards) {
         }
         for (GroupRecord group : before.homeGroups().values()) {
             List<QueueRecord> divided = after.groups().getOrDefault(group.name(), group).queues().values().stream()
-                    .filter(queue -> queue.partitions() > 1
-                            && before.parts(group.name(), queue.name()).size() < 2)
+                    .filter(queue ->
+                            queue.partitions() > 1 && !isDivided(group.queues().get(queue.name())))
                     .toList();
             if (group.ready() && !divided.isEmpty()) {
                 outcome = outcome.compose(earlier ->
@@ -87,6 +87,10 @@ public record PartitionPolicies(ControlService control, DataShards shards) {
             }
         }
         return outcome;
+    }
+
+    private static boolean isDivided(@Nullable QueueRecord queue) {
+        return queue != null && queue.partitions() > 1;
     }
 
     private Future<Optional<Refused>> check(GroupRecord group, List<QueueRecord> divided, Requester requester) {

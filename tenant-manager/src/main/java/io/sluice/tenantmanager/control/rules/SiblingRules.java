@@ -35,7 +35,7 @@ final class SiblingRules {
     static @Nullable Refused follow(ChangeSet pending, String home, String field) {
         TenantRecord tenant = Objects.requireNonNull(pending.tenant);
         GroupRecord group = tenant.groups().get(home);
-        List<QueueRecord> divided = group == null
+        List<QueueRecord> wanted = group == null
                 ? List.of()
                 : group.queues().values().stream()
                         .filter(queue -> queue.partitions() > 1)
@@ -49,7 +49,7 @@ final class SiblingRules {
         for (int partition = 1; partition < Partitions.MAX_COUNT; partition++) {
             String name = Partitions.group(home, partition);
             GroupRecord before = groups.get(name);
-            List<QueueRecord> wanted = having(partition, divided);
+            wanted = having(partition, wanted);
             if (group != null && (!wanted.isEmpty() || before != null && holdsKept(pending, tenant, before))) {
                 GroupRecord base = before == null ? make(pending, tenant, group, name) : before;
                 groups.put(name, align(pending, tenant, base, wanted));

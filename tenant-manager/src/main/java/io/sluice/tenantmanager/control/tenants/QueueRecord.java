@@ -6,6 +6,7 @@ import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.Selector;
 import java.util.Collections;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +52,11 @@ public record QueueRecord(
 
     /** A hash that changes with the options and the labels. */
     public long version() {
-        return mix(mix(id) + revision) + labels.toString().hashCode();
+        long hash = mix(mix(id) + revision);
+        for (Map.Entry<String, String> label : labels.entrySet()) {
+            hash = mix(mix(hash + label.getKey().hashCode()) + label.getValue().hashCode());
+        }
+        return hash;
     }
 
     /** Stored offsets and logged commands depend on the result: never change this. */

@@ -61,7 +61,9 @@ class KafkaTopicsIT {
                 .mapToObj(each -> "_Store-".repeat(each) + each)
                 .toList();
         try (Admin admin = KafkaClients.admin(account)) {
-            admin.createTopics(names.stream().map(name -> topic(name, 25)).toList())
+            admin.createTopics(names.stream()
+                            .map(name -> topic(name, name.equals("0") ? 25 : 4))
+                            .toList())
                     .all()
                     .get();
             admin.createPartitions(Map.of("0", NewPartitions.increaseTo(27)))
@@ -69,7 +71,7 @@ class KafkaTopicsIT {
                     .get();
 
             assertThat(admin.describeTopics(names).allTopicNames().get())
-                    .allSatisfy((name, topic) -> assertThat(topic.partitions()).hasSize(name.equals("0") ? 27 : 25));
+                    .allSatisfy((name, topic) -> assertThat(topic.partitions()).hasSize(name.equals("0") ? 27 : 4));
             assertThat(admin.listTopics().names().get()).containsExactlyInAnyOrderElementsOf(names);
             admin.deleteTopics(names).all().get();
             assertThat(admin.listTopics().names().get()).isEmpty();
