@@ -18,4 +18,15 @@ class FormRulesTest {
         assertThat(FormRules.changed(other, Map.of("form", "work")).get(QueueOption.MAX_MESSAGES))
                 .isEqualTo(bound);
     }
+
+    @ParameterizedTest
+    @CsvSource({"0", "70"})
+    void compactionLiftsOnlyTheDefaultBoundAndEndsWithTheForm(long bound) {
+        QueueOptions stream =
+                FormRules.changed(QueueOptions.DEFAULT.with(QueueOption.MAX_MESSAGES, bound), Map.of("form", "stream"));
+        QueueOptions compacted = FormRules.changed(stream, Map.of("compact", true));
+        assertThat(compacted.get(QueueOption.MAX_MESSAGES)).isEqualTo(bound);
+        assertThat(FormRules.changed(compacted, Map.of("form", "topic")).get(QueueOption.COMPACT))
+                .isFalse();
+    }
 }
