@@ -315,6 +315,14 @@ class WireTest {
     }
 
     @Test
+    void aConfirmKeepsItsOffset() {
+        List<ShardEvent> confirms = List.of(new ShardEvent.Confirmed(1, 2, 3), new ShardEvent.Confirmed(1, 4, 5, 6));
+        Buffer events = Buffer.buffer();
+        new EventWire().write(events, new EventBatch(ORIGIN, 3, 4, 1, Sharing.UNKNOWN, confirms));
+        assertThat(new EventWire().read(events, 0).events()).isEqualTo(confirms);
+    }
+
+    @Test
     void aCommandOfANewerLayoutArrivesForTheLeaderToRefuse() {
         ShardCommand known = new UnsubscribeCommand().from(1, 2, ORIGIN, 5);
         ShardCommand newer =

@@ -19,6 +19,7 @@ import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.protocol.SessionEntries;
+import io.sluice.protocol.Stamp;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -113,6 +114,12 @@ final class StateHeapTest {
                 kind("direct binding", 3_000, WORK, (t, i) -> t.bind("amq.direct", "eu.order." + i)),
                 kind("pattern with a common start", 3_000, WORK, (t, i) -> t.bind("amq.topic", "eu.order." + i)),
                 kind("pattern of its own", 2_000, WORK, (t, i) -> t.bind("amq.topic", i + ".a.b.*.d.#")),
+                kind(
+                        "stamp",
+                        5_000,
+                        STREAM,
+                        (t, i) -> t.apply(
+                                PRODUCER, StampsTest.batch(t.epoch, t.sequence++, new Stamp(i, 0, 0, true), 1))),
                 kind("producer", 5_000, WORK, (t, i) -> t.apply(i, new OpenProducerCommand("producer" + i, "key"))));
     }
 

@@ -19,6 +19,7 @@ import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.Routing;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.protocol.Selector;
+import io.sluice.protocol.Stamp;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.Golden;
@@ -225,6 +226,19 @@ class CommandLayoutsTest {
         eachPayloadReadsWhatItWrites(new ClaimCommand("id", "key", ClaimMode.REFUSE_OR_REPLACE, 1, 2, 3, bytes(4)));
         eachPayloadReadsWhatItWrites(
                 new PublishCommand(1, 2, false, List.of(new PublishCommand.Section(3, 1, 9, 1, null, 5)), bytes(9)));
+    }
+
+    @Test
+    void aBatchWithAStampKeepsItsBytes() throws ReflectiveOperationException {
+        eachPayloadReadsWhatItWrites(new PublishCommand(
+                1,
+                2,
+                true,
+                List.of(new PublishCommand.Section(3, 1, 9, 1)),
+                List.of(),
+                bytes(9),
+                null,
+                new Stamp(5, 6, 7, true)));
     }
 
     @Test

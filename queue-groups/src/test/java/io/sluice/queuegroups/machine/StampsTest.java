@@ -1,0 +1,220 @@
+package io.sluice.queuegroups.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.Stamp;
+import io.sluice.queuegroups.Seeds;
+import io.sluice.queuegroups.api.ForeignImage;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.OpenProducerCommand;
+import io.sluice.queuegroups.api.command.PublishCommand;
+import io.sluice.queuegroups.api.command.RaiseVersionCommand;
+import io.sluice.queuegroups.machine.context.MachineLimits;
+import io.sluice.queuegroups.machine.move.DetachedGroup;
+import io.sluice.queuegroups.machine.move.GroupCapture;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** Batches with stamps, in two groups of two shards. An outcome is a first offset or an error code. */
+class StampsTest {
+    private static final long QUEUE = 10;
+    private static final long DAY_MS = 86_400_000;
+    private static final QueueOptions STREAM = QueueOptions.DEFAULT.with(Map.of("form", "stream"));
+
+    private final TwoShards two = new TwoShards((shard, sent) -> {});
+    private final long[] sequences = {0, 1, 1};
+
+    StampsTest() {
+        two.shards.forEach(shard -> shard.apply(new RaiseVersionCommand(FormatFeature.KAFKA.since()).forShard()));
+        for (int group = 1; group <= 2; group++) {
+            two.group(group, 0);
+            two.queue(group, QUEUE, STREAM);
+            two.apply(new OpenProducerCommand("p", "key").from(Harness.TENANT, group, Harness.ORIGIN, group));
+        }
+    }
+
+    static PublishCommand batch(int epoch, long firstSequence, Stamp stamp, int count) {
+        ByteBuffer messages = Messages.encode(Harness.plain(1, count));
+        return new PublishCommand(
+                epoch,
+                firstSequence,
+                true,
+                List.of(new PublishCommand.Section(QUEUE, count, messages.remaining(), 0)),
+                List.of(),
+                messages,
+                null,
+                stamp);
+    }
+
+    private ShardCommand command(int group, Stamp stamp, int count) {
+        sequences[group] += count;
+        return batch(1, sequences[group] - count, stamp, count).from(Harness.TENANT, group, Harness.ORIGIN, group);
+    }
+
+    private Object outcome(ShardCommand command) {
+        List<ShardEvent> events = Harness.only(two.apply(command), ShardEvent.class);
+        assertThat(events).hasSize(1);
+        return events.get(0) instanceof ShardEvent.Confirmed confirmed
+                ? confirmed.firstOffset()
+                : ((ShardEvent.Rejected) events.get(0)).code();
+    }
+
+    private Object append(long id, int epoch, int sequence, int count) {
+        return outcome(command(1, new Stamp(id, epoch, sequence, true), count));
+    }
+
+    private long chargedBytes() {
+        return two.of(1).machine.groups().usage(Harness.TENANT).producerBytes();
+    }
+
+    @Test
+    void aRetransmittedCommandGetsItsOffsetAgain() {
+        append(7, 0, 0, 3);
+        ShardCommand second = command(1, new Stamp(7, 0, 3, false), 2);
+        assertThat(List.of(outcome(second), outcome(second), append(7, 0, 5, 1)))
+                .containsExactly(4L, 4L, 6L);
+    }
+
+    @Test
+    void aForgottenProducerGoesOnOnlyWithItsOldestBatch() {
+        long before = chargedBytes();
+        append(7, 0, 0, 3);
+        two.of(1).tick(DAY_MS - 1);
+        assertThat(chargedBytes()).isGreaterThan(before);
+        two.of(1).tick(1);
+        assertThat(chargedBytes()).isEqualTo(before);
+        assertThat(outcome(command(1, new Stamp(7, 0, 4, false), 1))).isEqualTo(ErrorCode.CONFLICT);
+        assertThat(append(7, 0, 3, 1)).isEqualTo(4L);
+    }
+
+    @Test
+    void aTenantAtItsBoundForgetsTheOldestOfAnyGroupButNoRecentOne() {
+        two.of(1).apply(new MachineLimits(9, DAY_MS, 9, 9, 9, 9, 2_000, 9, 9, 9).forShard());
+        for (int id = 0; id < 10; id++) {
+            assertThat(outcome(command(2, new Stamp(id, 0, 0, true), 1))).isEqualTo(id + 1L);
+        }
+        assertThat(append(20, 0, 0, 1)).isEqualTo(ErrorCode.THROTTLED);
+        long full = chargedBytes();
+        two.of(1).tick(60_000);
+        assertThat(append(20, 0, 0, 1)).isEqualTo(1L);
+        assertThat(chargedBytes()).isEqualTo(full);
+        assertThat(outcome(command(2, new Stamp(1, 0, 0, true), 1))).isEqualTo(2L);
+        two.of(1).tick(600_000);
+        append(21, 0, 0, 1);
+        assertThat(chargedBytes()).isLessThan(full);
+    }
+
+    @Test
+    void aBatchMayExceedTheRetentionButAMessageMayNot() {
+        two.queue(1, QUEUE, STREAM.with(Map.of("maxMessages", 4L)));
+        assertThat(List.of(append(7, 0, 0, 10), append(7, 0, 10, 1))).containsExactly(1L, 11L);
+        two.queue(1, QUEUE, STREAM.with(Map.of("maxBytes", 1L)));
+        assertThat(append(7, 0, 11, 1)).isEqualTo(ErrorCode.QUOTA_EXCEEDED);
+    }
+
+    @Test
+    void onlyAStreamThatTakesEachMessageAtOnceNumbersABatch() {
+        append(7, 0, 0, 1);
+        two.queue(1, QUEUE, STREAM.with(Map.of("dedupeHeader", "id")));
+        assertThat(append(7, 0, 1, 1)).isEqualTo(ErrorCode.FORBIDDEN);
+        two.queue(1, QUEUE, QueueOptions.DEFAULT.with(Map.of("form", "state")));
+        assertThat(append(7, 0, 1, 1)).isEqualTo(ErrorCode.FORBIDDEN);
+        two.queue(1, QUEUE, STREAM);
+        assertThat(append(7, 0, 1, 1)).isEqualTo(ErrorCode.THROTTLED);
+    }
+
+    @Test
+    void anImportRenumbersTheStreamsOfStamps() {
+        append(7, 0, 0, 3);
+        StampsTest other = new StampsTest();
+        other.append(8, 0, 0, 3);
+        assertThat(imported(QUEUE)).isNotEqualTo(other.imported(QUEUE));
+        byte[] key = ByteBuffer.allocate(9).put((byte) 99).putLong(7).array();
+        assertThat(imported(99)).containsSequence(key);
+    }
+
+    private byte[] imported(long queueId) {
+        GroupCapture capture = two.of(1).machine.captureGroup(1);
+        while (capture.step()) {
+            // Until it is complete.
+        }
+        ByteBuffer image = DetachedGroup.localize(new ForeignImage(
+                        FormatFeature.KAFKA.since(),
+                        capture.image().slice(0, Integer.MAX_VALUE),
+                        1,
+                        Map.of(1L, 1L, QUEUE, queueId),
+                        Long.MAX_VALUE,
+                        0,
+                        false))
+                .bytes();
+        return ByteBuffer.allocate(image.remaining()).put(image).array();
+    }
+
+    @Test
+    void randomBatchesFollowAModelThroughRestartsAndMoves() {
+        Seeds.run(1, 5, seed -> new StampsTest().simulate(new Random(seed)));
+    }
+
+    private record Stored(int epoch, int sequence, int count, long offset) {}
+
+    private void simulate(Random random) {
+        Map<Integer, List<Stored>> model = new HashMap<>();
+        long end = 1;
+        for (int step = 0; step < 150; step++) {
+            int id = random.nextInt(3);
+            List<Stored> known = model.computeIfAbsent(id, any -> new ArrayList<>());
+            Stored next = choose(random, known, end);
+            Object expected = expected(known, next);
+            assertThat(append(id, next.epoch, next.sequence, next.count)).isEqualTo(expected);
+            if (expected.equals(end)) {
+                known.add(0, next);
+                end += next.count;
+            }
+            if (random.nextInt(20) == 0) {
+                two.move(1, () -> {});
+            } else if (random.nextInt(10) == 0) {
+                two.of(1).restart();
+            }
+        }
+        assertThat(two.of(1).stats(QUEUE).ready()).isEqualTo(end - 1);
+    }
+
+    private static Stored choose(Random random, List<Stored> known, long end) {
+        int count = 1 + random.nextInt(4);
+        if (known.isEmpty()) {
+            return new Stored(0, Integer.MAX_VALUE - random.nextInt(5), count, end);
+        }
+        Stored last = known.get(0);
+        return switch (random.nextInt(12)) {
+            case 0, 1, 2 -> known.get(random.nextInt(Math.min(8, known.size())));
+            case 3 -> new Stored(last.epoch + 1, random.nextInt(2), count, end);
+            case 4 -> new Stored(last.epoch, after(last, 1), count, end);
+            default -> new Stored(last.epoch, after(last, 0), count, end);
+        };
+    }
+
+    private static int after(Stored batch, long gap) {
+        return (int) ((gap + batch.sequence + batch.count) % (1L << 31));
+    }
+
+    private static Object expected(List<Stored> known, Stored next) {
+        if (known.isEmpty()) {
+            return next.offset;
+        }
+        Stored last = known.get(0);
+        if (next.epoch < last.epoch) {
+            return ErrorCode.ALREADY_EXISTS;
+        }
+        boolean due = next.sequence == (next.epoch == last.epoch ? after(last, 0) : 0);
+        return due || known.stream().limit(5).anyMatch(next::equals) ? next.offset : ErrorCode.CONFLICT;
+    }
+}
