@@ -34,7 +34,7 @@ export function consumerGroups({ tenant, groups }, query) {
   const after = query.get("before") ?? "";
   const entry = use(withQuery(`tenants/${tenant}/groups/${group}/consumer-groups`, id ? { id } : { after }), 5_000);
   const link = (/** @type {Topic} */ { topic, queue }) =>
-    html`<a class="name" href="#tenant/${tenant}/queues/${group}/${queue}">${topic}</a>`;
+    html`<a href="#tenant/${tenant}/queues/${group}/${queue}">${topic}</a>`;
   /** @type {[string, (row: Group) => unknown, string?][]} */
   const columns = [
     ["Consumer group", (row) => html`<a class="name" href="#${withQuery(page, { group, id: row.id })}">${row.id}</a>`],

@@ -36,7 +36,9 @@ const TABS = [
 
 export function tenant({ path: [name, tab = "", group, queue], query }) {
   const entry = use(`tenants/${name}`, 10_000);
-  const tabs = TABS.filter(([key]) => key !== "shards" || isOperator());
+  const { kafka, kafkas } = entry.data?.endpoints ?? {};
+  const hidden = { shards: !isOperator(), "consumer-groups": !kafka && !kafkas };
+  const tabs = TABS.filter(([key]) => !hidden[key]);
   const page = tabs.some(([key]) => key === tab) ? PAGES[tab] : missing;
   return ui.loaded(entry, (data) => html`
     <div class="title">
