@@ -20,6 +20,7 @@ final class KafkaBroker implements AutoCloseable {
         socket.receive.buffer.bytes=-1
         offsets.topic.replication.factor=1
         offsets.topic.num.partitions=1
+        group.initial.rebalance.delay.ms=0
         log.initial.task.delay.ms=0
         log.segment.delete.delay.ms=100
         log.dirs=data

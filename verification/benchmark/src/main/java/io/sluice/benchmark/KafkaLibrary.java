@@ -66,16 +66,32 @@ final class KafkaLibrary implements AutoCloseable {
         return consumer;
     }
 
+    void createTopic(Map<String, String> login, String topic, int partitions, Map<String, String> configs)
+            throws Exception {
+        Class<?> type = type("clients.admin.NewTopic");
+        Object wanted =
+                type.getConstructor(String.class, int.class, short.class).newInstance(topic, partitions, (short) 1);
+        administer(login, "createTopics", type.getMethod("configs", Map.class).invoke(wanted, configs));
+    }
+
     void deleteTopic(String topic) throws Exception {
-        try (AutoCloseable admin = client("clients.admin.Admin", new HashMap<>())) {
-            Object result =
-                    admin.getClass().getMethod("deleteTopics", Collection.class).invoke(admin, List.of(topic));
+        deleteTopic(Map.of(), topic);
+    }
+
+    void deleteTopic(Map<String, String> login, String topic) throws Exception {
+        administer(login, "deleteTopics", topic);
+    }
+
+    private void administer(Map<String, String> login, String call, Object topic) throws Exception {
+        try (AutoCloseable admin = client("clients.admin.Admin", new HashMap<>(login))) {
+            Object result = admin.getClass().getMethod(call, Collection.class).invoke(admin, List.of(topic));
             ((Future<?>) result.getClass().getMethod("all").invoke(result)).get();
         }
     }
 
     private AutoCloseable client(String name, Map<String, String> settings) throws ReflectiveOperationException {
-        settings.putAll(Map.of("bootstrap.servers", address, "send.buffer.bytes", "-1", "receive.buffer.bytes", "-1"));
+        settings.putIfAbsent("bootstrap.servers", address);
+        settings.putAll(Map.of("send.buffer.bytes", "-1", "receive.buffer.bytes", "-1"));
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
         thread.setContextClassLoader(loader);

@@ -28,6 +28,7 @@ import picocli.CommandLine.Spec;
             ConsoleBench.class,
             SqsBench.class,
             RabbitBench.class,
+            KafkaBench.class,
             MqttBench.class,
             JmsBench.class,
             PeersBench.class,

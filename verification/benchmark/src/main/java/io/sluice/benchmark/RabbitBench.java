@@ -81,6 +81,12 @@ final class RabbitBench implements Callable<Integer> {
     }
 
     static String onboard(Server server, String tenant) throws IOException {
+        return "amqp://" + tenant + ":" + unlimitedTenant(server, tenant) + "@"
+                + server.node().address("amqp");
+    }
+
+    /** Makes it, and returns a key with all permissions. */
+    static String unlimitedTenant(Server server, String tenant) throws IOException {
         JsonObject key =
                 JsonObject.of("name", "bench", "permissions", JsonArray.of("publish:*/*", "consume:*/*", "manage:*/*"));
         String answer = server.node()
@@ -89,9 +95,7 @@ final class RabbitBench implements Callable<Integer> {
                         "/v1/tenants/" + tenant,
                         JsonObject.of("plan", "unlimited", "keys", JsonArray.of(key))
                                 .encode());
-        return "amqp://" + tenant + ":"
-                + new JsonObject(answer).getJsonArray("keys").getJsonObject(0).getString("key") + "@"
-                + server.node().address("amqp");
+        return new JsonObject(answer).getJsonArray("keys").getJsonObject(0).getString("key");
     }
 
     private void compare(String figure, DoubleFunction<String> format, Measurement measurement) throws Exception {
