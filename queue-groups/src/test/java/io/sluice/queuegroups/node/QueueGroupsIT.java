@@ -201,6 +201,7 @@ class QueueGroupsIT {
             publish(node.client(0), 0, 100, 991);
 
             await(() -> node.storageBytes.getOrDefault(TestNode.TENANT, 0L) == 100_000);
+            await(() -> node.meters.gauge("t0/sluice_ready") >= 100);
             assertThat(node.meters.gauge("t0/sluice_ready")).isEqualTo(100);
         }
     }

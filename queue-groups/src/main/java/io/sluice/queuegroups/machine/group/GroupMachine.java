@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * does not change either, whatever commands or time bring.
  */
 public final class GroupMachine {
-    private static final int HEAP_BYTES = 4_500;
+    private static final int HEAP_BYTES = 6_200;
     private static final int DELETED = 1;
     private static final int HAS_KEPT = 2;
     private static final int HAS_STAMPS = 4;

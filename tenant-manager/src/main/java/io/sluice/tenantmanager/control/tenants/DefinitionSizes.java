@@ -16,7 +16,7 @@ public final class DefinitionSizes {
     /** A permission or an authority is kept as text, and parsed. */
     private static final int PARSED = 4;
 
-    private static final int GROUP_IN_SHARD_BYTES = 4_500;
+    private static final int GROUP_IN_SHARD_BYTES = 6_200;
     private static final int QUEUE_IN_SHARD_BYTES = 2_700;
     private static final int SUBSCRIPTION_IN_SHARD_BYTES = 1_200;
     private static final int BYTES_FOR_PATTERN_CHAR = 30;
