@@ -16,10 +16,13 @@ public final class ConsumerGroupEntries {
     /** The key under which coordinators claim. No key or login rule can have this name. */
     public static final String KEY_NAME = "$kafka";
 
-    /** Begins the client id of each such presence. Other keys cannot claim it. */
+    /** Begins the client id of each such presence. The same id under another key is another presence. */
     public static final String CLIENT_ID_PREFIX = "$kafka-group";
 
-    public static final String HEAD = "g";
+    /** The machine gives it a new value at each claim, and refuses a change that names another value. */
+public static final String CLAIM = "n";
+
+public static final String HEAD = "g";
 
     /** Holds a group id that is too long for a client id. */
     public static final String LONG_ID = "i";
@@ -32,7 +35,10 @@ public final class ConsumerGroupEntries {
     /** Of all entries, by {@link PresenceState#entryBytes}. */
     public static final int MAX_BYTES = 3 << 20;
 
-    private static final String PLAIN_PREFIX = CLIENT_ID_PREFIX + ":";
+    /** Of the entries of one change beside {@link #CLAIM}. */
+public static final int MAX_CHANGE_BYTES = PresenceState.MAX_BYTES - 128;
+
+private static final String PLAIN_PREFIX = CLIENT_ID_PREFIX + ":";
     private static final int MAX_PLAIN_ID_BYTES = 1000;
     private static final HexFormat HEX = HexFormat.of();
 

@@ -6,7 +6,7 @@ package io.sluice.protocol;
  *
  * @param epoch a higher one begins at sequence 0, and fences the lower ones
  * @param sequence of the first message; sequences wrap from 2^31 - 1 to 0
- * @param leads whether no earlier batch is known to be missing. Only then may a stream that does not know the producer
+ * @param leads whether no earlier batch can still be on its way. Only then may a stream that does not know the producer
  *     begin at another sequence than 0
  */
 public record Stamp(long producerId, int epoch, int sequence, boolean leads) {

@@ -1,5 +1,7 @@
 package io.sluice.gatewaykafka;
 
+import java.util.function.Consumer;
+import java.util.concurrent.TimeUnit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.ByteBuf;
@@ -61,8 +63,8 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
     /** What the open requests of a connection may hold whatever its tenant holds. */
     private static final int FREE_BYTES = 16 * 1024;
 
-    /** How long the last records of a client that has gone may wait for their outcomes. */
-    private static final int DRAIN_SECONDS = 30;
+    /** The records of a client that has gone are given up when none has had an outcome for so long. */
+private static final long DRAIN_NS = TimeUnit.MINUTES.toNanos(10);
 
     private final KafkaLoop loop;
     private final Wire wire;
@@ -74,7 +76,9 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
     private final KafkaLogin login = new KafkaLogin(this);
     private final Map<Class<?>, Object> states = new IdentityHashMap<>(2);
     private final List<Runnable> closeTasks = new ArrayList<>(0);
-    private long openBytes;
+    private Consumer<Boolean> heldUpListener = heldUp -> {};
+private long progressNs;
+private long openBytes;
     private int requestsBeforeLogin;
     private String clientId = "";
 
@@ -131,6 +135,7 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
         if (!blocked
                 && !(hasRoom && line.admits(bytes.getShort(bytes.readerIndex() + Integer.BYTES)) && wire.writable())) {
             blocked = true;
+heldUpListener.accept(line.awaited() == KafkaApi.PRODUCE);
             input.pause(true);
         }
         return !blocked;
@@ -139,6 +144,7 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
     private void unblock() {
         if (blocked) {
             blocked = false;
+heldUpListener.accept(false);
             input.pause(false);
         }
     }
@@ -234,6 +240,7 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
 
     @Override
     public void answered(AnswerLine.Place place, int answerBytes) {
+progressNs = loop.services.timers().nowNs();
         if (place.heapBytes > 0) {
             openBytes -= place.heapBytes;
             heap().add(-place.heapBytes);
@@ -350,23 +357,22 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
 
     /** A producer with {@code acks=0} hangs up as soon as it has written. */
     @Override
-    public boolean hungUp() {
-        return gateway.isLoggedIn();
-    }
+    public boolean hungUp() { progressNs = loop.services.timers().nowNs(); return gateway.isLoggedIn(); }
+
+@Override
+public boolean isDraining() { return line.awaited() == KafkaApi.PRODUCE && loop.services.timers().nowNs() - progressNs < DRAIN_NS; }
 
     @Override
     public void ended() {
         gone = true;
-        drain(DRAIN_SECONDS);
+        drain();
     }
 
     /** In short steps, since a timer keeps the connection in memory. */
-    private void drain(int seconds) {
-        if (seconds > 0 && line.awaited() == KafkaApi.PRODUCE) {
-            gateway.after(1_000, () -> drain(seconds - 1));
-        } else {
-            closeSoon();
-        }
+    private void drain() {
+if (isDraining()) { gateway.after(1_000, this::drain); return; }
+if (line.awaited() == KafkaApi.PRODUCE) { report("the last records of a closed connection were dropped after 10 minutes: use acks=all"); }
+closeSoon();
     }
 
     @Override
@@ -445,7 +451,10 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
     }
 
     @Override
-    public void worked(int bytes) {
+    public void onHeldUp(Consumer<Boolean> listener) { heldUpListener = listener; }
+
+@Override
+public void worked(int bytes) {
         share.admitAnyway();
         share.served(0, bytes);
     }

@@ -199,7 +199,7 @@ public final class PacedInput implements FrameInput {
         if (times == 0) {
             end();
         } else if (!ended) {
-            timers.after(LINGER_MS, () -> linger(times - 1));
+            timers.after(LINGER_MS, () -> linger(framing.isDraining() ? PATIENT_LINGERS : times - 1));
         }
     }
 

@@ -125,12 +125,6 @@ final class PresenceSession {
         if (claim.mode().since() > scope.loop.directory().version()) {
             return Refusal.of(ErrorCode.FORBIDDEN, "not all nodes know this mode of CLAIM yet: finish their upgrade");
         }
-        if (claim.clientId().startsWith(ConsumerGroupEntries.CLIENT_ID_PREFIX) && !isCoordinator()) {
-            return Refusal.of(
-                    ErrorCode.FORBIDDEN,
-                    "client ids that begin with " + ConsumerGroupEntries.CLIENT_ID_PREFIX
-                            + " belong to Kafka's consumer groups: take another id");
-        }
         if (find(name) != null) {
             return Refusal.of(
                     ErrorCode.ALREADY_EXISTS,

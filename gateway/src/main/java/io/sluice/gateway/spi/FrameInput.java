@@ -36,7 +36,10 @@ public interface FrameInput extends WireReceiver {
             return false;
         }
 
-        /** Full size of the messages that are being gathered from several frames. It is charged in advance. */
+        /** Whether the frames of a closed socket are still getting on. That half minute then begins again. */
+default boolean isDraining() { return false; }
+
+/** Full size of the messages that are being gathered from several frames. It is charged in advance. */
         default long announcedBytes() {
             return 0;
         }

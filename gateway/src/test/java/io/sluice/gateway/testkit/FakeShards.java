@@ -1,5 +1,6 @@
 package io.sluice.gateway.testkit;
 
+import java.util.Objects;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ConsumerAsk;
@@ -58,7 +59,8 @@ public final class FakeShards implements ShardRouter {
 
     private final Supplier<Executor> contexts;
     private final Map<Long, LoopPort> ports = new HashMap<>();
-    private final FakeMachine machine = new FakeMachine();
+    private final Map<CommandType, ShardCommand> latest = new HashMap<>();
+private final FakeMachine machine = new FakeMachine();
     private final @Nullable InlineMachine real;
     private final FakePulls pulls = new FakePulls(machine);
     private final Map<CommandType, Integer> toLose = new EnumMap<>(CommandType.class);
@@ -225,7 +227,12 @@ public final class FakeShards implements ShardRouter {
         return port;
     }
 
-    private synchronized void submit(ShardCommand command) {
+    /** The latest command of a type. */
+public synchronized ShardCommand last(CommandType type) { return Objects.requireNonNull(latest.get(type)); }
+
+/** A command arrives, perhaps once more. */
+public synchronized void submit(ShardCommand command) {
+latest.put(command.type(), command);
         seen.merge(command.type(), 1, Integer::sum);
         if (awayGroups.contains(command.groupId()) || takes(toDrop, command.type())) {
             return;

@@ -1,5 +1,6 @@
 package io.sluice.gatewaykafka.link;
 
+import java.util.function.Consumer;
 import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Peer;
@@ -44,6 +45,9 @@ public interface KafkaClient {
 
     /** Begins no further request. Each pause needs its own {@code pause(false)}. */
     void pause(boolean on);
+
+/** The one listener hears whether the socket is unread because a request waits behind a Produce. */
+void onHeldUp(Consumer<Boolean> listener);
 
     /** Counts work in the tenant's turn that the size of a request does not show, such as inflated bytes. */
     void worked(int bytes);

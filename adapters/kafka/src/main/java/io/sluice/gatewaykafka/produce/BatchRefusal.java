@@ -16,7 +16,7 @@ record BatchRefusal(KafkaError error, String message, int recordIndex) {
     static final BatchRefusal IN_DOUBT = new BatchRefusal(
             KafkaError.REQUEST_TIMED_OUT, "the shard did not answer, so the batch may be stored or not");
 
-    static final BatchRefusal BEHIND = retry("an earlier batch was refused");
+    static final BatchRefusal BEHIND = retry("an earlier batch may be missing");
 
     BatchRefusal(KafkaError error, String message) {
         this(error, message, -1);

@@ -42,6 +42,9 @@ final class ProduceLane {
     /** The earliest batch of an idempotent client that was refused, and has not been stored since. */
     private @Nullable Stamp missing;
 
+private @Nullable Stamp lastStored;
+
+
     /** Of its own stamps; 0 once a refusal has left a gap in them. */
     private int epoch;
 
@@ -167,7 +170,7 @@ final class ProduceLane {
         owner.underWay(batch.bytes());
         owner.appender.append(
                 to,
-                new Stamp(stamp.producerId(), stamp.epoch(), stamp.sequence(), first && !followsMissing(batch)),
+                new Stamp(stamp.producerId(), stamp.epoch(), stamp.sequence(), first && isOldest(batch)),
                 batch.count(),
                 batch.messages(),
                 new Attempt(batch, first));
@@ -183,7 +186,20 @@ final class ProduceLane {
         return stamp;
     }
 
-    private boolean followsMissing(PendingBatch batch) {
+    /**
+ * Whether no earlier batch can be on its way to a stream that does not know the producer. It may have gone to another
+ * node. But a client repeats a batch only when all earlier ones have their outcome.
+ */
+private boolean isOldest(PendingBatch batch) {
+Stamp stamp = batch.identity.stamp();
+return stamp == null || stamp.sequence() == 0 || stamp.equals(missing) || !followsMissing(batch) && lastStored != null && stamp.follows(lastStored);
+}
+
+private boolean mayFollowGap(PendingBatch batch) {
+return !isOldest(batch) && !(lastStored != null && batch.stamp != null && lastStored.follows(batch.stamp));
+}
+
+private boolean followsMissing(PendingBatch batch) {
         return missing != null && batch.stamp != null && batch.stamp.follows(missing);
     }
 
@@ -205,7 +221,8 @@ final class ProduceLane {
             if (missing != null && batch.stamp != null && !missing.follows(batch.stamp)) {
                 missing = null;
             }
-            batch.stored(firstOffset);
+            lastStored = batch.stamp;
+batch.stored(firstOffset);
             attemptEnded();
         }
 
@@ -231,7 +248,7 @@ final class ProduceLane {
                 // After a gap librdkafka changes its epoch, which would double a missing batch that is in doubt.
                 refuse(
                         batch,
-                        code == ErrorCode.CONFLICT && followsMissing(batch)
+                        code == ErrorCode.CONFLICT && mayFollowGap(batch)
                                 ? BatchRefusal.BEHIND
                                 : BatchRefusal.of(refusal));
             }

@@ -69,6 +69,7 @@ final class ProducingClient implements AdapterAppender.Listener {
     private int inflatedBytes;
     private long refuseUntilNs;
     private boolean paused;
+private boolean heldUp;
     private boolean sendScheduled;
     private boolean watching;
 
@@ -82,7 +83,13 @@ final class ProducingClient implements AdapterAppender.Listener {
         this.refuseUntilNs = client.services().timers().nowNs();
         this.ages = new RequestAges(refuseUntilNs);
         client.onClose(this::close);
-    }
+client.onHeldUp(this::heldUp);
+}
+
+private void heldUp(boolean now) {
+if (heldUp && !now) { ages.resumed(nowNs()); }
+heldUp = now;
+}
 
     void take(ProduceCall call) {
         call.sentAt(ages.arrived(
@@ -237,7 +244,7 @@ final class ProducingClient implements AdapterAppender.Listener {
     private void giveBackIfOverdue() {
         long nowNs = nowNs();
         if (busy.stream().anyMatch(lane -> lane.isOverdue(nowNs))) {
-            refuseUntilNs = paused ? nowNs + RetryBarrier.RETRY_NS : nowNs;
+            refuseUntilNs = paused || heldUp ? nowNs + RetryBarrier.RETRY_NS : nowNs;
             List.copyOf(busy).forEach(ProduceLane::giveBack);
         }
         pauseIfFull();

@@ -1,5 +1,9 @@
 package io.sluice.gatewaykafka.groups;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.protocol.frame.Claimed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.config.HeapAccount;
@@ -161,11 +165,12 @@ class CoordinatorFaultsTest {
     }
 
     @Test
-    void noKeyOfTheTenantCanClaimAGroupsPresence() {
+    void aClientWithTheIdOfAGroupsPresenceGetsItsOwn() {
         a.commit(5);
         FakeLink link = new FakeLink("127.0.0.1");
         claim(new Credential.Key("acme", AdapterRig.KEY), link);
-        assertThat(link.last(Failure.class).code()).isEqualTo(ErrorCode.FORBIDDEN);
+        assertThat(link.last(Claimed.class).state()).isEmpty();
+changeCoordinator();
         assertThat(a.offset()).isEqualTo(5);
     }
 
@@ -244,4 +249,22 @@ class CoordinatorFaultsTest {
         rig.node.time.pass(GroupClient.SESSION_MS + 1_000);
         assertThat(heap.usedBytes()).isEqualTo(before);
     }
+
+/** The former coordinator knows no offset. It would say so, or else delete the group when it unloads it. */
+@ParameterizedTest
+@ValueSource(booleans = {true, false})
+void aLateRepeatOfAClaimGivesItsCoordinatorNoSay(boolean asked) {
+Map<KafkaApi, KafkaHandler> former = changeCoordinator();
+a.fetchAll();
+ShardCommand claim = rig.node.shards.last(CommandType.CLAIM);
+changeCoordinator();
+rig.node.shards.drop(ShardEvent.ConsumerClosed.class, 1);
+assertThat(b.commit(9)).isEqualTo(Errors.NONE);
+rig.node.shards.drop(ShardEvent.Claimed.class, 1);
+rig.node.shards.submit(claim);
+former.forEach(rig::handle);
+if (asked) { assertThat(a.fetchAll().errorCode()).isEqualTo(Errors.NOT_COORDINATOR.code()); }
+rig.node.time.pass(1_000);
+assertThat(a.offset()).isEqualTo(9);
+}
 }

@@ -23,7 +23,7 @@ public final class ConsumerGroupPages {
         if (query.onlyId().isEmpty()) {
             return page(group.presences(), query);
         }
-        Presence only = group.presences().find(ConsumerGroupEntries.clientId(query.onlyId()));
+        Presence only = group.presences().find(ConsumerGroupEntries.clientId(query.onlyId()), ConsumerGroupEntries.KEY_NAME);
         Row row = only == null ? null : row(only, query.withOffsets());
         return row == null ? ConsumerGroupPage.EMPTY : new ConsumerGroupPage(List.of(row), "");
     }
@@ -34,7 +34,7 @@ public final class ConsumerGroupPages {
         String last = prefix + query.after();
         long bytes = 0;
         for (Presence next = presences.after(last);
-                next != null && next.clientId.startsWith(prefix);
+                next != null;
                 next = presences.after(last)) {
             if (rows.size() >= query.most() || bytes >= MOST_BYTES) {
                 return new ConsumerGroupPage(rows, last.substring(prefix.length()));
@@ -52,7 +52,7 @@ public final class ConsumerGroupPages {
 
     private static @Nullable Row row(Presence presence, boolean withOffsets) {
         Map<String, String> state = presence.stateView();
-        ConsumerGroupEntries.Head head = presence.isConsumerGroup() ? ConsumerGroupEntries.head(state) : null;
+        ConsumerGroupEntries.Head head = ConsumerGroupEntries.head(state);
         if (head == null) {
             return null;
         }

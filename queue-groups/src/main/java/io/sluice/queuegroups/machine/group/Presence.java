@@ -76,7 +76,19 @@ final class Presence {
         return head == null || head.memberCount() > 0;
     }
 
-    long endMs() {
+    /** The next value of {@link ConsumerGroupEntries#CLAIM}. No earlier presence of this client id has had it. */
+String nextClaim() {
+String last = state.get(ConsumerGroupEntries.CLAIM);
+return id + ":" + (last == null ? 1 : Long.parseLong(last.substring(last.indexOf(':') + 1)) + 1);
+}
+
+/** A repeated claim may win a consumer group back, while its coordinator has the state of the first one. */
+boolean isOutdated(Map<String, String> entries) {
+String claim = isConsumerGroup() ? entries.get(ConsumerGroupEntries.CLAIM) : null;
+return claim != null && !claim.equals(state.get(ConsumerGroupEntries.CLAIM));
+}
+
+long endMs() {
         return afterLeaving(expiryMs);
     }
 

@@ -45,7 +45,7 @@ record PresenceCommands(GroupContext context, Presences presences, LocalQueues l
     }
 
     private boolean admits(CommandReader command, ClaimCommand claim) {
-        Presence known = presences.find(claim.clientId());
+        Presence known = presences.find(claim.clientId(), claim.keyName());
         if (known != null && known.client != null && !claim.mode().takesOver()) {
             fail(
                     command,
@@ -70,7 +70,7 @@ record PresenceCommands(GroupContext context, Presences presences, LocalQueues l
 
     /** The presence with the client id, without its connection; or a new one. */
     private Presence takeOver(ClaimCommand claim) {
-        Presence known = presences.find(claim.clientId());
+        Presence known = presences.find(claim.clientId(), claim.keyName());
         if (known != null) {
             presences.dismiss(known, ErrorCode.ALREADY_EXISTS, "another connection took the client id over");
             if (claim.mode().resumes()
@@ -87,7 +87,11 @@ record PresenceCommands(GroupContext context, Presences presences, LocalQueues l
     void change(CommandReader command) {
         ChangePresenceCommand change = ChangePresenceCommand.read(command.payload());
         Presence presence = presences.find(new ClientKey(command.origin(), change.presence()));
-        if (presence == null && !change.leave()) {
+        if (presence != null && presence.isOutdated(change.state())) {
+presences.detach(presence);
+presence = null;
+}
+if (presence == null && !change.leave()) {
             fail(command, ErrorCode.NOT_FOUND, GONE);
         } else if (presence == null || change.serial() <= presence.serial || change(command, presence, change)) {
             context.emit(ClientKey.of(command), new ShardEvent.Settled(command.sender(), 0, change.serial()));

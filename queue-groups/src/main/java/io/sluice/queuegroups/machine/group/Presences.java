@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.group;
 
+import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueIds;
@@ -53,6 +54,7 @@ public final class Presences {
     private final OwnedSubscriptions owned;
     private final StateMap<Presence> presences = new StateMap<>();
     private final TreeMap<String, Long> byClientId = new TreeMap<>();
+private final TreeMap<String, Long> consumerGroups = new TreeMap<>();
     private final Map<ClientKey, Long> byClient = new LinkedHashMap<>();
     private final DueTimes due = new DueTimes();
     private long lastId;
@@ -95,14 +97,20 @@ public final class Presences {
 
     @Nullable
     Presence find(String clientId) {
-        return find(byClientId.getOrDefault(clientId, 0L));
+        return find(byClientId.getOrDefault(clientId, consumerGroups.getOrDefault(clientId, 0L)));
     }
 
-    /** The one with the next greater client id. */
+    /** The one that a claim with this key meets. */
+@Nullable
+Presence find(String clientId, String keyName) { return find(namesOf(keyName).getOrDefault(clientId, 0L)); }
+
+/** Consumer groups have names of their own, so that clients may take any id. */
+private Map<String, Long> namesOf(String keyName) { return keyName.equals(ConsumerGroupEntries.KEY_NAME) ? consumerGroups : byClientId; }
+
+/** The consumer group with the next greater client id. */
     @Nullable
     Presence after(String clientId) {
-        String next = byClientId.higherKey(clientId);
-        return next == null ? null : find(next);
+        String next = consumerGroups.higherKey(clientId); return next == null ? null : find(next, ConsumerGroupEntries.KEY_NAME);
     }
 
     /** A connection must be attached next. */
@@ -115,7 +123,7 @@ public final class Presences {
     private void add(Presence presence) {
         presences.put(presence.id, presence);
         if (!presence.clientId.isEmpty()) {
-            byClientId.put(presence.clientId, presence.id);
+            namesOf(presence.keyName).put(presence.clientId, presence.id);
         }
         heapBytes += presence.heapBytes();
     }
@@ -127,7 +135,8 @@ public final class Presences {
         noteConnectionChange(presence);
         presence.serial = 0;
         presence.will = will;
-        index(presence);
+if (presence.isConsumerGroup()) { set(presence, Map.of(ConsumerGroupEntries.CLAIM, presence.nextClaim())); }
+index(presence);
     }
 
     private void noteConnectionChange(Presence presence) {
@@ -199,7 +208,7 @@ public final class Presences {
     void set(Presence presence, Map<String, String> entries) {
         heapBytes -= presence.heapBytes();
         presence.set(entries);
-        if (presence.isConsumerGroup() && !entries.isEmpty()) {
+        if (presence.isConsumerGroup() && !entries.keySet().stream().allMatch(ConsumerGroupEntries.CLAIM::equals)) {
             presence.sinceMs = context.nowMs();
             presence.idleSinceMs = context.idle().nowMs();
         }
@@ -360,7 +369,7 @@ public final class Presences {
         presence.subscriptions.forEach(owned::removeOwner);
         locals.ownerEnded(presence.id);
         presences.remove(presence.id);
-        byClientId.remove(presence.clientId);
+        namesOf(presence.keyName).remove(presence.clientId);
         byClient.remove(presence.client);
         due.set(presence.id, Run.NEVER);
         heapBytes -= presence.heapBytes();
@@ -438,7 +447,7 @@ public final class Presences {
             Check.that(
                     presence.client == null || idOf(presence.client) == presence.id, "a connection has two presences");
             Check.that(
-                    presence.clientId.isEmpty() || find(presence.clientId) == presence,
+                    presence.clientId.isEmpty() || find(presence.clientId, presence.keyName) == presence,
                     "a client id has two presences");
         }
         Check.same(

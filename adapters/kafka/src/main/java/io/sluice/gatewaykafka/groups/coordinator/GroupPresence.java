@@ -58,7 +58,10 @@ final class GroupPresence implements AdapterClient {
     /** A change of so many pieces was refused. They go again one by one, since most may need no room. */
     private int singleCount;
 
-    private boolean asking = true;
+    /** Goes with each change, and names the claim from which the copy stems. */
+private Map<String, String> fence = Map.of();
+
+private boolean asking = true;
     private long waitedMs;
     private long offsetBytes;
 
@@ -89,6 +92,8 @@ final class GroupPresence implements AdapterClient {
                     if (answer.result() instanceof Claimed found) {
                         asking = false;
                         found.state().forEach(this::copy);
+fence = Map.of(ConsumerGroupEntries.CLAIM, entries.getOrDefault(ConsumerGroupEntries.CLAIM, ""));
+copy(ConsumerGroupEntries.CLAIM, "");
                         claimed.complete();
                     } else {
                         report(answer.cause());
@@ -133,7 +138,7 @@ final class GroupPresence implements AdapterClient {
         int partBytes = 0;
         for (Map.Entry<String, String> each : changes.entrySet()) {
             int bytes = PresenceState.entryBytes(each.getKey(), each.getValue().isEmpty() ? " " : each.getValue());
-            if (partBytes + bytes > PresenceState.MAX_BYTES) {
+            if (partBytes + bytes > ConsumerGroupEntries.MAX_CHANGE_BYTES) {
                 all.add(queue(part, partBytes));
                 part = new HashMap<>();
                 partBytes = 0;
@@ -161,12 +166,12 @@ final class GroupPresence implements AdapterClient {
         if (asking || pieces.isEmpty()) {
             return;
         }
-        Map<String, String> merged = new HashMap<>();
+        Map<String, String> merged = new HashMap<>(fence);
         int count = 0;
         int bytes = 0;
         for (Piece piece : pieces) {
             bytes += piece.bytes;
-            if (count > 0 && (singleCount > 0 || bytes > PresenceState.MAX_BYTES)) {
+            if (count > 0 && (singleCount > 0 || bytes > ConsumerGroupEntries.MAX_CHANGE_BYTES)) {
                 break;
             }
             merged.putAll(piece.entries);
@@ -242,7 +247,7 @@ final class GroupPresence implements AdapterClient {
 
     /** Ends, and lets the presence expire so long after its last use. No write may be open. */
     void release(long expiryMs) {
-        gateway.requests.askOnce(id -> ChangePresence.leave(id, key.home(), false, expiryMs));
+        gateway.requests.askOnce(id -> new ChangePresence(id, key.home(), ChangePresence.LEAVE, expiryMs, fence));
         close();
     }
 

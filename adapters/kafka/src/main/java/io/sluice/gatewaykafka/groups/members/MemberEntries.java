@@ -42,7 +42,7 @@ final class MemberEntries {
             String value = encode(table, member, whole);
             int bytes = PresenceState.entryBytes(name, value);
             totalBytes += bytes;
-            if (bytes > PresenceState.MAX_BYTES || totalBytes > MAX_BYTES) {
+            if (bytes > ConsumerGroupEntries.MAX_CHANGE_BYTES || totalBytes > MAX_BYTES) {
                 return Map.of();
             }
             entries.put(name, value);
