@@ -20,9 +20,9 @@ public final class ConsumerGroupEntries {
     public static final String CLIENT_ID_PREFIX = "$kafka-group";
 
     /** The machine gives it a new value at each claim, and refuses a change that names another value. */
-public static final String CLAIM = "n";
+    public static final String CLAIM = "n";
 
-public static final String HEAD = "g";
+    public static final String HEAD = "g";
 
     /** Holds a group id that is too long for a client id. */
     public static final String LONG_ID = "i";
@@ -36,9 +36,9 @@ public static final String HEAD = "g";
     public static final int MAX_BYTES = 3 << 20;
 
     /** Of the entries of one change beside {@link #CLAIM}. */
-public static final int MAX_CHANGE_BYTES = PresenceState.MAX_BYTES - 128;
+    public static final int MAX_CHANGE_BYTES = PresenceState.MAX_BYTES - 128;
 
-private static final String PLAIN_PREFIX = CLIENT_ID_PREFIX + ":";
+    private static final String PLAIN_PREFIX = CLIENT_ID_PREFIX + ":";
     private static final int MAX_PLAIN_ID_BYTES = 1000;
     private static final HexFormat HEX = HexFormat.of();
 

@@ -1,7 +1,5 @@
 package io.sluice.gatewaykafka;
 
-import java.util.function.Consumer;
-import java.util.concurrent.TimeUnit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.ByteBuf;
@@ -32,6 +30,8 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,7 +64,7 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
     private static final int FREE_BYTES = 16 * 1024;
 
     /** The records of a client that has gone are given up when none has had an outcome for so long. */
-private static final long DRAIN_NS = TimeUnit.MINUTES.toNanos(10);
+    private static final long DRAIN_NS = TimeUnit.MINUTES.toNanos(10);
 
     private final KafkaLoop loop;
     private final Wire wire;
@@ -77,8 +77,8 @@ private static final long DRAIN_NS = TimeUnit.MINUTES.toNanos(10);
     private final Map<Class<?>, Object> states = new IdentityHashMap<>(2);
     private final List<Runnable> closeTasks = new ArrayList<>(0);
     private Consumer<Boolean> heldUpListener = heldUp -> {};
-private long progressNs;
-private long openBytes;
+    private long progressNs;
+    private long openBytes;
     private int requestsBeforeLogin;
     private String clientId = "";
 
@@ -135,7 +135,7 @@ private long openBytes;
         if (!blocked
                 && !(hasRoom && line.admits(bytes.getShort(bytes.readerIndex() + Integer.BYTES)) && wire.writable())) {
             blocked = true;
-heldUpListener.accept(line.awaited() == KafkaApi.PRODUCE);
+            heldUpListener.accept(line.awaited() == KafkaApi.PRODUCE);
             input.pause(true);
         }
         return !blocked;
@@ -144,7 +144,7 @@ heldUpListener.accept(line.awaited() == KafkaApi.PRODUCE);
     private void unblock() {
         if (blocked) {
             blocked = false;
-heldUpListener.accept(false);
+            heldUpListener.accept(false);
             input.pause(false);
         }
     }
@@ -240,7 +240,7 @@ heldUpListener.accept(false);
 
     @Override
     public void answered(AnswerLine.Place place, int answerBytes) {
-progressNs = loop.services.timers().nowNs();
+        progressNs = loop.services.timers().nowNs();
         if (place.heapBytes > 0) {
             openBytes -= place.heapBytes;
             heap().add(-place.heapBytes);
@@ -357,10 +357,15 @@ progressNs = loop.services.timers().nowNs();
 
     /** A producer with {@code acks=0} hangs up as soon as it has written. */
     @Override
-    public boolean hungUp() { progressNs = loop.services.timers().nowNs(); return gateway.isLoggedIn(); }
+    public boolean hungUp() {
+        progressNs = loop.services.timers().nowNs();
+        return gateway.isLoggedIn();
+    }
 
-@Override
-public boolean isDraining() { return line.awaited() == KafkaApi.PRODUCE && loop.services.timers().nowNs() - progressNs < DRAIN_NS; }
+    @Override
+    public boolean isDraining() {
+        return line.awaited() == KafkaApi.PRODUCE && loop.services.timers().nowNs() - progressNs < DRAIN_NS;
+    }
 
     @Override
     public void ended() {
@@ -370,9 +375,14 @@ public boolean isDraining() { return line.awaited() == KafkaApi.PRODUCE && loop.
 
     /** In short steps, since a timer keeps the connection in memory. */
     private void drain() {
-if (isDraining()) { gateway.after(1_000, this::drain); return; }
-if (line.awaited() == KafkaApi.PRODUCE) { report("the last records of a closed connection were dropped after 10 minutes: use acks=all"); }
-closeSoon();
+        if (isDraining()) {
+            gateway.after(1_000, this::drain);
+            return;
+        }
+        if (line.awaited() == KafkaApi.PRODUCE) {
+            report("the last records of a closed connection were dropped after 10 minutes: use acks=all");
+        }
+        closeSoon();
     }
 
     @Override
@@ -451,10 +461,12 @@ closeSoon();
     }
 
     @Override
-    public void onHeldUp(Consumer<Boolean> listener) { heldUpListener = listener; }
+    public void onHeldUp(Consumer<Boolean> listener) {
+        heldUpListener = listener;
+    }
 
-@Override
-public void worked(int bytes) {
+    @Override
+    public void worked(int bytes) {
         share.admitAnyway();
         share.served(0, bytes);
     }

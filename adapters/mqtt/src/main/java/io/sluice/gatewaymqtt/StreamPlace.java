@@ -1,6 +1,7 @@
 package io.sluice.gatewaymqtt;
 
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.KafkaNames;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.QueueOption;
@@ -24,7 +25,7 @@ final class StreamPlace {
     private StreamPlace() {}
 
     /**
-     * {@link SubscriptionSpec#NONE} for other forms, and for a session that lasts only as long as this connection.
+     * {@link SubscriptionSpec#NONE} for all but Kafka's topics, and for a session that lasts only as long as this connection.
      *
      * @param resumed whether an earlier connection made the filter; a new filter begins with the next message
      */
@@ -50,6 +51,7 @@ final class StreamPlace {
         GroupView group = tenant == null ? null : tenant.group(address.group());
         QueueView queue = group == null ? null : group.queues().get(address.queue());
         return queue != null
+                && queue.labels().containsKey(KafkaNames.MARK)
                 && queue.options().get(QueueOption.FORM) == GroupForm.STREAM
                 && queue.options().get(QueueOption.DEFAULT_SUBSCRIPTION).isEmpty();
     }

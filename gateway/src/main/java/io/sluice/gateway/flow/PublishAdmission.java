@@ -107,8 +107,9 @@ public final class PublishAdmission {
     }
 
     /** The same for a batch that cannot be divided. It may leave any debt, but none must be owed before it. */
-    public @Nullable Refusal takeBatch(int count, long bytes, int largestBytes) {
-        if (gate.checkPublish(count, bytes, largestBytes) instanceof Verdict.Refused refused) {
+    public @Nullable Refusal takeBatch(int count, long bytes, int largestBytes, boolean deletes) {
+        long storedBytes = deletes && gate.hasRoomForTombstones(bytes) ? 0 : bytes;
+        if (gate.checkPublish(count, storedBytes, largestBytes) instanceof Verdict.Refused refused) {
             return Refusal.of(refused);
         }
         if (gate.reservePublish(count, bytes) instanceof Verdict.Paced paced) {

@@ -306,7 +306,7 @@ final class ProducerSession implements RetransmissionTimer.Requester {
         boolean stamped = publish.stamp() != null;
         Refusal refusal = demand != null && reject && !stamped ? demand.refusal() : null;
         if (stamped) {
-            refusal = admission.takeBatch(publish.count(), bytes, largestBytes);
+            refusal = admission.takeBatch(publish.count(), bytes, largestBytes, target.onlyTombstones(publish));
         } else if (refusal == null) {
             refusal = admission.take(publish.count(), bytes, largestBytes, reject, target.onlyDeletes(publish));
         }

@@ -10,6 +10,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.KafkaOrigin;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.MessageFormat;
@@ -179,6 +180,21 @@ final class PublishTarget {
     boolean onlyDeletes(Publish publish) {
         return MessageFormat.areBareKeys(publish.messages())
                 && publish.sections().stream().allMatch(section -> queue(section.queue()).needsKeys);
+    }
+
+    /** Whether a batch that passed {@link #check} only deletes keys of a compacted stream. */
+    boolean onlyTombstones(Publish batch) {
+        ByteBuffer messages = batch.messages();
+        for (int at = messages.position(); at < messages.limit(); at += MessageFormat.sizeBytes(messages, at)) {
+            if (!KafkaOrigin.isTombstone(messages, at)) {
+                return false;
+            }
+        }
+        GroupView group = known == null ? null : known.group(route.group);
+        QueueView stream = group == null
+                ? null
+                : group.queues().get(batch.sections().get(0).queue());
+        return stream != null && stream.options().get(QueueOption.COMPACT);
     }
 
     private static boolean haveKeys(ByteBuffer messages, int position, int count) {

@@ -37,9 +37,11 @@ public interface FrameInput extends WireReceiver {
         }
 
         /** Whether the frames of a closed socket are still getting on. That half minute then begins again. */
-default boolean isDraining() { return false; }
+        default boolean isDraining() {
+            return false;
+        }
 
-/** Full size of the messages that are being gathered from several frames. It is charged in advance. */
+        /** Full size of the messages that are being gathered from several frames. It is charged in advance. */
         default long announcedBytes() {
             return 0;
         }

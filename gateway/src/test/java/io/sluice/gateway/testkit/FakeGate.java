@@ -57,9 +57,14 @@ public final class FakeGate implements TenantGate {
 
     @Override
     public Verdict checkPublish(int messages, long bytes, int largestBytes) {
-        return storageFull
+        return storageFull && (bytes > 0 || largestBytes == 0)
                 ? new Verdict.Refused(ErrorCode.QUOTA_EXCEEDED, "storageBytes", "storageBytes is used up", 0)
                 : Verdict.ADMITTED;
+    }
+
+    @Override
+    public boolean hasRoomForTombstones(long bytes) {
+        return true;
     }
 
     @Override

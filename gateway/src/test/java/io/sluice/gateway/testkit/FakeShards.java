@@ -1,6 +1,5 @@
 package io.sluice.gateway.testkit;
 
-import java.util.Objects;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ConsumerAsk;
@@ -37,6 +36,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -60,7 +60,7 @@ public final class FakeShards implements ShardRouter {
     private final Supplier<Executor> contexts;
     private final Map<Long, LoopPort> ports = new HashMap<>();
     private final Map<CommandType, ShardCommand> latest = new HashMap<>();
-private final FakeMachine machine = new FakeMachine();
+    private final FakeMachine machine = new FakeMachine();
     private final @Nullable InlineMachine real;
     private final FakePulls pulls = new FakePulls(machine);
     private final Map<CommandType, Integer> toLose = new EnumMap<>(CommandType.class);
@@ -228,11 +228,13 @@ private final FakeMachine machine = new FakeMachine();
     }
 
     /** The latest command of a type. */
-public synchronized ShardCommand last(CommandType type) { return Objects.requireNonNull(latest.get(type)); }
+    public synchronized ShardCommand last(CommandType type) {
+        return Objects.requireNonNull(latest.get(type));
+    }
 
-/** A command arrives, perhaps once more. */
-public synchronized void submit(ShardCommand command) {
-latest.put(command.type(), command);
+    /** A command arrives, perhaps once more. */
+    public synchronized void submit(ShardCommand command) {
+        latest.put(command.type(), command);
         seen.merge(command.type(), 1, Integer::sum);
         if (awayGroups.contains(command.groupId()) || takes(toDrop, command.type())) {
             return;

@@ -135,6 +135,11 @@ final class Gate implements TenantGate {
     }
 
     @Override
+    public boolean hasRoomForTombstones(long bytes) {
+        return quotas.hasRoomForTombstones(buckets.limits(), bytes);
+    }
+
+    @Override
     public boolean nearsPublishRefusal() {
         return publishRates.isHalfOwed();
     }

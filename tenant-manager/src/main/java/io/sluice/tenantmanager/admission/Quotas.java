@@ -116,6 +116,12 @@ final class Quotas {
         return Verdict.ADMITTED;
     }
 
+    /** They free storage only later, and not if their keys are new. So their margin is bounded. */
+    boolean hasRoomForTombstones(Limits limits, long bytes) {
+        long most = limits.storageBytes();
+        return most < 0 || reported.storageBytes() + bytes - most <= most / 4;
+    }
+
     Verdict checkPrefetch(Limits limits, int count) {
         long most = limits.unackedMessages();
         return most >= 0 && count > most

@@ -46,6 +46,11 @@ public interface Admission {
          */
         Verdict checkPublish(int messages, long bytes, int largestBytes);
 
+        /** Whether tombstones fit into the margin that they have beyond the storage quota. */
+        default boolean hasRoomForTombstones(long bytes) {
+            return false;
+        }
+
         /** Whether the tenant's limits say that publishes over a rate are rejected, not paced. */
         boolean rejectsOverRate();
 

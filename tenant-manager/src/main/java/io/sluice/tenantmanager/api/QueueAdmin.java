@@ -98,8 +98,7 @@ public interface QueueAdmin {
     record Truncated(Verdict verdict, long firstOffset) {}
 
     /**
-     * Removes the messages of single partitions of streams before an offset. Clients do so all the time, so it leaves
-     * no audit record.
+     * Removes the messages of single partitions of streams before an offset. Clients do so all the time, so only the first time in a day leaves an audit record.
      *
      * @param offsets −1 for the end
      */

@@ -151,7 +151,12 @@ public final class DefinitionHeap {
     }
 
     /** As {@link #growth}, and charges it as an advance. */
-    public synchronized Growth reserve(ControlCommand command) {
+    public Growth reserve(ControlCommand command) {
+        // Other commands must not wait for the preview of a large tenant.
+        return mayGrow(command) || command instanceof ImportStep.BeginImport ? reserveAlone(command) : Growth.NONE;
+    }
+
+    private synchronized Growth reserveAlone(ControlCommand command) {
         Growth growth = growth(command);
         account.charge(growth.tenantId, HeapUse.QUEUES, growth.controlBytes + growth.shardBytes);
         return growth;

@@ -8,6 +8,7 @@ import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.ControlResult.Reason;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
+import io.sluice.tenantmanager.control.command.NamedQueues;
 import io.sluice.tenantmanager.control.command.PlacementCommand;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Changes that the operator or a tenant's key asks for, over whatever protocol: checked, logged, and waited for until
@@ -28,6 +30,11 @@ public final class ChangeRequests {
     /** How long a request waits for data shards, as a rule. */
     public static final long CONFIRM_WAIT_MS = 5_000;
 
+    /** With more partitions, checking a definition takes too long for an event loop. */
+    private static final int FEW_PARTITIONS = 100;
+
+    final TruncationNotes truncations;
+
     private final ControlService control;
     private final DataShards shards;
     private final DeclaredFilters filters;
@@ -36,6 +43,7 @@ public final class ChangeRequests {
     public ChangeRequests(ControlService control, DataShards shards) {
         this.control = control;
         this.shards = shards;
+        this.truncations = new TruncationNotes(control);
         this.filters = new DeclaredFilters(control, shards);
         this.consequences = new Consequences(control, shards);
     }
@@ -61,7 +69,7 @@ public final class ChangeRequests {
         return refusal(command, requester)
                 .compose(refused -> refused.isPresent()
                         ? Future.succeededFuture(new Forecast(refused.get(), List.of()))
-                        : consequences.of(command, requester));
+                        : step(command, () -> consequences.of(command, requester)));
     }
 
     /** Fails as {@link ControlService#propose} does. @param waitMs longest wait for data shards */
@@ -87,20 +95,35 @@ public final class ChangeRequests {
         return refusal(command, requester)
                 .compose(refused -> refused.isPresent()
                         ? Future.succeededFuture(refused)
-                        : consequences.checkForm(command, requester))
+                        : step(command, () -> consequences.checkForm(command, requester)))
                 .compose(refused -> refused.isPresent()
                         ? Future.succeededFuture(refused.get())
-                        : control.propose(command, requester.who(), requester.from()));
+                        : step(command, () -> control.propose(command, requester.who(), requester.from())));
     }
 
     private Future<Optional<Refused>> refusal(ControlCommand command, Requester requester) {
         Refused refused = requester.refuse(command);
         return refused != null
                 ? Future.succeededFuture(Optional.of(refused))
-                : filters.check(command, requester)
+                : step(command, () -> filters.check(command, requester))
                         .compose(found -> found.isPresent()
                                 ? Future.succeededFuture(found)
-                                : new PartitionPolicies(control, shards).check(command, requester));
+                                : step(
+                                        command,
+                                        () -> new PartitionPolicies(control, shards).check(command, requester)));
+    }
+
+    /** Begins a step that may go through all definitions of the command's tenant. */
+    private <T> Future<T> step(ControlCommand command, Supplier<Future<T>> step) {
+        TenantRecord tenant = NamedQueues.of(command).findAny().isEmpty()
+                ? null
+                : control.state().tenant(command.target().split(":", 2)[0]);
+        boolean large = tenant != null
+                && tenant.groups().values().stream()
+                                .mapToInt(group -> group.queues().size())
+                                .sum()
+                        > FEW_PARTITIONS;
+        return large ? control.offLoop(step) : step.get();
     }
 
     /** Drops the messages of a queue. @param anew see {@link DataShards#purgeQueue} */

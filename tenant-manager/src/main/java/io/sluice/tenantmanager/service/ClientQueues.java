@@ -193,10 +193,14 @@ public final class ClientQueues implements QueueAdmin {
                                 .andThen(done -> all.put(wanted.getKey(), done.result())))
                         .toList())
                 .map(Verdict.ADMITTED);
-        return charged(caller, each).map(verdict -> {
-            offsets.keySet().forEach(queue -> all.putIfAbsent(queue, new Truncated(verdict, 0)));
-            return all;
-        });
+        List<QueueAddress> permitted = offsets.keySet().stream()
+                .filter(queue -> requester(caller).refuse(queue.group(), queue.queue()) == null)
+                .toList();
+        return charged(caller, () -> changes.truncations.note(caller, permitted).compose(noted -> each.get()))
+                .map(verdict -> {
+                    offsets.keySet().forEach(queue -> all.putIfAbsent(queue, new Truncated(verdict, 0)));
+                    return all;
+                });
     }
 
     private Future<Truncated> truncate(Caller caller, QueueAddress queue, long offset) {

@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -210,6 +211,11 @@ public final class ControlService implements AutoCloseable {
         return growth.refused() != null
                 ? Future.succeededFuture(growth.refused())
                 : append(command, who, from).andThen(ended -> release(growth));
+    }
+
+    /** Begins the work on a worker thread. */
+    <T> Future<T> offLoop(Supplier<Future<T>> work) {
+        return vertx.executeBlocking(work::get, false).compose(begun -> begun);
     }
 
     private void release(DefinitionHeap.Growth growth) {

@@ -68,10 +68,11 @@ final class TenantImport {
                         control.state().cluster().version())
                 ? keys.values().stream().filter(key -> key.signing() == null).toList()
                 : List.of();
+        TenantRecord tenant =
+                control.state().has(FormatFeature.KAFKA) ? manifest.tenant().withLastingIds() : manifest.tenant();
         this.begin = new ImportStep.BeginImport(
                 Objects.requireNonNullElse(order.name(), manifest.tenant().name()),
-                manifest.tenant()
-                        .withKeys(keys.without(keysApart), manifest.tenant().changedMs()),
+                tenant.withKeys(keys.without(keysApart), tenant.changedMs()),
                 node,
                 shards.count());
         // With all keys, which need memory too.

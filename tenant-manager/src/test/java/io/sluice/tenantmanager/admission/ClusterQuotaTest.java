@@ -177,4 +177,11 @@ class ClusterQuotaTest {
             throw new UnsupportedOperationException();
         }
     }
+
+    @Test
+    void tombstonesMayExceedTheStorageQuotaByAQuarter() {
+        nodes.get(0).reportUsage(shard(0, 1_200));
+        assertThat(nodes.get(1).gate(TENANT).hasRoomForTombstones(50)).isTrue();
+        assertThat(nodes.get(1).gate(TENANT).hasRoomForTombstones(51)).isFalse();
+    }
 }

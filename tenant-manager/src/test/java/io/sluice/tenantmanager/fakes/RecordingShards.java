@@ -61,6 +61,9 @@ import java.util.stream.Collectors;
 
 /** Data shards that write down what they are told; they can be made to refuse. */
 public final class RecordingShards implements DataShards {
+    /** Each check of a definition asks for a census. */
+    public final List<String> censusThreads = new CopyOnWriteArrayList<>();
+
     private static final DeadLetter DEAD_LETTER = new DeadLetter("paid", "", DeadLetterReason.DISCARDED, 2, 1, 2_000);
 
     public volatile long queueBytes = 400;
@@ -379,5 +382,11 @@ public final class RecordingShards implements DataShards {
     @Override
     public ForeignImage.Localized localize(ForeignImage image) {
         throw new UnsupportedOperationException("these shards have no images");
+    }
+
+    @Override
+    public Optional<Census> census(long tenantId) {
+        censusThreads.add(Thread.currentThread().getName());
+        return Optional.empty();
     }
 }

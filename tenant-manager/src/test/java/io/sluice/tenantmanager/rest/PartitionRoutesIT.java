@@ -111,4 +111,13 @@ class PartitionRoutesIT {
         assertThat(admin.count(caller, queue).await(60, TimeUnit.SECONDS).verdict())
                 .isInstanceOf(Verdict.Refused.class);
     }
+
+    @Test
+    void noEventLoopChecksTheDefinitionsOfALargeTenant() throws Exception {
+        server.put(QUEUE + "2", "{'partitions':101}");
+        server.shards.censusThreads.clear();
+        assertThat(server.put(QUEUE + "3", "{'form':'stream','partitions':2}").status())
+                .isEqualTo(201);
+        assertThat(server.shards.censusThreads).isNotEmpty().noneMatch(name -> name.contains("eventloop"));
+    }
 }

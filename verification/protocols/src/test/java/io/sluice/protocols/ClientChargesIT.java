@@ -16,10 +16,17 @@ import io.sluice.protocol.frame.Subscribed;
 import io.vertx.core.json.JsonObject;
 import jakarta.jms.Session;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -62,6 +69,86 @@ class ClientChargesIT {
     @Test
     void kafkaConnections() throws Exception {
         assertEachCharged(300, clients::kafka);
+    }
+
+    @Test
+    void kafkaGroupsWithMembers() throws Exception {
+        // Members outlast their connections.
+        scale.assertCharged(200, (tenant, count) -> {
+            defineTopic(tenant, 1);
+            List<KafkaSocket> sockets = new ArrayList<>();
+            for (int i = 0; i < 2 * count; i++) {
+                KafkaSocket socket = clients.kafka(tenant);
+                sockets.add(socket);
+                var join = new JoinGroupRequestData()
+                        .setGroupId("group-" + i / 2)
+                        .setProtocolType("consumer")
+                        .setSessionTimeoutMs(600_000)
+                        .setRebalanceTimeoutMs(600_000);
+                join.protocols()
+                        .add(new JoinGroupRequestData.JoinGroupRequestProtocol()
+                                .setName("range")
+                                .setMetadata(new byte[40]));
+                socket.send(join);
+            }
+            for (int i = 0; i < sockets.size(); i += 2) {
+                sockets.get(i).awaitSuccess();
+            }
+            clients.closeAll();
+        });
+    }
+
+    @Test
+    void waitingKafkaFetches() throws Exception {
+        var topic = new FetchRequestData.FetchTopic().setTopic("t");
+        IntStream.range(0, 32)
+                .forEach(i -> topic.partitions()
+                        .add(new FetchRequestData.FetchPartition()
+                                .setPartition(i)
+                                .setPartitionMaxBytes(1 << 20)));
+        var fetch = new FetchRequestData().setMaxWaitMs(200_000).setMinBytes(1).setTopics(List.of(topic));
+        assertCharged(100, (tenant, count) -> {
+            defineTopic(tenant, 32);
+            for (int i = 0; i < count; i++) {
+                clients.kafka(tenant).send(fetch, 11);
+            }
+        });
+    }
+
+    @Test
+    void pacedKafkaBatches() throws Exception {
+        SimpleRecord[] many =
+                Collections.nCopies(3_000, new SimpleRecord(new byte[1])).toArray(SimpleRecord[]::new);
+        scale.assertCharged(40, (tenant, count) -> {
+            defineTopic(tenant, 8);
+            tenant.admin("PATCH", "", "{\"limits\":{\"publish.messagesPerSecond\":1}}");
+            scale.keep(new KafkaSocket(tenant)).logIn(tenant, tenant.key()).send(produce(1, many), 8);
+            for (int i = 0; i < count; i++) {
+                KafkaSocket socket = scale.keep(new KafkaSocket(tenant)).logIn(tenant, tenant.key());
+                for (int request = 0; request < 15; request++) {
+                    socket.send(produce(8, many[0]), 8);
+                }
+            }
+        });
+    }
+
+    private static ProduceRequestData produce(int partitions, SimpleRecord... records) {
+        var topic = new ProduceRequestData.TopicProduceData().setName("t");
+        for (int i = 0; i < partitions; i++) {
+            topic.partitionData()
+                    .add(new ProduceRequestData.PartitionProduceData()
+                            .setIndex(i)
+                            .setRecords(MemoryRecords.withRecords(Compression.NONE, records)));
+        }
+        var request = new ProduceRequestData();
+        request.topicData().add(topic);
+        return request;
+    }
+
+    private static void defineTopic(Account tenant, int partitions) throws Exception {
+        JsonObject topic = JsonObject.of("name", "t", "form", "stream", "partitions", partitions);
+        tenant.admin(
+                "PUT", "/groups/kafka", JsonObject.of("queues", List.of(topic)).encode());
     }
 
     @Test

@@ -291,6 +291,10 @@ class KafkaAmongProtocolsIT {
     @ValueSource(ints = {1, 3})
     void aKeptMqttSessionKeepsItsPlace(int partitions) throws Exception {
         define(partitions);
+        account.admin(
+                "PATCH",
+                PATH,
+                JsonObject.of("labels", Map.of("kafka.topic", "yes")).encode());
         var publisher = account.connect().publisher("kafka");
         RawDevice first = device(true);
         assertThat(first.subscribe(1, "$queue/" + QUEUE)).containsExactly(1);
@@ -314,5 +318,19 @@ class KafkaAmongProtocolsIT {
         Account.eventually(() -> account.admin("GET", PATH + "/subscriptions", "")
                 .getJsonArray("subscriptions")
                 .isEmpty());
+    }
+
+    @Test
+    void aKeptMqttSessionGetsOnlyNewMessagesOfAnotherStream() throws Exception {
+        define(1);
+        var publisher = account.connect().publisher("kafka");
+        RawDevice first = device(true);
+        first.subscribe(1, "$queue/" + QUEUE);
+        first.close();
+        publisher.publish(TOPIC, Message.of("while away")).join();
+        RawDevice resumed = device(false);
+        resumed.subscribe(1, "$queue/" + QUEUE);
+        publisher.publish(TOPIC, Message.of("new")).join();
+        assertThat(resumed.receive().body()).isEqualTo("new");
     }
 }

@@ -45,11 +45,15 @@ final class KafkaSocket implements AutoCloseable {
     }
 
     void send(ApiMessage request) throws IOException {
+        send(request, VERSION);
+    }
+
+    void send(ApiMessage request, int version) throws IOException {
         RequestHeaderData header = new RequestHeaderData()
                 .setRequestApiKey(request.apiKey())
-                .setRequestApiVersion(VERSION)
+                .setRequestApiVersion((short) version)
                 .setClientId("billing-7");
-        ByteBuffer bytes = RequestUtils.serialize(header, VERSION, request, VERSION);
+        ByteBuffer bytes = RequestUtils.serialize(header, VERSION, request, (short) version);
         socket.getOutputStream()
                 .write(ByteBuffer.allocate(Integer.BYTES + bytes.remaining())
                         .putInt(bytes.remaining())

@@ -1,12 +1,12 @@
 package io.sluice.gatewaykafka.link;
 
-import java.util.function.Consumer;
 import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.session.AdapterSession;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.TenantView;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** One connection whose client has logged in. <em>Confined to:</em> its event loop. */
@@ -46,8 +46,8 @@ public interface KafkaClient {
     /** Begins no further request. Each pause needs its own {@code pause(false)}. */
     void pause(boolean on);
 
-/** The one listener hears whether the socket is unread because a request waits behind a Produce. */
-void onHeldUp(Consumer<Boolean> listener);
+    /** The one listener hears whether the socket is unread because a request waits behind a Produce. */
+    void onHeldUp(Consumer<Boolean> listener);
 
     /** Counts work in the tenant's turn that the size of a request does not show, such as inflated bytes. */
     void worked(int bytes);

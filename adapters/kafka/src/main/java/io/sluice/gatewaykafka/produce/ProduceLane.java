@@ -42,8 +42,7 @@ final class ProduceLane {
     /** The earliest batch of an idempotent client that was refused, and has not been stored since. */
     private @Nullable Stamp missing;
 
-private @Nullable Stamp lastStored;
-
+    private @Nullable Stamp lastStored;
 
     /** Of its own stamps; 0 once a refusal has left a gap in them. */
     private int epoch;
@@ -187,19 +186,22 @@ private @Nullable Stamp lastStored;
     }
 
     /**
- * Whether no earlier batch can be on its way to a stream that does not know the producer. It may have gone to another
- * node. But a client repeats a batch only when all earlier ones have their outcome.
- */
-private boolean isOldest(PendingBatch batch) {
-Stamp stamp = batch.identity.stamp();
-return stamp == null || stamp.sequence() == 0 || stamp.equals(missing) || !followsMissing(batch) && lastStored != null && stamp.follows(lastStored);
-}
+     * Whether no earlier batch can be on its way to a stream that does not know the producer. It may have gone to another
+     * node. But a client repeats a batch only when all earlier ones have their outcome.
+     */
+    private boolean isOldest(PendingBatch batch) {
+        Stamp stamp = batch.identity.stamp();
+        return stamp == null
+                || stamp.sequence() == 0
+                || stamp.equals(missing)
+                || !followsMissing(batch) && lastStored != null && stamp.follows(lastStored);
+    }
 
-private boolean mayFollowGap(PendingBatch batch) {
-return !isOldest(batch) && !(lastStored != null && batch.stamp != null && lastStored.follows(batch.stamp));
-}
+    private boolean mayFollowGap(PendingBatch batch) {
+        return !isOldest(batch) && !(lastStored != null && batch.stamp != null && lastStored.follows(batch.stamp));
+    }
 
-private boolean followsMissing(PendingBatch batch) {
+    private boolean followsMissing(PendingBatch batch) {
         return missing != null && batch.stamp != null && batch.stamp.follows(missing);
     }
 
@@ -222,7 +224,7 @@ private boolean followsMissing(PendingBatch batch) {
                 missing = null;
             }
             lastStored = batch.stamp;
-batch.stored(firstOffset);
+            batch.stored(firstOffset);
             attemptEnded();
         }
 

@@ -69,7 +69,7 @@ final class ProducingClient implements AdapterAppender.Listener {
     private int inflatedBytes;
     private long refuseUntilNs;
     private boolean paused;
-private boolean heldUp;
+    private boolean heldUp;
     private boolean sendScheduled;
     private boolean watching;
 
@@ -83,13 +83,15 @@ private boolean heldUp;
         this.refuseUntilNs = client.services().timers().nowNs();
         this.ages = new RequestAges(refuseUntilNs);
         client.onClose(this::close);
-client.onHeldUp(this::heldUp);
-}
+        client.onHeldUp(this::heldUp);
+    }
 
-private void heldUp(boolean now) {
-if (heldUp && !now) { ages.resumed(nowNs()); }
-heldUp = now;
-}
+    private void heldUp(boolean now) {
+        if (heldUp && !now) {
+            ages.resumed(nowNs());
+        }
+        heldUp = now;
+    }
 
     void take(ProduceCall call) {
         call.sentAt(ages.arrived(

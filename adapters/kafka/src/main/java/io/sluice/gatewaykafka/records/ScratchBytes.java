@@ -1,23 +1,23 @@
 package io.sluice.gatewaykafka.records;
 
-import java.util.Objects;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Objects;
 
 /** A growing buffer that serves one batch after the other. <em>Confined to:</em> one thread. */
 final class ScratchBytes {
     private final ByteBuffer none = ByteBuffer.allocate(0);
-private ByteBuffer buffer = none;
-/** Between batches no tenant is charged for it, so the collector may take it. */
-private WeakReference<ByteBuffer> spare = new WeakReference<>(none);
+    private ByteBuffer buffer = none;
+    /** Between batches no tenant is charged for it, so the collector may take it. */
+    private WeakReference<ByteBuffer> spare = new WeakReference<>(none);
 
     private int maxBytes;
     private int reservedBytes;
 
     void begin(int newMaxBytes) {
         maxBytes = newMaxBytes;
-buffer = Objects.requireNonNullElse(spare.get(), none).clear();
+        buffer = Objects.requireNonNullElse(spare.get(), none).clear();
     }
 
     /** The buffer, with room for that many more bytes. The room may reach beyond the limit. */
@@ -29,7 +29,7 @@ buffer = Objects.requireNonNullElse(spare.get(), none).clear();
             // Near the limit it still grows by a share, or each small step would copy everything.
             long least = Math.max(needed, buffer.capacity() + buffer.capacity() / 8L);
             buffer = ByteBuffer.allocate((int) Math.max(least, doubled)).put(buffer.flip());
-spare = new WeakReference<>(buffer);
+            spare = new WeakReference<>(buffer);
         }
         return buffer;
     }

@@ -1,9 +1,5 @@
 package io.sluice.gatewaykafka.groups;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.sluice.queuegroups.api.ShardCommand;
-import io.sluice.protocol.frame.Claimed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.config.HeapAccount;
@@ -22,13 +18,13 @@ import io.sluice.gatewaykafka.wire.KafkaApi;
 import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
-import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.frame.ChangePresence;
 import io.sluice.protocol.frame.Claim;
-import io.sluice.protocol.frame.Failure;
+import io.sluice.protocol.frame.Claimed;
 import io.sluice.protocol.frame.Features;
 import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.tenantmanager.api.Credential;
 import java.util.HashMap;
@@ -41,6 +37,8 @@ import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Coordinators that change, lose their shard or run out of room, over a shard's real machine. */
 class CoordinatorFaultsTest {
@@ -170,7 +168,7 @@ class CoordinatorFaultsTest {
         FakeLink link = new FakeLink("127.0.0.1");
         claim(new Credential.Key("acme", AdapterRig.KEY), link);
         assertThat(link.last(Claimed.class).state()).isEmpty();
-changeCoordinator();
+        changeCoordinator();
         assertThat(a.offset()).isEqualTo(5);
     }
 
@@ -250,21 +248,23 @@ changeCoordinator();
         assertThat(heap.usedBytes()).isEqualTo(before);
     }
 
-/** The former coordinator knows no offset. It would say so, or else delete the group when it unloads it. */
-@ParameterizedTest
-@ValueSource(booleans = {true, false})
-void aLateRepeatOfAClaimGivesItsCoordinatorNoSay(boolean asked) {
-Map<KafkaApi, KafkaHandler> former = changeCoordinator();
-a.fetchAll();
-ShardCommand claim = rig.node.shards.last(CommandType.CLAIM);
-changeCoordinator();
-rig.node.shards.drop(ShardEvent.ConsumerClosed.class, 1);
-assertThat(b.commit(9)).isEqualTo(Errors.NONE);
-rig.node.shards.drop(ShardEvent.Claimed.class, 1);
-rig.node.shards.submit(claim);
-former.forEach(rig::handle);
-if (asked) { assertThat(a.fetchAll().errorCode()).isEqualTo(Errors.NOT_COORDINATOR.code()); }
-rig.node.time.pass(1_000);
-assertThat(a.offset()).isEqualTo(9);
-}
+    /** The former coordinator knows no offset. It would say so, or else delete the group when it unloads it. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLateRepeatOfAClaimGivesItsCoordinatorNoSay(boolean asked) {
+        Map<KafkaApi, KafkaHandler> former = changeCoordinator();
+        a.fetchAll();
+        ShardCommand claim = rig.node.shards.last(CommandType.CLAIM);
+        changeCoordinator();
+        rig.node.shards.drop(ShardEvent.ConsumerClosed.class, 1);
+        assertThat(b.commit(9)).isEqualTo(Errors.NONE);
+        rig.node.shards.drop(ShardEvent.Claimed.class, 1);
+        rig.node.shards.submit(claim);
+        former.forEach(rig::handle);
+        if (asked) {
+            assertThat(a.fetchAll().errorCode()).isEqualTo(Errors.NOT_COORDINATOR.code());
+        }
+        rig.node.time.pass(1_000);
+        assertThat(a.offset()).isEqualTo(9);
+    }
 }

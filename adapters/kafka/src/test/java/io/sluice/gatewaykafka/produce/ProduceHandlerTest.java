@@ -1,11 +1,9 @@
 package io.sluice.gatewaykafka.produce;
 
-import io.netty.buffer.Unpooled;
-import io.netty.buffer.ByteBuf;
-import org.apache.kafka.common.message.MetadataResponseData;
-import org.apache.kafka.common.message.MetadataRequestData;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gatewaykafka.KafkaRig;
 import io.sluice.gatewaykafka.topics.TopicConfigs;
@@ -22,6 +20,8 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -292,58 +292,77 @@ class ProduceHandlerTest {
         assertThat(outcomes()).containsExactly(3_000);
     }
 
-@Test
-void aSecondBatchAtAnotherNodeDoesNotOvertakeTheFirst() {
-send(7, 2, 2, 4);
-assertThat(outcomes()).containsExactly(RETRY, RETRY);
-client = rig.logIn();
-send(7, 2, 0, 2, 4);
-assertThat(outcomes()).containsExactly(0, 2, 4);
-}
+    @Test
+    void aSecondBatchAtAnotherNodeDoesNotOvertakeTheFirst() {
+        send(7, 2, 2, 4);
+        assertThat(outcomes()).containsExactly(RETRY, RETRY);
+        client = rig.logIn();
+        send(7, 2, 0, 2, 4);
+        assertThat(outcomes()).containsExactly(0, 2, 4);
+    }
 
-@Test
-void aForgottenProducerGoesOnAfterOneRetry() {
-send(7, 2, 50, 52, 50, 52);
-assertThat(outcomes()).containsExactly(RETRY, RETRY, 0, 2);
-}
+    @Test
+    void aForgottenProducerGoesOnAfterOneRetry() {
+        send(7, 2, 50, 52, 50, 52);
+        assertThat(outcomes()).containsExactly(RETRY, RETRY, 0, 2);
+    }
 
-@Test
-void equalBatchesThatAreGivenBackAreEachStoredOnce() {
-limitToTheFreePlan();
-List<Object> stored = new ArrayList<>();
-send(PLAIN, 1_000, new int[12]);
-for (int second = 0; second < 150; second++) {
-for (Object outcome : outcomesAfter(1_000)) {
-if (outcome.equals(RETRY)) { send(PLAIN, 1_000, 0); } else { stored.add(outcome); }
-}
-}
-assertThat(stored).isEqualTo(IntStream.range(0, 12).mapToObj(i -> 1_000 * i).toList());
-}
+    @Test
+    void equalBatchesThatAreGivenBackAreEachStoredOnce() {
+        limitToTheFreePlan();
+        List<Object> stored = new ArrayList<>();
+        send(PLAIN, 1_000, new int[12]);
+        for (int second = 0; second < 150; second++) {
+            for (Object outcome : outcomesAfter(1_000)) {
+                if (outcome.equals(RETRY)) {
+                    send(PLAIN, 1_000, 0);
+                } else {
+                    stored.add(outcome);
+                }
+            }
+        }
+        assertThat(stored)
+                .isEqualTo(IntStream.range(0, 12).mapToObj(i -> 1_000 * i).toList());
+    }
 
-@Test
-void withoutAcksPacedBatchesOutlastTheirClientByMinutes() {
-limitToTheFreePlan();
-ByteBuf all = Unpooled.buffer();
-for (int i = 0; i < 400; i++) { all.writeBytes(client.encode(request(records(PLAIN, 0, 0, 30)).setAcks((short) 0), 8)); }
-client.socket.send(all);
-client.socket.close();
-rig.node.time.pass(130_000);
-assertThat(rig.node.loop.connectionCount()).isZero();
-client = rig.logIn();
-send(PLAIN, 1, 0);
-assertThat(outcomes()).containsExactly(12_000);
-}
+    @Test
+    void withoutAcksPacedBatchesOutlastTheirClientByMinutes() {
+        limitToTheFreePlan();
+        ByteBuf all = Unpooled.buffer();
+        for (int i = 0; i < 400; i++) {
+            all.writeBytes(client.encode(request(records(PLAIN, 0, 0, 30)).setAcks((short) 0), 8));
+        }
+        client.socket.send(all);
+        client.socket.close();
+        rig.node.time.pass(130_000);
+        assertThat(rig.node.loop.connectionCount()).isZero();
+        client = rig.logIn();
+        send(PLAIN, 1, 0);
+        assertThat(outcomes()).containsExactly(12_000);
+    }
 
-@Test
-void aBatchAgesWhileItWaitsBehindAnotherRequest() {
-limitToTheFreePlan();
-send(PLAIN, 2_000, 0, 2_000);
-client.send(new MetadataRequestData());
-send(PLAIN, 1, 4_000);
-rig.node.time.pass(25_000);
-partitions();
-assertThat(partitions().get(0).baseOffset()).isEqualTo(2_000);
-client.answer(MetadataResponseData.class);
-assertThat(outcomes()).containsExactly(RETRY);
-}
+    @Test
+    void aBatchAgesWhileItWaitsBehindAnotherRequest() {
+        limitToTheFreePlan();
+        send(PLAIN, 2_000, 0, 2_000);
+        client.send(new MetadataRequestData());
+        send(PLAIN, 1, 4_000);
+        rig.node.time.pass(25_000);
+        partitions();
+        assertThat(partitions().get(0).baseOffset()).isEqualTo(2_000);
+        client.answer(MetadataResponseData.class);
+        assertThat(outcomes()).containsExactly(RETRY);
+    }
+
+    @Test
+    void aFullQuotaTakesOnlyTombstonesOfACompactedTopic() {
+        SimpleRecord tombstone = new SimpleRecord(new byte[1], null);
+        rig.node.tenants.gate(AdapterRig.ACME).storageFull = true;
+        client.send(request(MemoryRecords.withRecords(Compression.NONE, tombstone)));
+        makeTopic(Map.of("cleanup.policy", "compact"));
+        client.send(request(
+                MemoryRecords.withRecords(Compression.NONE, tombstone, new SimpleRecord(new byte[1], new byte[1])),
+                MemoryRecords.withRecords(Compression.NONE, tombstone)));
+        assertThat(outcomes()).containsExactly("POLICY_VIOLATION", "POLICY_VIOLATION", 0);
+    }
 }

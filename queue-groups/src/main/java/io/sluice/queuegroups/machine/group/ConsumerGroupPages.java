@@ -23,7 +23,8 @@ public final class ConsumerGroupPages {
         if (query.onlyId().isEmpty()) {
             return page(group.presences(), query);
         }
-        Presence only = group.presences().find(ConsumerGroupEntries.clientId(query.onlyId()), ConsumerGroupEntries.KEY_NAME);
+        Presence only =
+                group.presences().find(ConsumerGroupEntries.clientId(query.onlyId()), ConsumerGroupEntries.KEY_NAME);
         Row row = only == null ? null : row(only, query.withOffsets());
         return row == null ? ConsumerGroupPage.EMPTY : new ConsumerGroupPage(List.of(row), "");
     }
@@ -33,9 +34,7 @@ public final class ConsumerGroupPages {
         List<Row> rows = new ArrayList<>();
         String last = prefix + query.after();
         long bytes = 0;
-        for (Presence next = presences.after(last);
-                next != null;
-                next = presences.after(last)) {
+        for (Presence next = presences.after(last); next != null; next = presences.after(last)) {
             if (rows.size() >= query.most() || bytes >= MOST_BYTES) {
                 return new ConsumerGroupPage(rows, last.substring(prefix.length()));
             }

@@ -77,18 +77,18 @@ final class Presence {
     }
 
     /** The next value of {@link ConsumerGroupEntries#CLAIM}. No earlier presence of this client id has had it. */
-String nextClaim() {
-String last = state.get(ConsumerGroupEntries.CLAIM);
-return id + ":" + (last == null ? 1 : Long.parseLong(last.substring(last.indexOf(':') + 1)) + 1);
-}
+    String nextClaim() {
+        String last = state.get(ConsumerGroupEntries.CLAIM);
+        return id + ":" + (last == null ? 1 : Long.parseLong(last.substring(last.indexOf(':') + 1)) + 1);
+    }
 
-/** A repeated claim may win a consumer group back, while its coordinator has the state of the first one. */
-boolean isOutdated(Map<String, String> entries) {
-String claim = isConsumerGroup() ? entries.get(ConsumerGroupEntries.CLAIM) : null;
-return claim != null && !claim.equals(state.get(ConsumerGroupEntries.CLAIM));
-}
+    /** A repeated claim may win a consumer group back, while its coordinator has the state of the first one. */
+    boolean isOutdated(Map<String, String> entries) {
+        String claim = isConsumerGroup() ? entries.get(ConsumerGroupEntries.CLAIM) : null;
+        return claim != null && !claim.equals(state.get(ConsumerGroupEntries.CLAIM));
+    }
 
-long endMs() {
+    long endMs() {
         return afterLeaving(expiryMs);
     }
 

@@ -88,10 +88,10 @@ record PresenceCommands(GroupContext context, Presences presences, LocalQueues l
         ChangePresenceCommand change = ChangePresenceCommand.read(command.payload());
         Presence presence = presences.find(new ClientKey(command.origin(), change.presence()));
         if (presence != null && presence.isOutdated(change.state())) {
-presences.detach(presence);
-presence = null;
-}
-if (presence == null && !change.leave()) {
+            presences.detach(presence);
+            presence = null;
+        }
+        if (presence == null && !change.leave()) {
             fail(command, ErrorCode.NOT_FOUND, GONE);
         } else if (presence == null || change.serial() <= presence.serial || change(command, presence, change)) {
             context.emit(ClientKey.of(command), new ShardEvent.Settled(command.sender(), 0, change.serial()));

@@ -54,7 +54,7 @@ public final class Presences {
     private final OwnedSubscriptions owned;
     private final StateMap<Presence> presences = new StateMap<>();
     private final TreeMap<String, Long> byClientId = new TreeMap<>();
-private final TreeMap<String, Long> consumerGroups = new TreeMap<>();
+    private final TreeMap<String, Long> consumerGroups = new TreeMap<>();
     private final Map<ClientKey, Long> byClient = new LinkedHashMap<>();
     private final DueTimes due = new DueTimes();
     private long lastId;
@@ -101,16 +101,21 @@ private final TreeMap<String, Long> consumerGroups = new TreeMap<>();
     }
 
     /** The one that a claim with this key meets. */
-@Nullable
-Presence find(String clientId, String keyName) { return find(namesOf(keyName).getOrDefault(clientId, 0L)); }
+    @Nullable
+    Presence find(String clientId, String keyName) {
+        return find(namesOf(keyName).getOrDefault(clientId, 0L));
+    }
 
-/** Consumer groups have names of their own, so that clients may take any id. */
-private Map<String, Long> namesOf(String keyName) { return keyName.equals(ConsumerGroupEntries.KEY_NAME) ? consumerGroups : byClientId; }
+    /** Consumer groups have names of their own, so that clients may take any id. */
+    private Map<String, Long> namesOf(String keyName) {
+        return keyName.equals(ConsumerGroupEntries.KEY_NAME) ? consumerGroups : byClientId;
+    }
 
-/** The consumer group with the next greater client id. */
+    /** The consumer group with the next greater client id. */
     @Nullable
     Presence after(String clientId) {
-        String next = consumerGroups.higherKey(clientId); return next == null ? null : find(next, ConsumerGroupEntries.KEY_NAME);
+        String next = consumerGroups.higherKey(clientId);
+        return next == null ? null : find(next, ConsumerGroupEntries.KEY_NAME);
     }
 
     /** A connection must be attached next. */
@@ -135,8 +140,10 @@ private Map<String, Long> namesOf(String keyName) { return keyName.equals(Consum
         noteConnectionChange(presence);
         presence.serial = 0;
         presence.will = will;
-if (presence.isConsumerGroup()) { set(presence, Map.of(ConsumerGroupEntries.CLAIM, presence.nextClaim())); }
-index(presence);
+        if (presence.isConsumerGroup()) {
+            set(presence, Map.of(ConsumerGroupEntries.CLAIM, presence.nextClaim()));
+        }
+        index(presence);
     }
 
     private void noteConnectionChange(Presence presence) {

@@ -1,6 +1,5 @@
 package io.sluice.tenantmanager.control.rules;
 
-import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Change;
@@ -63,7 +62,7 @@ public final class ImportRules {
                     return refused;
                 }
             }
-            tenant = tenant.withGroup(placed(pending, tenant, group, begin), pending.timeMs());
+            tenant = tenant.withGroup(placed(pending, tenant, group, begin.shardCount()), pending.timeMs());
         }
         pending.imports = Stream.concat(
                         pending.imports.stream(), Stream.of(new StagedTenant(tenant, begin.node(), pending.timeMs())))
@@ -72,23 +71,13 @@ public final class ImportRules {
         return null;
     }
 
-    private static GroupRecord placed(
-            ChangeSet pending, TenantRecord tenant, GroupRecord group, ImportStep.BeginImport begin) {
+    private static GroupRecord placed(ChangeSet pending, TenantRecord tenant, GroupRecord group, int shardCount) {
         GroupForm form = PlacementRules.hasStream(group) ? GroupForm.STREAM : group.form();
         int shard = PlacementRules.shardOfNew(
-                pending, tenant, new ControlCommand.GroupSpec(group.name(), form, List.of()), begin.shardCount());
-        boolean keepsIds = pending.state().has(FormatFeature.KAFKA) && !group.holdsPartitions();
+                pending, tenant, new ControlCommand.GroupSpec(group.name(), form, List.of()), shardCount);
         TreeMap<String, QueueRecord> queues = new TreeMap<>(group.queues());
         queues.replaceAll((name, queue) -> new QueueRecord(
-                pending.nextId(),
-                name,
-                queue.options(),
-                queue.labels(),
-                pending.index(),
-                false,
-                keepsIds && queue.form() == GroupForm.STREAM
-                        ? queue.lastingId(begin.tenant().id())
-                        : null));
+                pending.nextId(), name, queue.options(), queue.labels(), pending.index(), false, queue.importedId()));
         return new GroupRecord(
                 pending.nextId(),
                 group.name(),

@@ -88,6 +88,12 @@ public record QueueRecord(
         return Selector.parse(options.get(QueueOption.SELECTORS).entries().getOrDefault(subscription, ""));
     }
 
+    QueueRecord withLastingId(long tenantId) {
+        return form() == GroupForm.STREAM
+                ? new QueueRecord(id, name, options, labels, revision, ready, lastingId(tenantId))
+                : this;
+    }
+
     public QueueRecord asReady() {
         return ready ? this : new QueueRecord(id, name, options, labels, revision, true, importedId);
     }

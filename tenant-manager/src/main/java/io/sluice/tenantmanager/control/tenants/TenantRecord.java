@@ -132,6 +132,17 @@ public record TenantRecord(
                 id, account, name, displayName, plan, limits, weight, suspended, keys, replaced, createdMs, nowMs);
     }
 
+    /** For an import from format 4 on: each stream carries its {@link QueueRecord#lastingId}. */
+    public TenantRecord withLastingIds() {
+        TreeMap<String, GroupRecord> copy = new TreeMap<>(groups);
+        for (GroupRecord home : homeGroups().values()) {
+            TreeMap<String, QueueRecord> queues = new TreeMap<>(home.queues());
+            queues.replaceAll((queueName, queue) -> queue.withLastingId(id));
+            copy.put(home.name(), home.withQueues(queues));
+        }
+        return withGroups(copy, changedMs);
+    }
+
     public TenantRecord withGroup(GroupRecord group, long nowMs) {
         TreeMap<String, GroupRecord> copy = new TreeMap<>(groups);
         copy.put(group.name(), group);

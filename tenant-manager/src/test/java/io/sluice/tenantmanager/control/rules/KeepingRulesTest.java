@@ -125,7 +125,7 @@ class KeepingRulesTest {
         long id = queue("s").lastingId(tenant().id());
 
         for (int imports = 0; imports < 2; imports++) {
-            TenantRecord exported = tenant();
+            TenantRecord exported = tenant().withLastingIds();
             apply(new ControlCommand.DeleteTenant("acme"));
             apply(new ImportStep.BeginImport("acme", exported, "n1", 2));
             apply(new ImportStep.FinishImport(
@@ -223,5 +223,22 @@ class KeepingRulesTest {
         assertThat(DefinitionAlignment.align(state, List.of()))
                 .hasSize(2)
                 .allMatch(loss -> loss.contains("cannot be undeleted"));
+    }
+
+    /** Else a replica that replays such an entry would differ from one that has it in its snapshot. */
+    @Test
+    void anImportThatWasLoggedWithoutLastingIdsGetsNone() throws IOException {
+        apply(Commands.tenant(
+                "acme", Commands.group("a", new ControlCommand.QueueSpec("s", Map.of("form", "stream"), Map.of()))));
+        apply(new ImportStep.BeginImport("twin", tenant(), "n1", 2));
+        assertThat(state.imports()
+                        .get(0)
+                        .tenant()
+                        .groups()
+                        .get("a")
+                        .queues()
+                        .get("s")
+                        .importedId())
+                .isNull();
     }
 }

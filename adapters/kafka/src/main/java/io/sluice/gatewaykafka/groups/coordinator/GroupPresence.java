@@ -59,9 +59,9 @@ final class GroupPresence implements AdapterClient {
     private int singleCount;
 
     /** Goes with each change, and names the claim from which the copy stems. */
-private Map<String, String> fence = Map.of();
+    private Map<String, String> fence = Map.of();
 
-private boolean asking = true;
+    private boolean asking = true;
     private long waitedMs;
     private long offsetBytes;
 
@@ -92,8 +92,9 @@ private boolean asking = true;
                     if (answer.result() instanceof Claimed found) {
                         asking = false;
                         found.state().forEach(this::copy);
-fence = Map.of(ConsumerGroupEntries.CLAIM, entries.getOrDefault(ConsumerGroupEntries.CLAIM, ""));
-copy(ConsumerGroupEntries.CLAIM, "");
+                        fence = Map.of(
+                                ConsumerGroupEntries.CLAIM, entries.getOrDefault(ConsumerGroupEntries.CLAIM, ""));
+                        copy(ConsumerGroupEntries.CLAIM, "");
                         claimed.complete();
                     } else {
                         report(answer.cause());
