@@ -9,10 +9,12 @@ import io.sluice.tenantmanager.api.QueueAdmin;
 import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.MemoryLog;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxTest;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -91,11 +93,7 @@ class PartitionRoutesIT {
 
     @Test
     void clientsOfSqsCountAndRedriveAllPartitions() throws Exception {
-        String secret = server.post("/tenants/acme/keys", "{'name':'app','permissions':['manage:g/*']}")
-                .json()
-                .getString("key");
-        AuthResult login = server.manager.directory().authenticate(new Credential.Key("acme", secret));
-        QueueAdmin.Caller caller = new QueueAdmin.Caller(((AuthResult.Granted) login).principal(), "");
+        QueueAdmin.Caller caller = newCaller();
         QueueAdmin admin = server.manager.queueAdmin();
         QueueAddress queue = QueueAddress.of("g/q");
 
@@ -113,11 +111,25 @@ class PartitionRoutesIT {
     }
 
     @Test
-    void noEventLoopChecksTheDefinitionsOfALargeTenant() throws Exception {
+    void noEventLoopChecksTheDefinitionsOfALargeTenant(Vertx vertx) throws Exception {
         server.put(QUEUE + "2", "{'partitions':101}");
+        QueueAdmin.Caller caller = newCaller();
+        var settings = new QueueAdmin.Settings(Map.of("partitions", 2), Map.of());
+        Promise<Verdict> made = Promise.promise();
         server.shards.censusThreads.clear();
-        assertThat(server.put(QUEUE + "3", "{'form':'stream','partitions':2}").status())
-                .isEqualTo(201);
+        vertx.runOnContext(now -> server.manager
+                .queueAdmin()
+                .create(caller, QueueAddress.of("g/q3"), settings)
+                .onComplete(made));
+        assertThat(made.future().await(60, TimeUnit.SECONDS)).isEqualTo(Verdict.ADMITTED);
         assertThat(server.shards.censusThreads).isNotEmpty().noneMatch(name -> name.contains("eventloop"));
+    }
+
+    private QueueAdmin.Caller newCaller() throws Exception {
+        String secret = server.post("/tenants/acme/keys", "{'name':'app','permissions':['manage:g/*']}")
+                .json()
+                .getString("key");
+        AuthResult login = server.manager.directory().authenticate(new Credential.Key("acme", secret));
+        return new QueueAdmin.Caller(((AuthResult.Granted) login).principal(), "");
     }
 }

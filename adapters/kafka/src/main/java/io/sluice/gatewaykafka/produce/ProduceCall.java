@@ -21,7 +21,9 @@ final class ProduceCall {
     private static final int WITH_LOG_START = 5;
     private static final int WITH_MESSAGES = 8;
 
-    private static final int BATCH_BYTES = 300;
+    /** Beyond what the connection charges for each entry of a request. */
+    private static final int BATCH_BYTES = 120;
+
     private static final int LEAST_PATIENCE_MS = 1_000;
 
     /** librdkafka waits for a minute, whatever its request says. */
