@@ -37,6 +37,10 @@ record MetadataAnswer(
     private static final int WITH_OFFLINE_REPLICAS = 5;
     private static final int WITH_EPOCH = 7;
     private static final int WITH_OPERATIONS = 8;
+    static final int WITH_TOPIC_IDS = 10;
+
+    /** The upper half of each topic's UUID, "Sluice" in ASCII. Kafka reserves some that begin with 0. */
+    private static final long ID_PREFIX = 0x536c_7569_6365_0000L;
 
     // The operations of Kafka's ACLs.
     private static final int READ = 1 << 3;
@@ -85,6 +89,7 @@ record MetadataAnswer(
         if (version >= WITH_OPERATIONS) {
             out.int32(clusterOperations ? allowedInCluster() : NOT_ASKED);
         }
+        out.tags();
     }
 
     private void writeCluster(KafkaWriter out, Brokers brokers) {
@@ -96,6 +101,7 @@ record MetadataAnswer(
             if (version >= 1) {
                 out.string(broker.rack());
             }
+            out.tags();
         });
         if (version >= WITH_CLUSTER_ID) {
             out.string(client.node().cluster().clusterId());
@@ -112,6 +118,9 @@ record MetadataAnswer(
             TopicLookup topics,
             IntFunction<ShardNodes> shards) {
         out.string(name);
+        if (version >= WITH_TOPIC_IDS) {
+            out.int64(topic == null ? 0 : ID_PREFIX).int64(topic == null ? 0 : topic.id());
+        }
         if (version >= 1) {
             out.bool(false); // internal
         }
@@ -122,6 +131,7 @@ record MetadataAnswer(
         if (version >= WITH_OPERATIONS) {
             out.int32(topicOperations && topic != null ? allowed(topics, topic.queue()) : NOT_ASKED);
         }
+        out.tags();
     }
 
     private void writePartition(KafkaWriter out, int partition, ShardNodes nodes) {
@@ -133,6 +143,7 @@ record MetadataAnswer(
         if (version >= WITH_OFFLINE_REPLICAS) {
             out.array(nodes.away, out::int32);
         }
+        out.tags();
     }
 
     private static int allowed(TopicLookup topics, String name) {

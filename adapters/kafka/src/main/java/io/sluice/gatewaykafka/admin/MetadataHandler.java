@@ -43,10 +43,11 @@ final class MetadataHandler implements KafkaHandler {
     public Future<KafkaAnswer> handle(KafkaRequest request) {
         KafkaReader in = request.body();
         int version = request.version();
-        List<String> named = in.nullableArray(in::string);
+        List<String> named = in.nullableArray(() -> readName(in, version));
         boolean mayCreate = version < WITH_CREATION_FLAG || in.bool();
         boolean clusterOperations = version >= WITH_OPERATIONS && in.bool();
         boolean topicOperations = version >= WITH_OPERATIONS && in.bool();
+        in.tags();
         Set<String> names = named == null || version == 0 && named.isEmpty() ? null : new LinkedHashSet<>(named);
         Map<String, KafkaError> missing = new HashMap<>();
         KafkaAnswer answer =
@@ -54,6 +55,18 @@ final class MetadataHandler implements KafkaHandler {
         return names == null
                 ? Future.succeededFuture(answer)
                 : prepare(request.client(), names, mayCreate, missing).map(answer);
+    }
+
+    /** A topic without a name gets the empty one, which is answered as invalid. */
+    private static String readName(KafkaReader in, int version) {
+        if (version >= MetadataAnswer.WITH_TOPIC_IDS) {
+            // The topic's id, by which clients may ask only from version 12 on.
+            in.int64();
+            in.int64();
+        }
+        String name = in.nullableString();
+        in.tags();
+        return name == null ? "" : name;
     }
 
     /** @param missing gets the error for each topic that was to be made, in case it is still missing afterwards */

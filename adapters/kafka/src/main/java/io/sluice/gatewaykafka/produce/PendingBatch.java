@@ -7,8 +7,11 @@ import io.sluice.gatewaykafka.records.RecordDecoder;
 import io.sluice.gatewaykafka.topics.KafkaConfig;
 import io.sluice.gatewaykafka.topics.TopicConfigs;
 import io.sluice.gatewaykafka.wire.KafkaError;
+import io.sluice.protocol.KafkaOrigin;
+import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.Stamp;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +21,9 @@ final class PendingBatch {
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
     private static final int WITH_ZSTD = 7;
+
+    /** Bounds the answer. */
+    private static final int MOST_BLAMED = 1_000;
 
     final ProduceCall call;
     final ProduceLane.Key key;
@@ -43,6 +49,10 @@ final class PendingBatch {
 
     @Nullable
     BatchRefusal refusal;
+
+    /** The indices of the records that caused the refusal. Clients tell the others that they may be sent again. */
+    @Nullable
+    BitSet blamed;
 
     /** Kafka's records, and after {@link #decode} the messages. */
     private ByteBuffer content;
@@ -108,12 +118,10 @@ final class PendingBatch {
         }
     }
 
-    private static @Nullable BatchRefusal checkRecords(ProducedBatch batch, TopicConfigs configs, long nowMs) {
+    private @Nullable BatchRefusal checkRecords(ProducedBatch batch, TopicConfigs configs, long nowMs) {
         if (configs.compacted() && batch.firstKeylessIndex() >= 0) {
-            return new BatchRefusal(
-                    KafkaError.INVALID_RECORD,
-                    "the topic is compacted: give each record a key",
-                    batch.firstKeylessIndex());
+            blamed = keyless();
+            return new BatchRefusal(KafkaError.INVALID_RECORD, "the topic is compacted: give each record a key");
         }
         long eitherMs = configs.number(KafkaConfig.MESSAGE_TIMESTAMP_DIFFERENCE_MAX_MS);
         long afterMs = Math.min(eitherMs, configs.number(KafkaConfig.MESSAGE_TIMESTAMP_AFTER_MAX_MS));
@@ -125,6 +133,20 @@ final class PendingBatch {
         return batch.minTimestampMs() >= 0 && nowMs - batch.minTimestampMs() > beforeMs
                 ? badTime(batch.minTimestampMs(), beforeMs, "before")
                 : null;
+    }
+
+    private BitSet keyless() {
+        BitSet indices = new BitSet();
+        int position = content.position();
+        int left = MOST_BLAMED;
+        for (int i = 0; i < count && left > 0; i++) {
+            if (KafkaOrigin.key(content, position) == null) {
+                indices.set(i);
+                left--;
+            }
+            position += MessageFormat.sizeBytes(content, position);
+        }
+        return indices;
     }
 
     private static BatchRefusal badTime(long timestampMs, long mostMs, String side) {

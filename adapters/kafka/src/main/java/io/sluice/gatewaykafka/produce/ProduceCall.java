@@ -160,10 +160,11 @@ final class ProduceCall {
             out.int64(-1);
         }
         if (version >= WITH_MESSAGES) {
-            if (refusal == null || refusal.recordIndex() < 0) {
+            if (refusal == null || batch.blamed == null) {
                 out.count(0);
             } else {
-                out.count(1).int32(refusal.recordIndex()).string(refusal.message());
+                out.count(batch.blamed.cardinality());
+                batch.blamed.stream().forEach(index -> out.int32(index).string(refusal.message()));
             }
             out.string(refusal == null ? null : refusal.message());
         }

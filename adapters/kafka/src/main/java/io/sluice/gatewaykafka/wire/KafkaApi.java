@@ -10,7 +10,7 @@ public enum KafkaApi {
     PRODUCE(0, 3, 8),
     FETCH(1, 4, 11),
     LIST_OFFSETS(2, 1, 5),
-    METADATA(3, 0, 8),
+    METADATA(3, 0, 10, 9),
     OFFSET_COMMIT(8, 2, 7),
     OFFSET_FETCH(9, 1, 5),
     FIND_COORDINATOR(10, 0, 2),

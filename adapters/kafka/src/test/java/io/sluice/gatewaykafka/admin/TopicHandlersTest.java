@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
@@ -71,6 +72,25 @@ class TopicHandlersTest {
                     .extracting(MetadataResponseTopic::name)
                     .containsExactlyInAnyOrderElementsOf(names);
         }
+    }
+
+    @Test
+    void aTopicKeepsItsIdUntilItIsMadeAgain() {
+        Uuid first = idOf("t");
+        assertThat(grow("t", 5, 1)).isEqualTo(Errors.NONE);
+        assertThat(idOf("t")).isEqualTo(first);
+        assertThat(delete("t", 3)).isEqualTo(Errors.NONE);
+        assertThat(List.of(first, idOf("t"), idOf("u")))
+                .doesNotHaveDuplicates()
+                .doesNotContainAnyElementsOf(Uuid.RESERVED);
+        assertThat(idOf("a b")).isEqualTo(Uuid.ZERO_UUID);
+    }
+
+    private Uuid idOf(String name) {
+        return client.ask(naming(name), 10, MetadataResponseData.class)
+                .topics()
+                .find(name)
+                .topicId();
     }
 
     @Test
