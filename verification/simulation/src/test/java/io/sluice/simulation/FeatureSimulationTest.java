@@ -81,7 +81,7 @@ class FeatureSimulationTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void readersByOffsetSkipNothing(long seed) {
+    void readersByOffsetSkipNothingAndStampedBatchesAreStoredOnce(long seed) {
         Cluster cluster = new Cluster(seed, folder);
         cluster.begin(List.of(OffsetReadWorkload::new));
         cluster.suffer(SimulatedFault.chosen(), Faults.CHAOS_MS);

@@ -11,27 +11,48 @@ import io.sluice.protocol.frame.Frame;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
  * A reader on each node polls two streams in two shards. The readers share their offsets, so one may ask a
  * deposed leader for what lies beyond its end. None may be told that it is out of range, or an end that is too low.
+ * Each stream has a named producer, and two with stamps, whose messages must lie at their confirmed offsets.
  */
 final class OffsetReadWorkload implements Workload {
     private static final String QUEUE = "log";
 
     private final Cluster cluster;
     private final List<Written> streams;
+    private final List<SimStampedProducer> stamped = new ArrayList<>();
     private int endCount;
 
-    private record Written(SimGroup group, List<String> confirmed, List<String> read) {
+    private record Written(SimGroup group, List<String> confirmed, List<String> read, Map<String, Long> offsets) {
         Written(SimGroup group) {
             this(
                     group.queue(QUEUE, Map.of("form", "stream", "overflow", "drop-oldest")),
                     new ArrayList<>(),
-                    new ArrayList<>());
+                    new ArrayList<>(),
+                    new TreeMap<>());
+        }
+
+        void confirmedAt(String body, long offset) {
+            confirmed.add(body);
+            offsets.put(body, offset);
+        }
+
+        /** The first character of a body names its producer. */
+        boolean isReadAsConfirmed() {
+            return read.stream()
+                            .sorted(Comparator.comparing(body -> body.charAt(0)))
+                            .toList()
+                            .equals(confirmed.stream().sorted().toList())
+                    && offsets.entrySet().stream()
+                            .allMatch(each -> each.getValue() <= read.size()
+                                    && read.get(each.getValue().intValue() - 1).equals(each.getKey()));
         }
 
         QueueAddress address() {
@@ -59,6 +80,9 @@ final class OffsetReadWorkload implements Workload {
                 producer.publishIfRoom(
                         SimProducer.to(QUEUE, Message.of(body)), () -> stream.confirmed.add(body), () -> {});
             });
+            for (int id = 1; id <= 2; id++) {
+                stamped.add(new SimStampedProducer(cluster.client(stream.group), QUEUE, id, stream::confirmedAt));
+            }
         }
         for (SimNode node : cluster.nodes()) {
             SimClient client = cluster.client(streams.get(0).group).at(node);
@@ -141,15 +165,23 @@ final class OffsetReadWorkload implements Workload {
 
     @Override
     public Stream<String> missing() {
+        if (!stamped.stream().allMatch(SimStampedProducer::isDone)) {
+            return Stream.of("batches with stamps have no offset");
+        }
         return streams.stream()
-                .filter(each ->
-                        !each.read.equals(each.confirmed.stream().sorted().toList()))
+                .filter(each -> !each.isReadAsConfirmed())
                 .map(each -> each.read.size() + " messages were read, which are not the " + each.confirmed.size()
-                        + " confirmed");
+                        + " confirmed, in their order and at their offsets");
     }
 
     @Override
     public Map<String, Integer> counts() {
-        return Map.of("messages read by offset", streams.get(0).read.size(), "ends of streams", endCount);
+        return Map.of(
+                "messages read by offset",
+                streams.get(0).read.size(),
+                "ends of streams",
+                endCount,
+                "repeated batches",
+                stamped.stream().mapToInt(SimStampedProducer::repeatCount).sum());
     }
 }

@@ -7,10 +7,12 @@ import io.sluice.gateway.session.Loop;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.StreamReader;
 import io.sluice.gateway.testkit.OpenLink;
+import io.sluice.protocol.frame.Confirm;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.FrameDecoder;
 import io.sluice.protocol.frame.FrameEncoder;
 import io.sluice.protocol.frame.FrameType;
+import io.sluice.protocol.frame.Publish;
 import io.vertx.core.Future;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -62,12 +64,25 @@ final class Socket {
     }
 
     void send(Frame frame) {
+        if (frame instanceof Publish publish && publish.stamp() != null) {
+            append(publish);
+            return;
+        }
         ByteBuf bytes = Unpooled.buffer();
         FrameEncoder.encode(frame, bytes);
         toNode(() -> {
             if (connection != null && !closedByNode) {
                 connection.received(bytes.readableBytes());
                 new FrameDecoder(FrameType.Sender.CLIENT, 1 << 24).decode(bytes, connection::accept);
+            }
+        });
+    }
+
+    /** Stamps and the offsets in confirms have no wire form: only adapters use them. */
+    private void append(Publish batch) {
+        toNode(() -> {
+            if (connection != null && !closedByNode) {
+                connection.accept(batch);
             }
         });
     }
@@ -123,7 +138,9 @@ final class Socket {
 
         @Override
         public void send(Frame frame) {
-            if (!closedByNode) {
+            if (!closedByNode && frame instanceof Confirm confirm && confirm.firstOffset() != 0) {
+                toClient(() -> receiver.received(Socket.this, frame));
+            } else if (!closedByNode) {
                 ByteBuf bytes = Unpooled.buffer();
                 FrameEncoder.encode(frame, bytes);
                 toClient(() -> new FrameDecoder(FrameType.Sender.SERVER, 1 << 24)
