@@ -60,7 +60,7 @@ class ChaosIT {
         assertThat(report.messages())
                 .as("messages by kind of traffic")
                 .containsKeys("java-producer", "json-producer", "json-consumer", "small-tenant", "backlog")
-                .containsKeys("http", "sqs", "amqp-0-9-1", "amqp-1-0", "mqtt")
+                .containsKeys("http", "sqs", "amqp-0-9-1", "amqp-1-0", "mqtt", "kafka-producer", "kafka-group")
                 .containsKeys("work", "topic", "stream", "state", "transient")
                 .containsKeys("partitions-direct", "partitions-forwarded", "partitions-pushed", "partitions-pulled")
                 .doesNotContainValue(0L);

@@ -49,7 +49,7 @@ final class ChaosCluster implements AutoCloseable {
                 FaultyDisks.under(new LocalNodeSpec(classPath, options.heap(), folder, List.of(), List.of()));
         LocalCluster.Spec spec = new LocalCluster.Spec(node, options.nodes(), 0)
                 .withJvmFlags(options.jvmFlags())
-                .withFlags(List.of("--amqp-port", "0", "--mqtt-port", "0"))
+                .withFlags(List.of("--amqp-port", "0", "--mqtt-port", "0", "--kafka-port", "0"))
                 .withFlags(List.of("--log-segment-bytes", "16MB", "--log-tail-cache-bytes", TAIL_CACHE_BYTES + "B"))
                 .withFlags(List.of("--log-snapshot-log-bytes", "48MB", "--log-reserve-bytes", DISK_RESERVE_BYTES + "B"))
                 .withFlags(List.of("--gateway-resume-grace-ms", GRACE.ms() + "ms"))

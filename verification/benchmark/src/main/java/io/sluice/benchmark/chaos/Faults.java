@@ -240,7 +240,8 @@ final class Faults {
         int node = anyNode();
         LocalNode target = cluster.node(node);
         String http = URI.create(target.http()).getAuthority();
-        for (String address : List.of(target.tcp(), http, target.address("amqp"), target.address("mqtt"))) {
+        for (String address :
+                List.of(target.tcp(), http, target.address("amqp"), target.address("mqtt"), target.address("kafka"))) {
             Commands.run("ss", "-K", "dst", address);
         }
         return "n" + (node + 1);

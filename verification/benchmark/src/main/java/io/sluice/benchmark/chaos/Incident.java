@@ -13,6 +13,7 @@ import io.sluice.benchmark.chaos.Availability.Gaps;
  * @param confirms longest pauses between confirms, of producers
  * @param deliveries longest pauses between deliveries, of queues without order by key
  * @param protocols longest pauses between confirms, of the other protocols' producers
+ * @param commits longest pauses between commits, of Kafka's consumer group in a partition
  */
 record Incident(
         ChaosFault fault,
@@ -24,11 +25,13 @@ record Incident(
         long doubled,
         Gaps confirms,
         Gaps deliveries,
-        Gaps protocols) {
+        Gaps protocols,
+        Gaps commits) {
     @Override
     public String toString() {
         return ("%7.1f s  %s %s: %,d confirmed, none for %.1f s, one producer none for %.1f s, one queue no"
-                        + " delivery for %.1f s, another protocol no confirm for %.1f s")
+                        + " delivery for %.1f s, another protocol no confirm for %.1f s,"
+                        + " Kafka's group no commit for %.1f s")
                 .formatted(
                         fromUs / 1e6,
                         fault.label(),
@@ -37,6 +40,7 @@ record Incident(
                         confirms.allUs() / 1e6,
                         confirms.oneUs() / 1e6,
                         deliveries.oneUs() / 1e6,
-                        protocols.oneUs() / 1e6);
+                        protocols.oneUs() / 1e6,
+                        commits.oneUs() / 1e6);
     }
 }

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
  * @param confirms of producers
  * @param deliveries of queues without order by key
  * @param protocols confirms of the other protocols' producers
+ * @param commits of Kafka's consumer group, in each partition
  */
 record Observations(
         Judge judge,
@@ -20,6 +21,7 @@ record Observations(
         Availability confirms,
         Availability deliveries,
         Availability protocols,
+        Availability commits,
         Turnout turnout) {
     private static final long MOST_WAIT_US = 30_000_000;
 
@@ -27,6 +29,7 @@ record Observations(
         return new Observations(
                 judge,
                 patience,
+                new Availability(clockUs, patience),
                 new Availability(clockUs, patience),
                 new Availability(clockUs, patience),
                 new Availability(clockUs, patience),
@@ -39,7 +42,8 @@ record Observations(
         Map<String, Long> before = turnout.messages();
         before.values().removeIf(count -> count == 0);
         Supplier<List<Object>> idle = () -> Stream.concat(
-                        Stream.of(confirms, deliveries, protocols).flatMap(each -> each.idleSince(sinceUs).stream()),
+                        Stream.of(confirms, deliveries, protocols, commits)
+                                .flatMap(each -> each.idleSince(sinceUs).stream()),
                         turnout.idleSince(before).stream())
                 .toList();
         awaitDuringFault(() -> idle.get().isEmpty(), () -> idle.get() + " did not go on");

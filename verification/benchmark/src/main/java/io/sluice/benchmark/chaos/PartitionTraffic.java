@@ -28,10 +28,10 @@ import java.util.concurrent.TimeUnit;
 final class PartitionTraffic implements AutoCloseable {
     static final String TENANT = "partitions";
     static final String GROUP = "wide";
+    static final String PATH = "/v1/tenants/" + TENANT + "/groups/" + GROUP;
     static final int FIRST_COUNT = 3;
 
     private static final int MOST_PARTITIONS = 12;
-    private static final String PATH = "/v1/tenants/" + TENANT + "/groups/" + GROUP;
     private static final List<String> FORMS = List.of("work", "topic", "stream", "state");
     private static final List<String> GROWING = List.of("work", "stream");
     private static final int BODY_BYTES = 200;
@@ -49,10 +49,8 @@ final class PartitionTraffic implements AutoCloseable {
     private volatile boolean stopped;
     private volatile boolean closed;
 
-    PartitionTraffic(Stage stage, Admin admin, Vertx vertx) throws IOException {
+    PartitionTraffic(Stage stage, Admin admin, Vertx vertx, String key) throws IOException {
         this.stage = stage;
-        String key = admin.onboard(TENANT);
-        admin.insist("PUT", PATH, JsonObject.of("form", "work").encode());
         for (int node : List.of(0, 1, 2)) {
             clients.add(Insistence.on(() -> stage.connect(vertx, TENANT, key, node)));
         }
@@ -69,6 +67,13 @@ final class PartitionTraffic implements AutoCloseable {
         forwarded = Insistence.on(() -> client(1).publisher(GROUP, publisherOptions("forwarded")));
         pulling.forEach(Thread::start);
         publishing.start();
+    }
+
+    /** Makes the tenant and the queue group. Returns the key. */
+    static String onboard(Admin admin) throws IOException {
+        String key = admin.onboard(TENANT);
+        admin.insist("PUT", PATH, JsonObject.of("form", "work").encode());
+        return key;
     }
 
     /** The server forwards the messages of a producer that has a name. */

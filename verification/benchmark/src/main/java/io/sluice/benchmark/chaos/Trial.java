@@ -40,6 +40,7 @@ final class Trial {
         watch.confirms().begin();
         watch.deliveries().begin();
         watch.protocols().begin();
+        watch.commits().begin();
         meanwhile.start();
         String target = strike(fault);
         meanwhile.join();
@@ -65,7 +66,8 @@ final class Trial {
                 judge.count(Kind.DOUBLED) - doubledBefore,
                 confirms,
                 deliveries,
-                protocols);
+                protocols,
+                watch.commits().end());
     }
 
     /** @return name of the target, empty if the cluster did not do its part */

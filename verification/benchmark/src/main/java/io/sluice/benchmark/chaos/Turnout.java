@@ -39,7 +39,10 @@ final class Turnout {
         PARTITIONS_DIRECT,
         PARTITIONS_FORWARDED,
         PARTITIONS_PUSHED,
-        PARTITIONS_PULLED;
+        PARTITIONS_PULLED,
+        KAFKA_PRODUCER,
+        /** Counts the records whose offsets are committed. */
+        KAFKA_GROUP;
 
         String label() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -37,6 +37,7 @@ final class Workload implements AutoCloseable {
     private final List<PipelineTraffic> pipelines = new ArrayList<>();
     private final List<ProtocolTraffic> protocols = new ArrayList<>();
     private final List<PartitionTraffic> partitioned = new ArrayList<>();
+    private final List<KafkaTraffic> kafka = new ArrayList<>();
     private final Thread unrest = new Thread(this::unsettle, "chaos-unrest");
     private final SplittableRandom random;
     private volatile boolean calm;
@@ -53,6 +54,8 @@ final class Workload implements AutoCloseable {
         int nodes = stage.cluster().size();
         double each = (double) perSecond / (TENANTS.size() * GROUPS.size() * (nodes + 1));
         protocols.addAll(ProtocolTraffic.startAll(stage, admin));
+        String partitionsKey = PartitionTraffic.onboard(admin);
+        kafka.add(new KafkaTraffic(stage, admin, partitionsKey));
         for (String tenant : TENANTS) {
             String key = admin.onboard(tenant);
             tenants.add(tenant);
@@ -81,7 +84,7 @@ final class Workload implements AutoCloseable {
             producers.add(new Feeder(stage, producing, where, Turnout.Role.SMALL_TENANT, 1));
             take(where);
         }
-        partitioned.add(new PartitionTraffic(stage, admin, producing));
+        partitioned.add(new PartitionTraffic(stage, admin, producing, partitionsKey));
         unrest.start();
         producers.forEach(producer -> feeding.add(new Thread(producer, "chaos-producer")));
         feeding.forEach(Thread::start);
@@ -155,6 +158,7 @@ final class Workload implements AutoCloseable {
         producers.forEach(ChaosProducer::stop);
         protocols.forEach(ProtocolTraffic::stop);
         partitioned.forEach(PartitionTraffic::stop);
+        kafka.forEach(KafkaTraffic::stop);
         for (Thread thread : feeding) {
             thread.join();
         }
@@ -179,6 +183,9 @@ final class Workload implements AutoCloseable {
             protocol.drain(DRAIN_MS);
         }
         for (PartitionTraffic traffic : partitioned) {
+            traffic.drain(DRAIN_MS);
+        }
+        for (KafkaTraffic traffic : kafka) {
             traffic.drain(DRAIN_MS);
         }
         stage.judge().judgeEnd();
@@ -219,6 +226,9 @@ final class Workload implements AutoCloseable {
         pipelines.forEach(PipelineTraffic::close);
         for (ProtocolTraffic protocol : protocols) {
             protocol.close();
+        }
+        for (KafkaTraffic traffic : kafka) {
+            traffic.close();
         }
         later.shutdownNow();
         producing.close();

@@ -1,4 +1,4 @@
-<!-- The clients of AMQP log each lost connection with a stack trace, which would bury the report. -->
+<!-- The clients of AMQP and Kafka log each lost connection, which would bury the report. -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
@@ -9,6 +9,7 @@
   </appender>
   <logger name="com.rabbitmq" level="OFF"/>
   <logger name="org.apache.qpid" level="OFF"/>
+  <logger name="org.apache.kafka" level="OFF"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>
   </root>

@@ -1,0 +1,53 @@
+package io.sluice.benchmark.chaos.protocols;
+
+import io.sluice.local.LocalCluster;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/** Makes Kafka's clients, which wait for a silent node as long as those of the other protocols. Immutable. */
+public final class KafkaAccess {
+    private final Map<String, Object> common;
+
+    public KafkaAccess(LocalCluster cluster, String user, String key) {
+        String login = "org.apache.kafka.common.security.plain.PlainLoginModule required"
+                + " username=\"%s\" password=\"%s\";".formatted(user, key);
+        common = Map.of(
+                "bootstrap.servers",
+                cluster.nodes().stream().map(node -> node.address("kafka")).toList(),
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "PLAIN",
+                "sasl.jaas.config",
+                login,
+                "metric.reporters",
+                "",
+                "request.timeout.ms",
+                ProtocolClient.TIMEOUT_MS);
+    }
+
+    /** It never gives a record up. Its batches are small, so that several of a partition are under way. */
+    public KafkaProducer<byte[], byte[]> producer() {
+        Map<String, Object> all = new HashMap<>(common);
+        all.put("enable.idempotence", true);
+        all.put("delivery.timeout.ms", Integer.MAX_VALUE);
+        all.put("max.block.ms", Integer.MAX_VALUE);
+        all.put("batch.size", 512);
+        return new KafkaProducer<>(all, new ByteArraySerializer(), new ByteArraySerializer());
+    }
+
+    /** It joins the group only if it subscribes. */
+    public KafkaConsumer<byte[], byte[]> consumer() {
+        Map<String, Object> all = new HashMap<>(common);
+        all.put("group.id", "chaos");
+        all.put("enable.auto.commit", false);
+        all.put("auto.offset.reset", "earliest");
+        all.put("session.timeout.ms", ProtocolClient.TIMEOUT_MS);
+        all.put("heartbeat.interval.ms", 1_000);
+        return new KafkaConsumer<>(all, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    }
+}
