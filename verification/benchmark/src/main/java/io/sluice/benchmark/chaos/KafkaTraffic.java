@@ -36,9 +36,12 @@ final class KafkaTraffic implements AutoCloseable {
     private static final String TOPIC = "kafka";
     private static final int BODY_BYTES = 100;
     private static final int BURST_COUNT = 12;
-    private static final int PAUSE_MS = 300;
-    private static final int SHORT_LIFE_TURNS = 40;
-    private static final Duration POLL = Duration.ofMillis(PAUSE_MS);
+    private static final int PAUSE_MS = 1_000;
+    private static final int SHORT_LIFE_TURNS = 15;
+    /** As in Kafka, a node whose clock has jumped back refuses records of the present time. */
+    private static final long TIMESTAMP_MS = 0;
+
+    private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration LEAVE = Duration.ofSeconds(2);
 
     private final Stage stage;
@@ -116,15 +119,18 @@ final class KafkaTraffic implements AutoCloseable {
         byte[] body =
                 ChaosBody.message(value.producer(), value.number(), BODY_BYTES).body();
         histories.get(partition).sent(value);
-        var unused = producer.send(new ProducerRecord<>(TOPIC, partition, null, body), (stored, failure) -> {
-            if (failure == null) {
-                histories.get(partition).confirmed(stored.offset(), value);
-                stage.watch().turnout().count(Role.KAFKA_PRODUCER);
-                stage.watch().protocols().went("Kafka's producer " + value.producer() + " in partition " + partition);
-            } else {
-                failed("Kafka's " + value, failure);
-            }
-        });
+        var unused =
+                producer.send(new ProducerRecord<>(TOPIC, partition, TIMESTAMP_MS, null, body), (stored, failure) -> {
+                    if (failure == null) {
+                        histories.get(partition).confirmed(stored.offset(), value);
+                        stage.watch().turnout().count(Role.KAFKA_PRODUCER);
+                        stage.watch()
+                                .protocols()
+                                .went("Kafka's producer " + value.producer() + " in partition " + partition);
+                    } else {
+                        failed("Kafka's " + value, failure);
+                    }
+                });
     }
 
     private void consume(int member, int lifeTurns) {
@@ -196,7 +202,7 @@ final class KafkaTraffic implements AutoCloseable {
     void drain(long patienceMs) throws InterruptedException {
         long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMs);
         while (!isDrained() && System.nanoTime() < endNs) {
-            Thread.sleep(PAUSE_MS);
+            Thread.sleep(POLL.toMillis());
         }
         try {
             readAll(Duration.ofMillis(patienceMs));

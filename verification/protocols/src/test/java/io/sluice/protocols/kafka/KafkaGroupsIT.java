@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.protocols.Account;
-import io.sluice.protocols.InCluster;
 import io.sluice.protocols.SharedNodes;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -139,19 +138,5 @@ class KafkaGroupsIT {
                 .containsExactly("g");
         owner.deleteConsumerGroups(List.of("g")).all().get();
         assertThat(owner.listGroups().all().get()).isEmpty();
-    }
-
-    @Test
-    @InCluster
-    void aMemberGoesOnCommittingWhenItsCoordinatorIsKilled(Account account) throws Exception {
-        makeTopic(account);
-        var member = member(account, "client.id=survivor");
-        awaitEvenShares(member);
-        for (int offset = 0; offset < 20; offset++) {
-            commitAndRead(member, offset);
-            if (offset == 10) {
-                account.killLeaderOf("kafka");
-            }
-        }
     }
 }

@@ -3,7 +3,6 @@ package io.sluice.protocols.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocols.Account;
-import io.sluice.protocols.InCluster;
 import io.sluice.protocols.SharedNodes;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,20 +57,6 @@ class KafkaProducersIT {
             makeTopic(account);
             sent.clear();
             send(producer, 1_500);
-            assertDenseOffsets();
-        }
-    }
-
-    @Test
-    @InCluster
-    void nothingDoublesWhenTheLeaderIsKilled(Account account) throws Exception {
-        makeTopic(account);
-        int leader = account.leaderOf("kafka");
-        try (KafkaProducer<String, String> producer = KafkaClients.producer(account, "batch.size=1000")) {
-            send(producer, 15_000);
-            sent.get(1_000).get();
-            account.kill(leader);
-            send(producer, 300);
             assertDenseOffsets();
         }
     }

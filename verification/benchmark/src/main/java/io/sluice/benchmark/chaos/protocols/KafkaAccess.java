@@ -36,7 +36,7 @@ public final class KafkaAccess {
         all.put("enable.idempotence", true);
         all.put("delivery.timeout.ms", Integer.MAX_VALUE);
         all.put("max.block.ms", Integer.MAX_VALUE);
-        all.put("batch.size", 512);
+        all.put("batch.size", 300);
         return new KafkaProducer<>(all, new ByteArraySerializer(), new ByteArraySerializer());
     }
 
