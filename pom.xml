@@ -1347,6 +1347,26 @@
                   <goal>check</goal>
                 </goals>
               </execution>
+              <!-- They are no module. To format them: ./mvnw -N spotless:apply@formatting-of-engines -->
+              <execution>
+                <id>formatting-of-engines</id>
+                <inherited>false</inherited>
+                <phase>validate</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <configuration>
+                  <java>
+                    <includes>
+                      <include>verification/engines/src/**/*.java</include>
+                    </includes>
+                  </java>
+                  <!-- Two executions would overwrite each other's index. -->
+                  <upToDateChecking>
+                    <enabled>false</enabled>
+                  </upToDateChecking>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
           <plugin>
@@ -1359,6 +1379,19 @@
                 <goals>
                   <goal>check</goal>
                 </goals>
+              </execution>
+              <execution>
+                <id>sizes-of-engines</id>
+                <inherited>false</inherited>
+                <phase>validate</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <configuration>
+                  <sourceDirectories>
+                    <sourceDirectory>${project.basedir}/verification/engines/src/main/java</sourceDirectory>
+                  </sourceDirectories>
+                </configuration>
               </execution>
             </executions>
           </plugin>

@@ -1,0 +1,134 @@
+package io.sluice.engines;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
+
+/** The folder, the processes and the progress of one engine's run. A process logs to a file with its name. */
+final class EngineRig implements AutoCloseable {
+    static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final long POLL_MS = 1000;
+
+    private final Path folder;
+    private final Map<String, Process> running = new LinkedHashMap<>();
+    private final long startNs = System.nanoTime();
+
+    EngineRig(Path folder) throws IOException {
+        this.folder = Files.createDirectories(folder);
+    }
+
+    static void require(boolean holds, String fault) {
+        if (!holds) {
+            throw new IllegalStateException(fault);
+        }
+    }
+
+    static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+
+    void say(String step) {
+        System.out.printf(
+                "%-8s %3d s  %s%n",
+                folder.getFileName(),
+                Duration.ofNanos(System.nanoTime() - startNs).toSeconds(),
+                step);
+    }
+
+    Path file(String name) {
+        return folder.resolve(name);
+    }
+
+    /** Writes a properties file, and returns its path. */
+    String store(String name, Properties settings) throws IOException {
+        Path file = file(name + ".properties");
+        try (OutputStream out = Files.newOutputStream(file)) {
+            settings.store(out, null);
+        }
+        return file.toString();
+    }
+
+    void start(String name, List<String> command) throws IOException {
+        running.put(
+                name,
+                new ProcessBuilder(command)
+                        .directory(folder.toFile())
+                        .redirectErrorStream(true)
+                        .redirectOutput(file(name + ".log").toFile())
+                        .start());
+    }
+
+    /** Starts a JVM with the jars of {@code kafka.xml} or {@code flink.xml}, as {@code pom} says. */
+    void java(String name, String pom, String... arguments) throws IOException {
+        Path built = Path.of("target", "engines", pom).toAbsolutePath();
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx512m",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Djava.io.tmpdir=" + folder,
+                "-Dorg.slf4j.simpleLogger.showDateTime=true",
+                "-cp",
+                built.resolve("classes") + File.pathSeparator + built.resolve("lib/*")));
+        command.addAll(List.of(arguments));
+        start(name, command);
+    }
+
+    /** Ends a process as {@code kill -9} does. */
+    void kill(String name) {
+        running.remove(name).destroyForcibly().onExit().join();
+    }
+
+    void awaitSuccess(String name) throws InterruptedException {
+        Process process = running.get(name);
+        require(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS) && process.exitValue() == 0, name + " failed");
+        running.remove(name);
+    }
+
+    boolean logged(String name, String text) throws IOException {
+        return Files.readString(file(name + ".log"), StandardCharsets.ISO_8859_1)
+                .contains(text);
+    }
+
+    /** Fails if a process ends, or the time runs out, before the condition holds. */
+    void await(String what, Callable<Boolean> condition) throws Exception {
+        say("waiting until " + what);
+        long endNs = System.nanoTime() + PATIENCE.toNanos();
+        while (!condition.call()) {
+            for (var process : running.entrySet()) {
+                require(process.getValue().isAlive() || condition.call(), process.getKey() + " ended before " + what);
+            }
+            require(System.nanoTime() < endNs, "timed out before " + what);
+            Thread.sleep(POLL_MS);
+        }
+    }
+
+    /** Expects that a process is refused a transaction without a timeout, and ends it. */
+    void awaitRefusal(String name) throws Exception {
+        await("exactly once is refused", () -> logged(name, TransactionalIdAuthorizationException.class.getName()));
+        kill(name);
+        require(!logged(name, TimeoutException.class.getName()), "exactly once was refused only after a timeout");
+    }
+
+    @Override
+    public void close() {
+        List.copyOf(running.keySet()).forEach(this::kill);
+    }
+}

@@ -1,0 +1,2 @@
+/** The Flink job, which has a class path of its own. */
+package io.sluice.engines.flink;
