@@ -3,12 +3,8 @@ package io.sluice.gatewaykafka.produce;
 import io.sluice.gateway.spi.session.GatewayRefusal;
 import io.sluice.gatewaykafka.wire.KafkaError;
 
-/**
- * Why a batch has no offset.
- *
- * @param recordIndex of the record that is the cause, or -1
- */
-record BatchRefusal(KafkaError error, String message, int recordIndex) {
+/** Why a batch has no offset. */
+record BatchRefusal(KafkaError error, String message) {
     static final BatchRefusal TRANSACTION = new BatchRefusal(
             KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
             "Kafka's transactions are not supported: remove transactional.id");
@@ -17,10 +13,6 @@ record BatchRefusal(KafkaError error, String message, int recordIndex) {
             KafkaError.REQUEST_TIMED_OUT, "the shard did not answer, so the batch may be stored or not");
 
     static final BatchRefusal BEHIND = retry("an earlier batch may be missing");
-
-    BatchRefusal(KafkaError error, String message) {
-        this(error, message, -1);
-    }
 
     /** All clients retry this error, take it to mean "not stored", and keep their metadata and their epoch. */
     static BatchRefusal retry(String cause) {

@@ -235,6 +235,17 @@ class ProduceHandlerTest {
     }
 
     @Test
+    void eachRecordThatLacksItsKeyIsNamed() {
+        makeTopic(Map.of("cleanup.policy", "compact"));
+        SimpleRecord keyless = new SimpleRecord(new byte[1]);
+        SimpleRecord emptyKey = new SimpleRecord(new byte[0], new byte[1]);
+        client.send(request(MemoryRecords.withRecords(Compression.NONE, emptyKey, keyless, emptyKey, keyless)));
+        assertThat(partitions().get(0).recordErrors())
+                .extracting(ProduceResponseData.BatchIndexAndErrorMessage::batchIndex)
+                .containsExactly(1, 3);
+    }
+
+    @Test
     void theConfigsOfTheTopicHold() {
         MemoryRecords early = MemoryRecords.withRecords(
                 Compression.zstd().build(), new SimpleRecord(AdapterRig.NOW_MS + 3_600_001, new byte[1]));
