@@ -68,9 +68,10 @@ record OffsetChanges(GroupCoordinators coordinators) {
             long offset = in.int64();
             int leaderEpoch = request.version() >= WITH_EPOCH ? in.int32() : -1;
             String metadata = Objects.requireNonNullElse(in.nullableString(), "");
-            KafkaError error = metadata.length() > MAX_METADATA_CHARS
-                    ? KafkaError.OFFSET_METADATA_TOO_LARGE
-                    : check(found, partition);
+            KafkaError error = check(found, partition);
+            if (error == KafkaError.NONE && metadata.length() > MAX_METADATA_CHARS) {
+                error = KafkaError.OFFSET_METADATA_TOO_LARGE;
+            }
             if (topic != null && error == KafkaError.NONE) {
                 accepted.add(new CommittedOffset(
                         topic.queue(),

@@ -86,15 +86,15 @@ final class GroupMember {
         answer(SyncOutcome.refused(error), heardMs);
     }
 
-    /** @param protocol null to leave out metadata and assignment */
-    MemberSummary summary(@Nullable String protocol) {
+    /** @param protocol null to leave out the metadata */
+    MemberSummary summary(@Nullable String protocol, boolean withAssignment) {
         ByteBuffer none = ByteBuffer.allocate(0);
         return new MemberSummary(
                 identity,
                 profile.clientId(),
                 profile.clientHost(),
                 protocol == null ? none : profile.protocols().getOrDefault(protocol, none),
-                protocol == null ? none : assignment);
+                withAssignment ? assignment : none);
     }
 
     long heapBytes() {

@@ -47,6 +47,8 @@ public final class GroupMembership {
 
     private long gatherUntilMs;
     private boolean assigned;
+    /** A generation ended before members got their assignments, so these are not shown. */
+    private boolean interrupted;
 
     /** What a group needs of its coordinator. */
     public interface Host {
@@ -171,6 +173,7 @@ public final class GroupMembership {
 
     private void rebalance() {
         if (table.phase != GroupPhase.JOINING) {
+            interrupted = table.phase == GroupPhase.ASSIGNING;
             table.phase = GroupPhase.JOINING;
             deadlineMs = nowMs + table.rebalanceTimeoutMs();
             for (GroupMember member : table.all()) {
@@ -242,6 +245,7 @@ public final class GroupMembership {
         Future<SyncOutcome> answer = member.awaitSync();
         if (assigns) {
             assigned = true;
+            interrupted = false;
             table.all().forEach(each -> each.assignment = assignments.getOrDefault(each.id(), ByteBuffer.allocate(0)));
             storeThen(() -> {
                 table.phase = GroupPhase.STABLE;
@@ -332,10 +336,10 @@ public final class GroupMembership {
         return table.phase == GroupPhase.STABLE ? table.protocol : "";
     }
 
-    /** With metadata and assignments only if the group is stable. */
+    /** With metadata only if the group is stable. During a rebalance, the assignments are the former ones. */
     public List<MemberSummary> members() {
         return table.all().stream()
-                .map(member -> member.summary(table.phase == GroupPhase.STABLE ? table.protocol : null))
+                .map(member -> member.summary(table.phase == GroupPhase.STABLE ? table.protocol : null, !interrupted))
                 .toList();
     }
 

@@ -130,7 +130,9 @@ final class MemberTable {
                 leaderId,
                 member.id(),
                 member.id().equals(leaderId)
-                        ? all().stream().map(each -> each.summary(protocol)).toList()
+                        ? all().stream()
+                                .map(each -> each.summary(protocol, false))
+                                .toList()
                         : List.of());
     }
 }
