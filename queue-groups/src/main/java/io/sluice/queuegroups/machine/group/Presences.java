@@ -24,6 +24,7 @@ import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -141,7 +142,7 @@ public final class Presences {
         presence.serial = 0;
         presence.will = will;
         if (presence.isConsumerGroup()) {
-            set(presence, Map.of(ConsumerGroupEntries.CLAIM, presence.nextClaim()));
+            set(presence, Collections.singletonMap(ConsumerGroupEntries.CLAIM, presence.nextClaim()));
         }
         index(presence);
     }
