@@ -82,21 +82,21 @@ final class MirrorCheck {
         kafka.write(records(ORDERS, 3, BACKLOG_COUNT));
         kafka.write(records(PRICES, 1, 100));
         commitAtKafka("billing", BACKLOG_COUNT / 6);
-        commitAtKafka("audit", BACKLOG_COUNT / 6);
+        commitAtKafka("connect-audit", BACKLOG_COUNT / 6);
     }
 
     private void moveGroups() throws Exception {
-        commitAtKafka("audit", LAG_COUNT);
+        commitAtKafka("connect-audit", LAG_COUNT);
         commitAtKafka("billing", 0);
         rig.await(
                 "the offsets of two groups are translated",
                 () -> sluice.caughtUp("billing", ORDERS)
-                        && sluice.committed("audit").size() == 3);
+                        && sluice.committed("connect-audit").size() == 3);
         long expectedCount = sluice.writtenCount(ORDERS) + 300;
         kafka.write(records(ORDERS, 3, 300));
         rig.await("newer records have arrived", () -> sluice.writtenCount(ORDERS) >= expectedCount);
         require(moveGroup("billing") == 0, "a group without lag read records again");
-        moveGroup("audit");
+        moveGroup("connect-audit");
     }
 
     /** Reads on at Sluice, and returns how many records the group had already read at Kafka. */
