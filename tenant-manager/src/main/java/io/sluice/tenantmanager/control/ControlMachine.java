@@ -247,7 +247,7 @@ public final class ControlMachine {
         return new ArrayList<>(names);
     }
 
-    /** Logged by nodes on their own, so only changes are recorded. */
+    /** Repeated by nodes or programs on their own, so only changes are recorded. */
     private static boolean isRoutine(ControlCommand command) {
         return command instanceof NodeCommand.EnterNode
                 || command instanceof ImportStep.ImportKeys
@@ -256,7 +256,9 @@ public final class ControlMachine {
                 || command instanceof LimitCommand.ExpireRules
                 || command instanceof EncryptionCommand.WrapKeys
                 || command instanceof OffboardingCommand.SealKeptSecret
-                || command instanceof ControlCommand.ExpireKey;
+                || command instanceof ControlCommand.ExpireKey
+                // Kafka's MirrorMaker sets the configs of every topic at intervals.
+                || (command instanceof ControlCommand.PutQueue put && put.ifVersion() != null);
     }
 
     private static String summary(Done done) {

@@ -155,6 +155,19 @@ class KeepingRulesTest {
         assertThat(apply(change)).asString().contains("has changed meanwhile");
     }
 
+    @Test
+    void aConditionalChangeIsAuditedOnlyIfItChangesSomething() throws IOException {
+        long before = state.counters().auditSequence();
+        var spec = new ControlCommand.QueueSpec("q", Map.of(), Map.of("owner", "me"));
+        for (int i = 0; i < 3; i++) {
+            long seen = queue("q").version();
+            var change = new ControlCommand.PutQueue("acme", "a", spec, ControlCommand.PutQueue.Mode.PATCH, seen);
+            assertThat(apply(change)).isInstanceOf(Done.class);
+        }
+
+        assertThat(state.counters().auditSequence()).isEqualTo(before + 1);
+    }
+
     private QueueRecord queue(String name) {
         return tenant().groups().get("a").queues().get(name);
     }
