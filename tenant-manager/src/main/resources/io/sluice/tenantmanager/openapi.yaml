@@ -1235,6 +1235,7 @@ paths:
         - $ref: "#/components/parameters/Presence"
         - $ref: "#/components/parameters/DryRun"
         - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Force"
       responses:
         "200":
           $ref: "#/components/responses/LocalDeleted"
@@ -2456,7 +2457,7 @@ components:
       name: force
       in: query
       description: Change the form of a queue, or replace a local queue, even if that drops messages. Add partitions,
-        even if that breaks order or deduplication.
+        even if that breaks order or deduplication. Delete a presence that is a consumer group.
       schema:
         type: boolean
     Replace:

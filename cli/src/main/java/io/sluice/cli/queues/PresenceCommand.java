@@ -1,5 +1,6 @@
 package io.sluice.cli.queues;
 
+import picocli.CommandLine.Option;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.sluice.cli.access.AdminApi;
 import io.sluice.cli.access.AdminOptions;
@@ -47,6 +48,7 @@ public final class PresenceCommand extends CommandGroup {
     void delete(
             @Mixin AdminOptions admin,
             @Mixin DropOptions drop,
+@Option(names = "--force", description = "delete a consumer group of Kafka, with its offsets") boolean force,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = "[TENANT] GROUP/ID", hideParamSyntax = true)
                     List<String> words) {
         TenantItem item = admin.item(words);
@@ -54,10 +56,7 @@ public final class PresenceCommand extends CommandGroup {
         if (parts.length < 2) {
             throw CliException.usage("expected GROUP/ID, got " + item.name());
         }
-        admin.done(
-                admin.api()
-                        .delete(drop.addTo(
-                                AdminApi.path("tenants", item.tenant(), "groups", parts[0], "presences", parts[1]))),
-                "deleted " + item);
+        String path = AdminApi.path("tenants", item.tenant(), "groups", parts[0], "presences", parts[1]);
+admin.done(admin.api().delete(drop.addTo(DropOptions.with(path, "force", force))), "deleted " + item);
     }
 }

@@ -17,6 +17,8 @@ import { redeploy } from "./redeploy.js";
  */
 
 const EVERY_MS = 3_000;
+/** Presences with this key store consumer groups, which have their own tab. */
+const COORDINATOR_KEY = "$kafka";
 
 /**
  * @param {{tenant: string, groups: {name: string}[]}} definition
@@ -78,6 +80,9 @@ function localQueues(place) {
   return list(place, "local-queues", "queues", columns, {});
 }
 
+/** @param {Presence | LocalQueue} row */
+const isConsumerGroup = (row) => "key" in row && row.key === COORDINATOR_KEY;
+
 /** @param {LocalQueue} queue */
 function ends({ exclusiveTo, autoDelete, idleMs }) {
   return [
@@ -98,8 +103,10 @@ function list({ page, path, group, query }, route, field, columns, filters) {
   const after = query.get(field);
   const entry = use(`${path}/${route}?${new URLSearchParams(after ? { ...filters, after } : filters)}`, EVERY_MS);
   /** @param {{presences: Presence[], queues: LocalQueue[], total: number, next: string | null}} data */
-  const view = (data) => html`${ui.table(columns, data[field], "None.")}
+  const view = (data) => html`${ui.table(columns, data[field].filter((row) => !isConsumerGroup(row)), "None.")}
     <p class="faint">${count(data.total)} in this group.
+      ${data[field].some(isConsumerGroup) ? html`That includes its
+        <a href="${page.replace(/sessions$/, "consumer-groups")}?group=${group}">consumer groups</a>.` : nothing}
       ${after ? html`<a href="${page}?group=${group}">First</a>` : nothing}
       ${data.next ? html`<a href="${page}?group=${group}&${field}=${data.next}">Next</a>` : nothing}</p>`;
   return ui.loaded(entry, view);
