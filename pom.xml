@@ -89,6 +89,7 @@
     <artemis.version>2.56.0</artemis.version>
     <rabbitmq-client.version>5.38.0</rabbitmq-client.version>
     <spring-rabbit.version>4.2.0</spring-rabbit.version>
+    <spring-kafka.version>4.2.0</spring-kafka.version>
     <spring.version>7.1.0</spring.version>
     <hivemq-client.version>1.4.2</hivemq-client.version>
     <paho.version>1.2.5</paho.version>
@@ -869,6 +870,18 @@
         <groupId>com.rabbitmq</groupId>
         <artifactId>amqp-client</artifactId>
         <version>${rabbitmq-client.version}</version>
+      </dependency>
+      <dependency>
+        <!-- spring-rabbit and kafka-clients bring all that it needs. -->
+        <groupId>org.springframework.kafka</groupId>
+        <artifactId>spring-kafka</artifactId>
+        <version>${spring-kafka.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.springframework.amqp</groupId>

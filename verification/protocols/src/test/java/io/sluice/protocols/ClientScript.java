@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * A running client outside the JVM, mostly a script in {@code src/test/clients}. Its test is skipped where the client
  * is not installed.
  *
- * <p>Its environment has TENANT, KEY, AMQP_URL and MQTT_URL (with both in them), AMQP_NODES and MQTT_NODES
+ * <p>Its environment has TENANT, KEY, AMQP_URL and MQTT_URL (with both in them), AMQP_NODES, MQTT_NODES and KAFKA_NODES
  * ({@code host:port} of all nodes, with commas), WS_URL and CA_FILE; on the one node also AMQPS_URL and MQTTS_URL.
  */
 public final class ClientScript implements AutoCloseable {
@@ -80,7 +80,7 @@ public final class ClientScript implements AutoCloseable {
                 "WS_URL",
                 account.node().ws()));
         variables.put("CA_FILE", NodeTls.CA_FILE.toString());
-        for (String scheme : List.of("amqp", "amqps", "mqtt", "mqtts")) {
+        for (String scheme : List.of("amqp", "amqps", "mqtt", "mqtts", "kafka")) {
             if (account.node().readyLine().contains('"' + scheme + '"')) {
                 String prefix = scheme.toUpperCase(Locale.ROOT);
                 variables.put(prefix + "_URL", account.url(scheme));

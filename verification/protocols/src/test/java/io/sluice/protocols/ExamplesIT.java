@@ -26,7 +26,7 @@ class ExamplesIT {
         account.admin("PUT", "", """
                 {"groups": [{"name": "orders", "queues": [{"name": "created"}]}]}""");
         JsonObject made = account.admin("POST", "/keys", """
-                {"name": "examples", "permissions": ["publish:*/*", "consume:*/*", "manage:mqtt/*"],
+                {"name": "examples", "permissions": ["publish:*/*", "consume:*/*", "manage:mqtt/*", "manage:kafka/*"],
                  "signing": {"group": "orders"}}""");
         key = made.getString("key");
         accessKeyId = made.getJsonObject("signing").getString("accessKeyId");
@@ -74,7 +74,12 @@ class ExamplesIT {
     }
 
     @Test
-    void sqsExampleRuns() throws Exception {
+    void kafkaExampleRuns() throws Exception {
+receives(python("confluent_kafka", "kafka_group.py", account.node().address("kafka")));
+}
+
+@Test
+void sqsExampleRuns() throws Exception {
         receivesAndAcks(ClientScript.python(account, "boto3", file("sqs.py"), http, accessKeyId, key));
     }
 

@@ -1,0 +1,63 @@
+"""confluent-kafka, and so librdkafka, in its default settings."""
+
+import os
+
+from confluent_kafka import Consumer, KafkaError, KafkaException, Producer
+from confluent_kafka.admin import AdminClient, NewTopic
+
+LOGIN = {
+    "bootstrap.servers": os.environ["KAFKA_NODES"],
+    "security.protocol": "SASL_PLAINTEXT",
+    "sasl.mechanism": "PLAIN",
+    "sasl.username": os.environ["TENANT"],
+    "sasl.password": os.environ["KEY"],
+}
+
+
+def produce(numbers):
+    producer, errors = Producer(LOGIN), []
+    for number in numbers:
+        producer.produce("orders", str(number), f"k{number}", on_delivery=lambda error, _: errors.append(error))
+    producer.flush()
+    assert errors == [None] * len(numbers), errors
+
+
+def member():
+    consumer = Consumer({**LOGIN, "group.id": "billing", "auto.offset.reset": "earliest"})
+    consumer.subscribe(["orders"])
+    return consumer
+
+
+def poll(*consumers):
+    return [int(record.value()) for consumer in consumers for record in consumer.consume(100, 0.05)]
+
+
+def rebalance():
+    admin = AdminClient(LOGIN)
+    admin.create_topics([NewTopic("orders", 4, 3)])["orders"].result()
+    produce(range(100))
+    first, received = member(), []
+    while len(received) < 100:
+        received += poll(first)
+    second = member()
+    while [len(first.assignment()), len(second.assignment())] != [2, 2]:
+        received += poll(first, second)
+    produce(range(100, 200))
+    while len(received) < 200:
+        received += poll(first, second)
+    assert sorted(received) == list(range(200)), received
+    first.close()
+    second.close()
+
+
+def refusal_of_transactions():
+    try:
+        Producer({**LOGIN, "transactional.id": "t"}).init_transactions(60)
+    except KafkaException as refusal:
+        return refusal.args[0].code()
+    return None
+
+
+rebalance()
+assert refusal_of_transactions() == KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
+print("passed")
