@@ -1,6 +1,5 @@
 package io.sluice.cli.queues;
 
-import picocli.CommandLine.Option;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.sluice.cli.access.AdminApi;
 import io.sluice.cli.access.AdminOptions;
@@ -12,6 +11,7 @@ import io.sluice.cli.terminal.TableColumn;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code sluice presence}. */
@@ -48,7 +48,8 @@ public final class PresenceCommand extends CommandGroup {
     void delete(
             @Mixin AdminOptions admin,
             @Mixin DropOptions drop,
-@Option(names = "--force", description = "delete a consumer group of Kafka, with its offsets") boolean force,
+            @Option(names = "--force", description = "delete a consumer group of Kafka, with its offsets")
+                    boolean force,
             @Parameters(index = "0..1", arity = "1..2", paramLabel = "[TENANT] GROUP/ID", hideParamSyntax = true)
                     List<String> words) {
         TenantItem item = admin.item(words);
@@ -57,6 +58,6 @@ public final class PresenceCommand extends CommandGroup {
             throw CliException.usage("expected GROUP/ID, got " + item.name());
         }
         String path = AdminApi.path("tenants", item.tenant(), "groups", parts[0], "presences", parts[1]);
-admin.done(admin.api().delete(drop.addTo(DropOptions.with(path, "force", force))), "deleted " + item);
+        admin.done(admin.api().delete(drop.addTo(DropOptions.with(path, "force", force))), "deleted " + item);
     }
 }

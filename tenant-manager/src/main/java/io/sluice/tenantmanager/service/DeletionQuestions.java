@@ -163,9 +163,15 @@ record DeletionQuestions(Surveys surveys) {
     }
 
     ShardQuestion ofPresence(GroupRecord group, long presenceId) {
-String subject = "presence " + group.name() + "/" + presenceId;
-Consequence offsets = Consequence.risk(subject + ": is a consumer group, which loses its committed offsets");
-return new ShardQuestion(group, () -> surveys.isConsumerGroup(group, presenceId).compose(hasOffsets -> hasOffsets ? Future.succeededFuture(List.of(offsets)) : surveys.messagesOfPresence(group, presenceId).map(count -> List.of(deleted(subject, count)))));
+        String subject = "presence " + group.name() + "/" + presenceId;
+        Consequence offsets = Consequence.risk(subject + ": is a consumer group, which loses its committed offsets");
+        return new ShardQuestion(
+                group,
+                () -> surveys.isConsumerGroup(group, presenceId)
+                        .compose(hasOffsets -> hasOffsets
+                                ? Future.succeededFuture(List.of(offsets))
+                                : surveys.messagesOfPresence(group, presenceId)
+                                        .map(count -> List.of(deleted(subject, count)))));
     }
 
     ShardQuestion ofPurge(GroupRecord group, long queueId) {

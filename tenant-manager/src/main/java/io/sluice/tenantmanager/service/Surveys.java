@@ -83,14 +83,16 @@ public record Surveys(ControlState state, DataShards shards) {
     }
 
     Future<Boolean> isConsumerGroup(GroupRecord group, long presenceId) {
-if (!state.has(FormatFeature.KAFKA) || presenceId < 1) {
-return Future.succeededFuture(false);
-}
-return inTime(shards.locals(group.shard(), new LocalsPage.Query(group.id(), true, "", presenceId - 1, 1)))
-.map(page -> page.presences().stream().anyMatch(row -> row.id() == presenceId && row.keyName().equals(ConsumerGroupEntries.KEY_NAME)));
-}
+        if (!state.has(FormatFeature.KAFKA) || presenceId < 1) {
+            return Future.succeededFuture(false);
+        }
+        return inTime(shards.locals(group.shard(), new LocalsPage.Query(group.id(), true, "", presenceId - 1, 1)))
+                .map(page -> page.presences().stream()
+                        .anyMatch(
+                                row -> row.id() == presenceId && row.keyName().equals(ConsumerGroupEntries.KEY_NAME)));
+    }
 
-Future<Long> messagesOfPresence(GroupRecord group, long presenceId) {
+    Future<Long> messagesOfPresence(GroupRecord group, long presenceId) {
         return isExact()
                 ? pages(group, List.of(), new byte[0], presenceId).map(QueueSurvey::presenceMessages)
                 : Future.succeededFuture(Consequence.UNCOUNTED);

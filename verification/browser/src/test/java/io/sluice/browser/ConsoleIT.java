@@ -364,8 +364,8 @@ class ConsoleIT {
         browser.sees("orders 0 2 5 3 0");
         assertThat(browser.barriers()).isEmpty();
         browser.fitsAPhone("consumer-group");
-browser.click("Sessions");
-browser.sees("Sessions None. 2 in this group. That includes its consumer groups.");
+        browser.click("Sessions");
+        browser.sees("Sessions None. 2 in this group. That includes its consumer groups.");
     }
 
     @Test

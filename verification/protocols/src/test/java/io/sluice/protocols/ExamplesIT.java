@@ -75,11 +75,11 @@ class ExamplesIT {
 
     @Test
     void kafkaExampleRuns() throws Exception {
-receives(python("confluent_kafka", "kafka_group.py", account.node().address("kafka")));
-}
+        receives(python("confluent_kafka", "kafka_group.py", account.node().address("kafka")));
+    }
 
-@Test
-void sqsExampleRuns() throws Exception {
+    @Test
+    void sqsExampleRuns() throws Exception {
         receivesAndAcks(ClientScript.python(account, "boto3", file("sqs.py"), http, accessKeyId, key));
     }
 

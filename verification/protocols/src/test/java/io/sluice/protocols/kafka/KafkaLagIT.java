@@ -1,7 +1,7 @@
 package io.sluice.protocols.kafka;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.protocols.Account;
 import io.sluice.protocols.SharedNodes;
@@ -64,21 +64,24 @@ class KafkaLagIT {
     }
 
     @Test
-void deletingAGroupAsAPresenceNeedsForce(Account account) throws Exception {
-try (Admin admin = KafkaClients.admin(account)) {
-fill(account, admin);
-admin.alterConsumerGroupOffsets("billing", Map.of(new TopicPartition("t", 1), new OffsetAndMetadata(3))).all().get();
-}
-String path = "/groups/kafka/presences/1";
+    void deletingAGroupAsAPresenceNeedsForce(Account account) throws Exception {
+        try (Admin admin = KafkaClients.admin(account)) {
+            fill(account, admin);
+            admin.alterConsumerGroupOffsets("billing", Map.of(new TopicPartition("t", 1), new OffsetAndMetadata(3)))
+                    .all()
+                    .get();
+        }
+        String path = "/groups/kafka/presences/1";
 
-assertThatThrownBy(() -> account.admin("DELETE", path, "")).hasMessageContaining("committed offsets");
-assertThat(group(account, "billing").getInteger("lag")).isEqualTo(7);
+        assertThatThrownBy(() -> account.admin("DELETE", path, "")).hasMessageContaining("committed offsets");
+        assertThat(group(account, "billing").getInteger("lag")).isEqualTo(7);
 
-account.admin("DELETE", path + "?force=true", "");
-assertThat(ask(account, "id=", "billing").getJsonArray("consumerGroups")).isEmpty();
-}
+        account.admin("DELETE", path + "?force=true", "");
+        assertThat(ask(account, "id=", "billing").getJsonArray("consumerGroups"))
+                .isEmpty();
+    }
 
-private static void fill(Account account, Admin admin) throws Exception {
+    private static void fill(Account account, Admin admin) throws Exception {
         admin.createTopics(List.of(new NewTopic("t", 2, (short) 1))).all().get();
         try (var producer = KafkaClients.producer(account)) {
             for (int i = 0; i < 10; i++) {

@@ -44,19 +44,28 @@ class KafkaLibrariesIT {
     @ParameterizedTest
     @ValueSource(strings = {"features", "flood"})
     void kafkaJsWorks(String name) throws Exception {
-        assertThat(ClientScript.node(account, "kafka/kafkajs.mjs", name).finish()).contains("passed");
+        assertThat(ClientScript.node(account, "kafka/kafkajs.mjs", name).finish())
+                .contains("passed");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"confluent_kafka", "kafka"})
     void pythonClientWorks(String module) throws Exception {
-        assertThat(ClientScript.python(account, module, "kafka/with_" + module + ".py").finish()).contains("passed");
+        assertThat(ClientScript.python(account, module, "kafka/with_" + module + ".py")
+                        .finish())
+                .contains("passed");
     }
 
     @Test
     void kcatWritesAFileBeyondTheBurstAndReadsItInAGroup() throws Exception {
-        List<String> lines = IntStream.range(0, 12_000).mapToObj(i -> "line " + i).toList();
-        kcat("-P", "-t", "orders", "-l", Files.write(folder.resolve("lines"), lines).toString());
+        List<String> lines =
+                IntStream.range(0, 12_000).mapToObj(i -> "line " + i).toList();
+        kcat(
+                "-P",
+                "-t",
+                "orders",
+                "-l",
+                Files.write(folder.resolve("lines"), lines).toString());
 
         String read = kcat("-G", "billing", "-X", "auto.offset.reset=earliest", "-e", "-q", "orders");
 
@@ -65,11 +74,13 @@ class KafkaLibrariesIT {
 
     @Test
     void kafkaJsIsRefusedTransactionsAndDoesNotRetry() throws Exception {
-assertThat(ClientScript.node(account, "kafka/kafkajs.mjs", "transaction").finish()).containsOnlyOnce("Transactional Id authorization failed");
-}
+        assertThat(ClientScript.node(account, "kafka/kafkajs.mjs", "transaction")
+                        .finish())
+                .containsOnlyOnce("Transactional Id authorization failed");
+    }
 
-@Test
-void javaClientIsRefusedTransactions() {
+    @Test
+    void javaClientIsRefusedTransactions() {
         try (var producer = KafkaClients.producer(account, "transactional.id=t")) {
             assertThatThrownBy(producer::initTransactions).isInstanceOf(TransactionalIdAuthorizationException.class);
         }

@@ -44,8 +44,10 @@ class SpringKafkaIT {
     @BeforeEach
     void connect(Account account) throws IOException {
         account.admin("PATCH", "", "{\"plan\":\"standard\"}");
-        KafkaClients.properties(account, "auto.offset.reset=earliest").forEach((name, value) -> settings.put((String) name, value));
-        template = new KafkaTemplate<>(new DefaultKafkaProducerFactory<>(settings, new StringSerializer(), new StringSerializer()));
+        KafkaClients.properties(account, "auto.offset.reset=earliest")
+                .forEach((name, value) -> settings.put((String) name, value));
+        template = new KafkaTemplate<>(
+                new DefaultKafkaProducerFactory<>(settings, new StringSerializer(), new StringSerializer()));
     }
 
     @AfterEach
@@ -59,13 +61,15 @@ class SpringKafkaIT {
         KafkaAdmin admin = new KafkaAdmin(settings);
         admin.createOrModifyTopics(TopicBuilder.name("orders").build());
         admin.createOrModifyTopics(TopicBuilder.name("orders").partitions(4).build());
-        List<String> values = IntStream.range(0, 200).mapToObj(Integer::toString).toList();
+        List<String> values =
+                IntStream.range(0, 200).mapToObj(Integer::toString).toList();
         values.subList(0, 100).forEach(value -> template.send("orders", value, value));
         listen("orders", record -> received.add(record.value()));
         Account.eventually(() -> received.size() >= 100);
 
         listen("orders", record -> received.add(record.value()));
-        Account.eventually(() -> containers.stream().allMatch(each -> each.getAssignedPartitions().size() == 2));
+        Account.eventually(() -> containers.stream()
+                .allMatch(each -> each.getAssignedPartitions().size() == 2));
         values.subList(100, 200).forEach(value -> template.send("orders", value, value));
 
         Account.eventually(() -> received.size() >= 200);
@@ -89,15 +93,23 @@ class SpringKafkaIT {
         Account.eventually(() -> received.contains("good") && !dead.isEmpty());
         assertThat(received).containsExactly("bad", "bad", "good");
         assertThat(dead).extracting(ConsumerRecord::value).containsExactly("bad");
-        assertThat(dead.get(0).headers().lastHeader(KafkaHeaders.DLT_EXCEPTION_STACKTRACE).value()).asString(StandardCharsets.UTF_8).contains("cannot be billed");
+        assertThat(dead.get(0)
+                        .headers()
+                        .lastHeader(KafkaHeaders.DLT_EXCEPTION_STACKTRACE)
+                        .value())
+                .asString(StandardCharsets.UTF_8)
+                .contains("cannot be billed");
     }
 
     private void listen(String topic, MessageListener<String, String> listener) {
         ContainerProperties properties = new ContainerProperties(topic);
         properties.setGroupId(topic + "-readers");
         properties.setMessageListener(listener);
-        var container = new KafkaMessageListenerContainer<>(new DefaultKafkaConsumerFactory<>(settings, new StringDeserializer(), new StringDeserializer()), properties);
-        container.setCommonErrorHandler(new DefaultErrorHandler(new DeadLetterPublishingRecoverer(template), new FixedBackOff(0, 1)));
+        var container = new KafkaMessageListenerContainer<>(
+                new DefaultKafkaConsumerFactory<>(settings, new StringDeserializer(), new StringDeserializer()),
+                properties);
+        container.setCommonErrorHandler(
+                new DefaultErrorHandler(new DeadLetterPublishingRecoverer(template), new FixedBackOff(0, 1)));
         containers.add(container);
         container.start();
     }
