@@ -93,7 +93,7 @@ class KafkaLibrariesIT {
         assertThat(tool(TOPICS, "--describe")).contains("PartitionCount: 2", "retention.ms=86400000");
         try (var producer = KafkaClients.producer(account)) {
             for (int i = 0; i < 10; i++) {
-                producer.send(new ProducerRecord<>("orders", 1, null, "v"));
+                producer.send(new ProducerRecord<>("orders", 1, null, "v")).get();
             }
         }
 

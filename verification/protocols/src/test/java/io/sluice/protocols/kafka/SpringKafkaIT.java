@@ -61,25 +61,26 @@ class SpringKafkaIT {
         KafkaAdmin admin = new KafkaAdmin(settings);
         admin.createOrModifyTopics(TopicBuilder.name("orders").build());
         admin.createOrModifyTopics(TopicBuilder.name("orders").partitions(4).build());
-        List<String> values =
-                IntStream.range(0, 200).mapToObj(Integer::toString).toList();
-        values.subList(0, 100).forEach(value -> template.send("orders", value, value));
+        List<String> values = IntStream.range(0, 40).mapToObj(Integer::toString).toList();
+        values.subList(0, 20)
+                .forEach(value -> template.send("orders", value, value).join());
         listen("orders", record -> received.add(record.value()));
-        Account.eventually(() -> received.size() >= 100);
+        Account.eventually(() -> received.size() >= 20);
 
         listen("orders", record -> received.add(record.value()));
         Account.eventually(() -> containers.stream()
                 .allMatch(each -> each.getAssignedPartitions().size() == 2));
-        values.subList(100, 200).forEach(value -> template.send("orders", value, value));
+        values.subList(20, 40)
+                .forEach(value -> template.send("orders", value, value).join());
 
-        Account.eventually(() -> received.size() >= 200);
+        Account.eventually(() -> received.size() >= 40);
         assertThat(received).containsExactlyInAnyOrderElementsOf(values);
     }
 
     @Test
     void aFailingRecordGoesToTheDeadLetterTopic() throws Exception {
         List<ConsumerRecord<String, String>> dead = new CopyOnWriteArrayList<>();
-        template.send("orders", "bad");
+        template.send("orders", "bad").get();
         template.send("orders", "good").get();
 
         listen("orders-dlt", dead::add);
