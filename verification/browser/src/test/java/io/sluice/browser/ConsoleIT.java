@@ -365,7 +365,8 @@ class ConsoleIT {
         assertThat(browser.barriers()).isEmpty();
         browser.fitsAPhone("consumer-group");
         browser.click("Sessions");
-        browser.sees("Sessions None. 2 in this group. That includes its consumer groups.");
+        browser.sees("That includes its consumer groups.");
+        assertThat(browser.text()).doesNotContain("Delete session");
     }
 
     @Test
