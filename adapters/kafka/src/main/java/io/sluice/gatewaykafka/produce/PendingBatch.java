@@ -13,6 +13,8 @@ import io.sluice.protocol.Stamp;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.Comparator;
+import net.jpountz.xxhash.XXHash64;
+import net.jpountz.xxhash.XXHashFactory;
 import org.jspecify.annotations.Nullable;
 
 /** What a request has for one partition. It is decoded only when it may go, since it may grow a thousandfold. */
@@ -24,6 +26,10 @@ final class PendingBatch {
 
     /** Bounds the answer. */
     private static final int MOST_BLAMED = 1_000;
+    /** Batches are hashed many at a time, and without a rate. */
+    private static final long MOST_HASHED_GROWTH = 16;
+
+    private static final XXHash64 HASH = XXHashFactory.safeInstance().hash64();
 
     final ProduceCall call;
     final ProduceLane.Key key;
@@ -133,6 +139,34 @@ final class PendingBatch {
         return batch.minTimestampMs() >= 0 && nowMs - batch.minTimestampMs() > beforeMs
                 ? badTime(batch.minTimestampMs(), beforeMs, "before")
                 : null;
+    }
+
+    /** One for each record. None if the client would not retry by them, or the batch is broken or inflates too much. */
+    long[] hashes(RecordDecoder decoder, int maxBytes, long seed) {
+        if (isIdempotent() || !call.wantsAnswer()) {
+            return new long[0];
+        }
+        if (isDecoded()) {
+            return hashes(content, count, seed);
+        }
+        try {
+            int mostBytes = (int) Math.min(maxBytes, MOST_HASHED_GROWTH * bytes());
+            ProducedBatch decoded = decoder.decode(content.duplicate(), mostBytes, RecordDecoder.CREATE_TIME);
+            return hashes(decoded.messages(), decoded.count(), seed);
+        } catch (BadBatch e) {
+            return new long[0];
+        }
+    }
+
+    private static long[] hashes(ByteBuffer messages, int count, long seed) {
+        long[] hashes = new long[count];
+        int position = messages.position();
+        for (int i = 0; i < count; i++) {
+            int size = MessageFormat.sizeBytes(messages, position);
+            hashes[i] = HASH.hash(messages, position, size, seed);
+            position += size;
+        }
+        return hashes;
     }
 
     private BitSet keyless() {

@@ -38,6 +38,7 @@ final class ProduceLane {
     private String lastFailure = "";
     private @Nullable QueueAddress address;
     private @Nullable RetryBarrier barrier;
+    private @Nullable RefusedRecords refused;
 
     /** The earliest batch of an idempotent client that was refused, and has not been stored since. */
     private @Nullable Stamp missing;
@@ -67,15 +68,27 @@ final class ProduceLane {
     void add(PendingBatch batch) {
         usedNs = owner.nowNs();
         batch.lane = this;
+        if (refused != null && refused.isEmpty()) {
+            refused = null;
+        }
+
         if (barrier != null && (!batch.call.wantsAnswer() || barrier.opensFor(batch, usedNs))) {
             barrier = null;
             owner.retried(batch.call);
         }
         if (barrier == null && owner.refusesBacklog() && batch.call.wantsAnswer()) {
             barrier = new RetryBarrier(batch, BatchRefusal.BEHIND);
+            if (refused == null) {
+                expectAgain(List.of(batch));
+            }
         }
         if (barrier != null) {
+            if (refused != null) {
+                refused.addLast(batch);
+            }
             refuse(batch, barrier.reason);
+        } else if (refused != null && !refused.admits(batch)) {
+            refuse(batch, BatchRefusal.BEHIND);
         } else {
             waiting.add(batch);
             owner.hold(batch.bytes());
@@ -245,6 +258,7 @@ final class ProduceLane {
                 // Later batches may be stored too, so they must not get new stamps.
                 askForRetry(BatchRefusal.BEHIND);
                 barrier = new RetryBarrier(batch, BatchRefusal.BEHIND);
+                expectAgain(List.of(batch));
                 refuse(batch, BatchRefusal.IN_DOUBT);
             } else {
                 // After a gap librdkafka changes its epoch, which would double a missing batch that is in doubt.
@@ -300,7 +314,21 @@ final class ProduceLane {
         if (!waiting.isEmpty() && (barrier == null || barrier.isBehind(next()))) {
             barrier = new RetryBarrier(next(), reason);
         }
+        expectAgain(List.copyOf(waiting));
         refuseWaiting(reason);
+    }
+
+    private void expectAgain(List<PendingBatch> batches) {
+        if (!batches.isEmpty() && !batches.get(0).isIdempotent()) {
+            refused = refused == null ? new RefusedRecords(owner) : refused;
+            refused.addFirst(batches);
+        }
+    }
+
+    void close() {
+        if (refused != null) {
+            refused.forget();
+        }
     }
 
     private void refuseWaiting(BatchRefusal reason) {

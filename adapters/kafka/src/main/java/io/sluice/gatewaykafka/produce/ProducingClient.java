@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 final class ProducingClient implements AdapterAppender.Listener {
     private static final int CLIENT_BYTES = 1_200;
     private static final int LANE_BYTES = 500;
+    private static final int HASH_BYTES = 36;
+    /** librdkafka buffers 100,000 records by default. */
+    private static final int MOST_HASHES = 250_000;
 
     /** A client that was let in may write to so many partitions, also if its tenant lacks heap. */
     private static final int ASSURED_LANES = 64;
@@ -63,6 +66,7 @@ final class ProducingClient implements AdapterAppender.Listener {
 
     private long lastNumber;
     private int lastEpoch;
+    private int hashCount;
 
     private long waitingBytes;
     private long underWayBytes;
@@ -141,6 +145,7 @@ final class ProducingClient implements AdapterAppender.Listener {
         lanes.entrySet().removeIf(each -> {
             boolean idle = each.getValue().isIdleSince(sinceNs);
             if (idle) {
+                each.getValue().close();
                 heap.add(-bytesOf(each.getKey()));
             }
             return idle;
@@ -234,6 +239,21 @@ final class ProducingClient implements AdapterAppender.Listener {
                 client.node().nowMs().getAsLong());
         inflatedBytes += batch.inflatedBytes();
         return refusal;
+    }
+
+    long[] hashes(PendingBatch batch) {
+        return batch.hashes(decoder, client.gateway().maxPublishBytes(), producerId);
+    }
+
+    /** Returns whether there is room for so many more in {@link RefusedRecords}. Less than 0 gives back. */
+    boolean chargeHashes(int count) {
+        long bytes = (long) HASH_BYTES * count;
+        if (count > 0 && (hashCount + count > MOST_HASHES || heap.refusal(bytes) != null)) {
+            return false;
+        }
+        hashCount += count;
+        heap.add(bytes);
+        return true;
     }
 
     private void watch() {

@@ -294,6 +294,42 @@ class ProduceHandlerTest {
         assertThat(client.socket.receivedBytes()).isZero();
     }
 
+    private void giveBackThreeBatchesOfTen() {
+        limitToTheFreePlan();
+        send(PLAIN, 2_700, 0);
+        send(PLAIN, 10, 2_700, 2_710, 2_720);
+        assertThat(outcomesAfter(26_000)).containsExactly(0, RETRY, RETRY, RETRY);
+    }
+
+    private void sendNumbers(long timestampMs, int... numbers) {
+        client.send(request(MemoryRecords.withRecords(
+                Compression.gzip().build(),
+                IntStream.of(numbers)
+                        .mapToObj(i -> new SimpleRecord(
+                                timestampMs, ByteBuffer.allocate(32).putInt(i).array()))
+                        .toArray(SimpleRecord[]::new))));
+    }
+
+    @Test
+    void aRetryBeforeAllRefusalsWereReadLeavesNoGap() {
+        giveBackThreeBatchesOfTen();
+        send(PLAIN, 10, 2_700, 2_730, 2_720);
+        sendNumbers(AdapterRig.NOW_MS, 2_710, 2_740);
+        assertThat(outcomesAfter(500)).containsExactly(2_700, RETRY, RETRY, RETRY);
+        sendNumbers(AdapterRig.NOW_MS, 2_710, 2_711);
+        send(PLAIN, 20, 2_712, 2_732, 2_752);
+        assertThat(outcomesAfter(1_000)).containsExactly(2_710, 2_712, 2_732, 2_752);
+    }
+
+    @Test
+    void aClientThatGivesUpPartOfItsRetriesGoesOn() {
+        giveBackThreeBatchesOfTen();
+        send(PLAIN, 10, 2_700, 2_720);
+        assertThat(outcomesAfter(3_100)).containsExactly(2_700, RETRY);
+        send(PLAIN, 10, 2_720);
+        assertThat(outcomes()).containsExactly(2_710);
+    }
+
     @Test
     void aClientThatNeverRetriesGoesOn() {
         limitToTheFreePlan();

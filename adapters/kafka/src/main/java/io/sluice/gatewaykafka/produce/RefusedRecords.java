@@ -1,0 +1,117 @@
+package io.sluice.gatewaykafka.produce;
+
+import it.unimi.dsi.fastutil.longs.LongIterator;
+import it.unimi.dsi.fastutil.longs.LongLinkedOpenHashSet;
+import it.unimi.dsi.fastutil.longs.LongOpenHashSet;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The hashes of the records that a client without idempotence must send to a partition again, in their first order.
+ *
+ * <p>Such a client may begin to retry before it has read all refusals. It then leaves a gap, between its batches or
+ * inside one, which only the records show. Records with equal bytes and timestamps count as one. Without room for the
+ * hashes, or when the client seems to have given up, all are forgotten.
+ */
+final class RefusedRecords {
+    /** A retry waits in the socket behind the other batches. */
+    private static final long PATIENCE_FOR_EACH_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private static final long MOST_PATIENCE_NS = TimeUnit.SECONDS.toNanos(20);
+
+    private final ProducingClient owner;
+    private final LongLinkedOpenHashSet owed = new LongLinkedOpenHashSet(0);
+    private final LongOpenHashSet passed = new LongOpenHashSet(0);
+    private int chargedCount;
+    private long progressNs;
+    private int refusedCount;
+
+    RefusedRecords(ProducingClient owner) {
+        this.owner = owner;
+    }
+
+    boolean isEmpty() {
+        return owed.isEmpty();
+    }
+
+    /** These batches were let in and are given back, so they are older than all that is owed. */
+    void addFirst(List<PendingBatch> batches) {
+        progressNs = owner.nowNs();
+        passed.clear();
+        passed.trim();
+        for (int i = batches.size() - 1; i >= 0; i--) {
+            long[] hashes = hashesOrForget(batches.get(i));
+            for (int j = hashes.length - 1; j >= 0; j--) {
+                owed.addAndMoveToFirst(hashes[j]);
+            }
+            if (isEmpty()) {
+                return;
+            }
+        }
+    }
+
+    /** The batch is refused on arrival. */
+    void addLast(PendingBatch batch) {
+        addLast(hashesOrForget(batch));
+    }
+
+    private void addLast(long[] hashes) {
+        refusedCount++;
+        for (long hash : hashes) {
+            if (!passed.contains(hash)) {
+                owed.add(hash);
+            }
+        }
+    }
+
+    /** Whether the batch leaves no gap. If not, it must be refused. */
+    boolean admits(PendingBatch batch) {
+        long[] hashes = hashesOrForget(batch);
+        long patienceNs = Math.min(MOST_PATIENCE_NS, RetryBarrier.RETRY_NS + PATIENCE_FOR_EACH_NS * refusedCount);
+        if (take(hashes)) {
+            progressNs = owner.nowNs();
+            if (isEmpty()) {
+                forget();
+            }
+        } else if (owner.nowNs() - progressNs > patienceNs) {
+            forget();
+        } else {
+            addLast(hashes);
+            return false;
+        }
+        return true;
+    }
+
+    private boolean take(long[] hashes) {
+        LongOpenHashSet taken = new LongOpenHashSet();
+        LongIterator expected = owed.iterator();
+        for (long hash : hashes) {
+            if (expected.hasNext() && !passed.contains(hash) && taken.add(hash) && expected.nextLong() != hash) {
+                return false;
+            }
+        }
+        owed.removeAll(taken);
+        passed.addAll(taken);
+        return true;
+    }
+
+    private long[] hashesOrForget(PendingBatch batch) {
+        long[] hashes = owner.hashes(batch);
+        int count = owed.size() + passed.size() + hashes.length;
+        if (hashes.length == 0 || !owner.chargeHashes(count - chargedCount)) {
+            forget();
+            return new long[0];
+        }
+        chargedCount = count;
+        return hashes;
+    }
+
+    void forget() {
+        owed.clear();
+        owed.trim();
+        passed.clear();
+        passed.trim();
+        owner.chargeHashes(-chargedCount);
+        chargedCount = 0;
+    }
+}
