@@ -1,8 +1,8 @@
 package io.sluice.protocol;
 
 /**
- * Names a batch for a stream, so that the stream stores it once and in order, over whichever connection it comes. Unlike
- * the sequences of a producer, a stamp is not used up by a refusal.
+ * Names a batch for a stream, so that the stream stores it once and in order, over whichever connection it comes.
+ * Unlike the sequences of a producer, a stamp is not used up by a refusal.
  *
  * @param epoch a higher one begins at sequence 0, and fences the lower ones
  * @param sequence of the first message; sequences wrap from 2^31 - 1 to 0

@@ -50,7 +50,9 @@ final class KafkaLink implements KafkaClient, AdapterClient, FrameInput.Framing,
     /** A consumer takes a step of its login only when its application polls. */
     private static final int LOGIN_STEPS = 6;
 
-    /** Time in a handler counts as bytes in the tenant's turn. The bound spares requests that meet a cold or busy node. */
+    /**
+     * Time in a handler counts as bytes in the tenant's turn. The bound spares requests that meet a cold or busy node.
+     */
     private static final int NS_PER_BYTE = 100;
 
     private static final int MOST_TIMED_BYTES = 64 * 1024;

@@ -181,7 +181,8 @@ public final class ReportedCluster implements KafkaCluster {
             warned = true;
             LOG.warn(
                     "several nodes tell Kafka's clients the same address: {}. Consumers will not find their group's"
-                            + " coordinator. Give each node its own kafka.advertisedAddress or kafka.tlsAdvertisedAddress",
+                            + " coordinator. Give each node its own kafka.advertisedAddress"
+                            + " or kafka.tlsAdvertisedAddress",
                     addresses);
         }
     }

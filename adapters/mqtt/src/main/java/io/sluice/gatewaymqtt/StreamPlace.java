@@ -25,7 +25,8 @@ final class StreamPlace {
     private StreamPlace() {}
 
     /**
-     * {@link SubscriptionSpec#NONE} for all but Kafka's topics, and for a session that lasts only as long as this connection.
+     * {@link SubscriptionSpec#NONE} for all but Kafka's topics, and for a session that lasts only as long as this
+     * connection.
      *
      * @param resumed whether an earlier connection made the filter; a new filter begins with the next message
      */

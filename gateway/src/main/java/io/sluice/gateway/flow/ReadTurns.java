@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Lets one tenant's reads of streams on one event loop go to their shards. It bounds the bodies on the bus, and the debt
- * that readers can run up together before a rate stops them.
+ * Lets one tenant's reads of streams on one event loop go to their shards. It bounds the bodies on the bus, and the
+ * debt that readers can run up together before a rate stops them.
  *
  * <p>The lowest ticket goes first. A session keeps its ticket until it is served, also over polls that end empty.
  * <em>Confined to:</em> one event loop.

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The first half of a poll: waits until its streams have enough. No messages travel, so it holds no memory for them, and
- * nothing is wasted when another shard answers first.
+ * The first half of a poll: waits until its streams have enough. No messages travel, so it holds no memory for them,
+ * and nothing is wasted when another shard answers first.
  *
  * <p>It asks all shards in rounds. The first round hears each of them. Later ones wait at the shards, and end with the
  * first answer. <em>Confined to:</em> one event loop.

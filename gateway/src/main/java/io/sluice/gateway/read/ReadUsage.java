@@ -8,8 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Sums up what the clients of one event loop have read, and logs it for the usage records every few seconds. A sum whose
- * outcome is unknown is not sent again, so no tenant is charged twice.
+ * Sums up what the clients of one event loop have read, and logs it for the usage records every few seconds. A sum
+ * whose outcome is unknown is not sent again, so no tenant is charged twice.
  *
  * <p><em>Confined to:</em> the event loop.
  */

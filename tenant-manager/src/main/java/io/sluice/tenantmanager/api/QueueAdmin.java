@@ -50,8 +50,8 @@ public interface QueueAdmin {
     Future<Verdict> change(Caller caller, QueueAddress queue, Settings settings);
 
     /**
-     * Changes a queue only if it still has that {@link QueueView#version}. Otherwise the answer is {@code ALREADY_EXISTS},
-     * and this node's directory has the newer definition. Needs format version 4.
+     * Changes a queue only if it still has that {@link QueueView#version}. Otherwise the answer is
+     * {@code ALREADY_EXISTS}, and this node's directory has the newer definition. Needs format version 4.
      */
     Future<Verdict> changeIf(Caller caller, QueueAddress queue, long version, Settings settings);
 
@@ -98,7 +98,8 @@ public interface QueueAdmin {
     record Truncated(Verdict verdict, long firstOffset) {}
 
     /**
-     * Removes the messages of single partitions of streams before an offset. Clients do so all the time, so only the first time in a day leaves an audit record.
+     * Removes the messages of single partitions of streams before an offset. Clients do so all the time, so only the
+     * first time in a day leaves an audit record.
      *
      * @param offsets −1 for the end
      */

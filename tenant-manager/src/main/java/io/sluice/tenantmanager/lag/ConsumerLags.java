@@ -41,7 +41,9 @@ public record ConsumerLags(ControlState state, DataShards shards) {
      */
     public record Page(List<Group> groups, String next, int cost) {}
 
-    /** Fails if the shard of {@code home} does not answer. The parameters are those of {@link ConsumerGroupPage.Query}. */
+    /**
+     * Fails if the shard of {@code home} does not answer. The parameters are those of {@link ConsumerGroupPage.Query}.
+     */
     public Future<Page> page(TenantRecord tenant, GroupRecord home, String onlyId, String after, int most) {
         if (!state.has(FormatFeature.KAFKA)) {
             return Future.succeededFuture(new Page(List.of(), "", 0));

@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Puts on record which key deletes records of which stream. Kafka Streams does that twice a minute, and would displace its tenant's other audit records. So a node notes each pair once a day. Safe for any thread.
+ * Puts on record which key deletes records of which stream. Kafka Streams does that twice a minute, and would displace
+ * its tenant's other audit records. So a node notes each pair once a day. Safe for any thread.
  */
 final class TruncationNotes {
     private static final long PERIOD_MS = TimeUnit.DAYS.toMillis(1);

@@ -12,7 +12,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Serves AlterConfigs, which replaces all configs, or IncrementalAlterConfigs. <em>Confined to:</em> one event loop. */
+/**
+ * Serves AlterConfigs, which replaces all configs, or IncrementalAlterConfigs. <em>Confined to:</em> one event loop.
+ */
 final class AlterConfigsHandler implements KafkaHandler {
     private final ControlCalls calls;
     private final boolean incremental;

@@ -73,7 +73,9 @@ final class TopicChange {
         });
     }
 
-    /** Clients ask for a missing topic again and again, so a full quota is found without an entry in the control log. */
+    /**
+     * Clients ask for a missing topic again and again, so a full quota is found without an entry in the control log.
+     */
     Future<AdminOutcome> createOnUse(QueueAdmin.Settings settings) {
         return !isUnknown(find())
                 ? AdminOutcome.DONE.now()

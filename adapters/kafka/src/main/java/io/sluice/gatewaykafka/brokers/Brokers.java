@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The brokers that the clients of one port, plain or TLS, can use at one moment. Immutable.
  *
- * <p><i>Invariants:</i> {@code all} is ordered by id, and not empty if this node has that port. {@code leaders} contains
- * only its brokers. Nodes that hear each other agree on both within about a second.
+ * <p><i>Invariants:</i> {@code all} is ordered by id, and not empty if this node has that port. {@code leaders}
+ * contains only its brokers. Nodes that hear each other agree on both within about a second.
  *
  * @param all the nodes that serve clients at that port
  * @param leaders the broker for each data shard

@@ -18,7 +18,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** One Fetch. It opens no fetch session, so each request names all its partitions. <em>Confined to:</em> one event loop. */
+/**
+ * One Fetch. It opens no fetch session, so each request names all its partitions. <em>Confined to:</em> one event loop.
+ */
 public final class FetchCall {
     private static final int WITH_SESSIONS = 7;
     private static final int WITH_RACKS = 11;

@@ -30,8 +30,8 @@ final class FetchHistory {
     }
 
     /**
-     * Whether the client goes on with its offset in an earlier topic of that name, and so would skip the first records of
-     * the new one. True only once.
+     * Whether the client goes on with its offset in an earlier topic of that name, and so would skip the first records
+     * of the new one. True only once.
      */
     boolean isStale(QueueAddress partition, long queueId, long offset) {
         Position last = positions.get(partition);
@@ -63,8 +63,8 @@ final class FetchHistory {
     }
 
     /**
-     * While a client works on the records of one partition, it may fetch only its idle ones. A long wait for those would
-     * hold up its backlog. So waits begin short after an answer that left records behind, and then double.
+     * While a client works on the records of one partition, it may fetch only its idle ones. A long wait for those
+     * would hold up its backlog. So waits begin short after an answer that left records behind, and then double.
      */
     int waitMs(int wantedMs) {
         long sinceMs = (client.services().timers().nowNs() - behindNs) / 1_000_000;

@@ -5,7 +5,9 @@ import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.gatewaykafka.wire.KafkaReader;
 import io.sluice.gatewaykafka.wire.KafkaWriter;
 
-/** One partition of a Fetch, from the request to the answer. Offsets are Kafka's. <em>Confined to:</em> one event loop. */
+/**
+ * One partition of a Fetch, from the request to the answer. Offsets are Kafka's. <em>Confined to:</em> one event loop.
+ */
 final class FetchedPartition {
     private static final int WITH_START_OFFSETS = 5;
     private static final int WITH_LEADER_EPOCHS = 9;

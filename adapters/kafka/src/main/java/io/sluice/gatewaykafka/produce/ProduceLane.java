@@ -199,8 +199,8 @@ final class ProduceLane {
     }
 
     /**
-     * Whether no earlier batch can be on its way to a stream that does not know the producer. It may have gone to another
-     * node. But a client repeats a batch only when all earlier ones have their outcome.
+     * Whether no earlier batch can be on its way to a stream that does not know the producer. It may have gone to
+     * another node. But a client repeats a batch only when all earlier ones have their outcome.
      */
     private boolean isOldest(PendingBatch batch) {
         Stamp stamp = batch.identity.stamp();

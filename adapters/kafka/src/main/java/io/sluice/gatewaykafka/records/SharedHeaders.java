@@ -9,8 +9,8 @@ import java.util.Arrays;
 /**
  * Finds the headers of a record that become headers of its message, so that selectors and other protocols see them.
  *
- * <p>It looks at the last {@link MessageValidator#MAX_HEADERS}, and of a repeated name at the last. The result is within
- * the bounds that every client reads, so no gateway narrows it. <em>Confined to:</em> one thread.
+ * <p>It looks at the last {@link MessageValidator#MAX_HEADERS}, and of a repeated name at the last. The result is
+ * within the bounds that every client reads, so no gateway narrows it. <em>Confined to:</em> one thread.
  */
 final class SharedHeaders {
     private static final int MOST = MessageValidator.MAX_HEADERS;

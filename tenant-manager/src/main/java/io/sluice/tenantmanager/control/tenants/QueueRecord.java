@@ -43,8 +43,8 @@ public record QueueRecord(
     }
 
     /**
-     * Identifies a stream to those who store its offsets. An import keeps it. It is a hash, since another cluster counts
-     * through the same queue ids.
+     * Identifies a stream to those who store its offsets. An import keeps it. It is a hash, since another cluster
+     * counts through the same queue ids.
      */
     public long lastingId(long tenantId) {
         return importedId != null ? importedId : mix(mix(mix(tenantId) + id) + name.hashCode());

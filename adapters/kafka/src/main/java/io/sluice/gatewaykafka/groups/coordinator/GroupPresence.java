@@ -35,8 +35,8 @@ import java.util.stream.Stream;
 /**
  * The presence that stores one consumer group, held over an internal connection, with a copy of its entries.
  *
- * <p><em>Invariants:</em> the claim fences every earlier coordinator. Writes take effect in order, and the copy has only
- * confirmed ones. Once an outcome is in doubt, this object ends. <em>Confined to:</em> one event loop.
+ * <p><em>Invariants:</em> the claim fences every earlier coordinator. Writes take effect in order, and the copy has
+ * only confirmed ones. Once an outcome is in doubt, this object ends. <em>Confined to:</em> one event loop.
  */
 final class GroupPresence implements AdapterClient {
     static final long RETENTION_MS = TimeUnit.DAYS.toMillis(7);
