@@ -34,7 +34,7 @@ final class KafkaBench implements Callable<Integer> {
 
     @Option(
             names = "--warmup-runs",
-            defaultValue = "2",
+            defaultValue = "4",
             description = "runs that do not count (default: ${DEFAULT-VALUE})")
     private int warmupRuns;
 
