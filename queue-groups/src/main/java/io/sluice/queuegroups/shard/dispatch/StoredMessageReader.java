@@ -117,13 +117,13 @@ public final class StoredMessageReader {
         }
     }
 
-/**
- * An entry in memory costs only the scan of its messages. If it counted as a read from disk, a tenant with 250 single
- * messages a second would become heavy once it fell behind.
- */
-private static int overheadBytes(@Nullable EntryMessages cached) {
-return cached == null ? BodyReaders.READ_BYTES : Math.min(BodyReaders.READ_BYTES, cached.count());
-}
+    /**
+     * An entry in memory costs only the scan of its messages. If it counted as a read from disk, a tenant with 250 single
+     * messages a second would become heavy once it fell behind.
+     */
+    private static int overheadBytes(@Nullable EntryMessages cached) {
+        return cached == null ? BodyReaders.READ_BYTES : Math.min(BodyReaders.READ_BYTES, cached.count());
+    }
 
     /** Passes on what one turn reads, or else what is in memory. Returns the position of the first that is left. */
     private int pass(Request request, int from, boolean hasTurn) throws IOException {
@@ -143,8 +143,8 @@ return cached == null ? BodyReaders.READ_BYTES : Math.min(BodyReaders.READ_BYTES
                 index = next.index;
                 if (hasTurn && readBytes < TURN_BYTES) {
                     EntryMessages cached = log.cached(index);
-entry = cached == null ? log.read(index) : cached;
-countedBytes += overheadBytes(cached);
+                    entry = cached == null ? log.read(index) : cached;
+                    countedBytes += overheadBytes(cached);
                     readBytes += BodyReaders.READ_BYTES + (entry == null ? 0 : entry.sizeBytes());
                 } else if (hasTurn || (entry = log.cached(index)) == null) {
                     break;

@@ -68,22 +68,28 @@ class StoredMessageReaderTest {
         assertThat(order.indexOf(-1)).isBetween(1, StoredMessageReader.TURN_BYTES / BodyReaders.READ_BYTES);
     }
 
-@Test
-void aTenantThatReadsManySmallEntriesFromMemoryStaysLight() {
-LogReader memory = new LogReader() {
-@Override public ByteBuffer cached(long index) { return entry(); }
+    @Test
+    void aTenantThatReadsManySmallEntriesFromMemoryStaysLight() {
+        LogReader memory = new LogReader() {
+            @Override
+            public ByteBuffer cached(long index) {
+                return entry();
+            }
 
-@Override public ByteBuffer read(long index) { return entry(); }
-};
-HeavyTenants heavy = new HeavyTenants(new Contention(() -> 0));
-try (BodyReaders readers = new BodyReaders(1, heavy)) {
-var reader = new StoredMessageReader(new LoggedMessages(memory, tenantId -> null), readers);
-reader.read(entries(7, 500), Mode.COUNTED, (at, read) -> true).await();
-reader.read(entries(8, 20_000), Mode.COUNTED, (at, read) -> true).await();
-}
-assertThat(heavy.isHeavy(7)).isFalse();
-assertThat(heavy.isHeavy(8)).isTrue();
-}
+            @Override
+            public ByteBuffer read(long index) {
+                return entry();
+            }
+        };
+        HeavyTenants heavy = new HeavyTenants(new Contention(() -> 0));
+        try (BodyReaders readers = new BodyReaders(1, heavy)) {
+            var reader = new StoredMessageReader(new LoggedMessages(memory, tenantId -> null), readers);
+            reader.read(entries(7, 500), Mode.COUNTED, (at, read) -> true).await();
+            reader.read(entries(8, 20_000), Mode.COUNTED, (at, read) -> true).await();
+        }
+        assertThat(heavy.isHeavy(7)).isFalse();
+        assertThat(heavy.isHeavy(8)).isTrue();
+    }
 
     @Test
     void onlyCountedReadsMakeATenantHeavy() {
