@@ -18,6 +18,7 @@ import jakarta.jms.Session;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
@@ -308,7 +309,11 @@ class ClientChargesIT {
         });
         clients.closeAll();
         for (Account tenant : tenants) {
-            Account.eventually(() -> HeapScale.charges(tenant).getOrDefault("clients", 0L) == 0);
+            // A shard keeps the fetch of a closed client for up to a second, which would count against the next test.
+            Account.eventually(() -> {
+                Map<String, Long> charges = HeapScale.charges(tenant);
+                return charges.getOrDefault("clients", 0L) == 0 && charges.getOrDefault("buffers", 0L) == 0;
+            });
         }
     }
 }
