@@ -33,7 +33,8 @@ public record LogSettings(
                 value = "2",
                 min = "1",
                 max = "64",
-                doc = "entries that a shard hands to the log before the first is committed")
+                doc = "entries that a shard hands to the log before the first is committed; up to five full"
+                        + " batches count as one")
         int inFlightEntries,
 
         @Setting(value = "16MB", min = "1MB", max = "16GB", doc = "recent entries kept in memory, per shard")

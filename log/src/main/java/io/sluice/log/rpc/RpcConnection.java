@@ -3,12 +3,17 @@ package io.sluice.log.rpc;
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.google.protobuf.Message;
+import io.netty.channel.ChannelFuture;
+import io.sluice.vertxaccess.VertxSockets;
 import io.vertx.core.net.NetSocket;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,11 +34,15 @@ final class RpcConnection {
     private final Runnable onClose;
     private final AtomicLong nextId = new AtomicLong(1);
     private final Map<Long, Waiting> waiting = new ConcurrentHashMap<>();
+    private final SpareFollower spare;
+    private final AtomicBoolean flushDue = new AtomicBoolean();
+    private volatile long storedIndex;
     private volatile boolean closed;
     private volatile long heardNs = System.nanoTime();
 
     /** @param onClose may be run more than once */
-    RpcConnection(NetSocket socket, RpcTransport transport, Runnable onClose) {
+    RpcConnection(NetSocket socket, RpcTransport transport, SpareFollower spare, Runnable onClose) {
+        this.spare = spare;
         this.socket = socket;
         this.transport = transport;
         this.onClose = onClose;
@@ -55,18 +64,37 @@ final class RpcConnection {
                 .setTimer(
                         Math.max(1, timeoutMs),
                         none -> finish(id, null, new InvokeTimeoutException("no answer within " + timeoutMs + " ms")));
-        waiting.put(id, new Waiting(callback, timer));
+        waiting.put(id, new Waiting(callback, timer, lastIndex(request)));
         if (closed) {
             finish(id, null, new RemotingException("connection closed"));
             return;
         }
         // A peer that shuts down may close the socket before it has a close handler, which is never called then.
-        new RpcFrame(transport.clusterId(), id, false, request).writeTo(socket).addListener(written -> {
+        write(new RpcFrame(transport.clusterId(), id, false, request)).addListener(written -> {
             if (!written.isSuccess()) {
                 close();
                 ended();
             }
         });
+    }
+
+    private static long lastIndex(Message request) {
+        return request instanceof AppendEntriesRequest append ? append.getPrevLogIndex() + append.getEntriesCount() : 0;
+    }
+
+    private ChannelFuture write(RpcFrame frame) {
+        if (!(frame.message() instanceof AppendEntriesRequest append)
+                || !spare.mayWait(this, storedIndex, append, System.nanoTime())) {
+            return frame.writeTo(socket);
+        }
+        ChannelFuture written = frame.queueFor(socket);
+        if (flushDue.compareAndSet(false, true)) {
+            transport.vertx().setTimer(SpareFollower.WAIT_MS, due -> {
+                flushDue.set(false);
+                VertxSockets.handlerContext(socket).flush();
+            });
+        }
+        return written;
     }
 
     /**
@@ -95,6 +123,9 @@ final class RpcConnection {
         Waiting request = waiting.remove(id);
         if (request != null) {
             transport.vertx().cancelTimer(request.timer());
+            if (answer instanceof AppendEntriesResponse response && response.getSuccess()) {
+                storedIndex = Math.max(storedIndex, request.lastIndex());
+            }
             complete(request.callback(), answer, failure);
         }
     }
@@ -112,5 +143,5 @@ final class RpcConnection {
     }
 
     /** A request without its answer. */
-    private record Waiting(InvokeCallback callback, long timer) {}
+    private record Waiting(InvokeCallback callback, long timer, long lastIndex) {}
 }

@@ -38,6 +38,12 @@ record RpcFrame(long clusterId, long requestId, boolean isResponse, Message mess
         return channel.writeAndFlush(encode(channel.alloc()::ioBuffer));
     }
 
+    /** As {@link #writeTo}, but it leaves only with the next flush. */
+    ChannelFuture queueFor(NetSocket socket) {
+        ChannelHandlerContext channel = VertxSockets.handlerContext(socket);
+        return channel.write(encode(channel.alloc()::ioBuffer));
+    }
+
     /** @param buffers makes a buffer of so many bytes */
     ByteBuf encode(IntFunction<ByteBuf> buffers) {
         byte[] name = message.getClass().getName().getBytes(StandardCharsets.US_ASCII);

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class VertxRpcClient implements RpcClient {
     private final Map<Endpoint, CompletableFuture<RpcConnection>> connections = new ConcurrentHashMap<>();
+    private final SpareFollower spare = new SpareFollower();
     private volatile RpcTransport.@Nullable Holder holder;
     private volatile @Nullable ReplicatorGroup replicators;
     private volatile boolean closed;
@@ -165,7 +166,7 @@ final class VertxRpcClient implements RpcClient {
             failed(endpoint, opening, stranger);
             return;
         }
-        opening.complete(new RpcConnection(socket, shared, () -> connections.remove(endpoint, opening)));
+        opening.complete(new RpcConnection(socket, shared, spare, () -> connections.remove(endpoint, opening)));
         connected(shared, endpoint);
     }
 

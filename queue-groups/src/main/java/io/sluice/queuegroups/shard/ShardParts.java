@@ -201,7 +201,7 @@ final class ShardParts {
                         .completing((command, version) -> node.complete(command, shard, version)),
                 outbox(),
                 new ShardMeters(env.meters(), shard, node.figures()),
-                new Proposer.Limits(batchBytes, settings.inFlightEntries()),
+                Proposer.Limits.of(batchBytes, settings),
                 new Recovery.Patience(env.groups().gatewayLostMs(), env.resumeGraceMs()),
                 env.clocks().steadyMs(),
                 shardFigures,

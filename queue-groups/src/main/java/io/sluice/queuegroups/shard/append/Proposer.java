@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.shard.append;
 
+import io.sluice.config.LogSettings;
 import io.sluice.log.api.ReplicatedLog;
 import io.sluice.queuegroups.api.Contention;
 import io.sluice.queuegroups.api.HeavyTenants;
@@ -28,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * waits for all entries in flight. Under {@link Contention}, the same holds for the commands of {@link HeavyTenants}.
  * The work for an entry counts towards their next pause, by their part of it.
  *
- * <p><em>Invariants:</em> at most {@code inFlightEntries} entries are in flight; every command offered is told once how
- * it went.
+ * <p><em>Invariants:</em> entries in flight take at most the bytes of {@code inFlightEntries} largest ones; every command
+ * offered is told once how it went.
  *
  * <p><em>Confined to:</em> the shard's context.
  */
@@ -53,6 +54,7 @@ public final class Proposer {
     private EntrySealer sealer = EntrySealer.off();
     private Outages outages = new Outages(() -> 0, () -> 1, () -> true);
     private int inFlightCount;
+    private long inFlightBytes;
     /** Whether no further entry may be in flight, since {@link #changedNs}. */
     private boolean busy;
 
@@ -69,8 +71,14 @@ public final class Proposer {
     /**
      * @param batchBytes an entry is closed when the next command would make it larger; a single larger command gets an
      *     entry of its own
+     * @param placeBytes full entries share each place in flight but the first, up to so many bytes
      */
-    public record Limits(int batchBytes, int inFlightEntries) {}
+    public record Limits(int batchBytes, int inFlightEntries, int placeBytes) {
+        /** Five batches keep the disks of all replicas busy while the oldest entry commits. */
+        public static Limits of(int batchBytes, LogSettings log) {
+            return new Limits(batchBytes, log.inFlightEntries(), (int) Math.min(5L * batchBytes, log.maxEntryBytes()));
+        }
+    }
 
     /** The shard's leader. */
     public interface Listener {
@@ -129,7 +137,7 @@ public final class Proposer {
     }
 
     private void appendAll() {
-        while (inFlightCount < inFlightEntries() && !queue.isEmpty()) {
+        while (hasRoom() && !queue.isEmpty()) {
             Gathered gathered = gather();
             if (gathered.commands.isEmpty()) {
                 awaitEndOfPause();
@@ -147,6 +155,14 @@ public final class Proposer {
                 pump();
             });
         }
+    }
+
+    /** Only full entries go beyond the count, since small ones would be cheaper together. */
+    private boolean hasRoom() {
+        int mostCount = inFlightEntries();
+        return inFlightCount < mostCount
+                || (queue.pendingBytes() >= limits.batchBytes()
+                        && inFlightBytes <= (mostCount - 1L) * limits.placeBytes());
     }
 
     private int inFlightEntries() {
@@ -196,13 +212,13 @@ public final class Proposer {
         ByteBuffer entry = pack(commands, entryMs);
         int sizeBytes = entry.remaining();
         long startNs = contention.nowNs();
-        countInFlight(1, startNs);
+        countInFlight(1, sizeBytes, startNs);
         appended(entry).whenComplete((index, failure) -> {
             long applyBeganNs = contention.nowNs() - listener.lastApplyNs();
             context.runOnContext(now -> {
                 long endNs = contention.nowNs();
                 long busyNs = busy ? endNs - changedNs : 0;
-                countInFlight(-1, endNs);
+                countInFlight(-1, -sizeBytes, endNs);
                 outages.endEntry(entryMs, clockMs.getAsLong(), failure == null, inFlightCount > 0);
                 worked(startNs - beganNs + endNs - applyBeganNs, gathered.heavyPart);
                 listener.completed(commands, new Entry(sizeBytes, startNs, endNs - startNs, busyNs), failure);
@@ -217,8 +233,9 @@ public final class Proposer {
         heavy.worked((long) (durationNs * heavyPart));
     }
 
-    private void countInFlight(int change, long nowNs) {
+    private void countInFlight(int change, int changeBytes, long nowNs) {
         inFlightCount += change;
+        inFlightBytes += changeBytes;
         busy = inFlightCount >= inFlightEntries();
         changedNs = nowNs;
     }

@@ -33,13 +33,17 @@ class ProposerTest {
     private final FairQueue queue = new FairQueue(16 << 10, tenant -> 1, heavy);
     private final List<Runnable> timers = new ArrayList<>();
     private final Vertx vertx = fake(Vertx.class, this::setTimer);
-    private final Proposer proposer = new Proposer(
-            fake(Context.class, arguments -> arguments == null ? vertx : run(arguments[0])),
-            fake(ReplicatedLog.class, arguments -> append(arguments[0])),
-            queue,
-            new Proposer.Limits(256 << 10, 2),
-            () -> nowMs,
-            new Leader());
+    private Proposer proposer = proposer(0);
+
+    private Proposer proposer(int placeBytes) {
+        return new Proposer(
+                fake(Context.class, arguments -> arguments == null ? vertx : run(arguments[0])),
+                fake(ReplicatedLog.class, arguments -> append(arguments[0])),
+                queue,
+                new Proposer.Limits(256 << 10, 2, placeBytes),
+                () -> nowMs,
+                new Leader());
+    }
 
     private final class Leader implements Proposer.Listener {
         @Override
@@ -59,6 +63,43 @@ class ProposerTest {
         proposer.pump();
 
         assertThat(entryBytes).hasSize(2).allMatch(bytes -> bytes > 250 << 10);
+    }
+
+    @Test
+    void fullEntriesShareAPlaceInFlight() {
+        proposer = proposer(5 * 256 << 10);
+        flood();
+        proposer.pump();
+        assertThat(appended).hasSize(6);
+
+        finishOne();
+        assertThat(appended).hasSize(6);
+        assertThat(entryBytes).hasSize(7).allMatch(bytes -> bytes > 250 << 10);
+    }
+
+    @Test
+    void smallEntriesShareNoPlace() {
+        proposer = proposer(5 * 256 << 10);
+        for (int i = 0; i < 5; i++) {
+            add(FLOOD, 300);
+            proposer.pump();
+        }
+        assertThat(appended).hasSize(2);
+    }
+
+    @Test
+    void noPlaceIsSharedAfterALightTenant() {
+        proposer = proposer(5 * 256 << 10);
+        heavy.served(FLOOD, 1, 1_000_000);
+        flood();
+        proposer.pump();
+        nowMs += 250;
+        add(VICTIM, 300);
+        for (int i = 0; i < 7; i++) {
+            finishOne();
+        }
+        assertThat(appended).hasSize(1);
+        assertThat(queue.pendingBytes()).isGreaterThan(256 << 10);
     }
 
     @Test

@@ -101,7 +101,7 @@ final class LeaderHarness implements AutoCloseable {
                 new Intake(queue, bounds, figures),
                 new EventOutbox(vertx.eventBus(), 0, () -> 1, () -> 1, queue::sharing),
                 new ShardMeters(meters, 0, figures),
-                new Proposer.Limits(256 << 10, 2),
+                new Proposer.Limits(256 << 10, 2, 0),
                 new Recovery.Patience(10_000, 5_000),
                 steadyMs::get,
                 new ShardFigures(0, figures, new DroppedMessages("shard-0", figures, new Events(() -> 0)), group -> {}),
