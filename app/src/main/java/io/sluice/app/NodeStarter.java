@@ -369,7 +369,7 @@ final class NodeStarter {
                                 meters,
                                 http,
                                 protocols,
-                                cluster::clientAddresses),
+                                cluster.clientEndpoints()),
                         config.tracing(),
                         startSpans()));
         parts.add("gateway", () -> StartStep.await("closing the gateway", gateway.close()));

@@ -13,5 +13,10 @@ interface Channel {
     /** There will be no other connection. */
     void ended(SluiceException reason);
 
+    /** Whether the application would not notice a change to another connection now. */
+    default boolean mayMove() {
+        return true;
+    }
+
     default void partitionsChanged(GroupPartitions frame) {}
 }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxFrameBytes largest frame taken from the server
  * @param maxBodyBytes largest body after decompression
  * @param certificate that the client shows, or null
+ * @param followLeader whether a busy client moves to the seed that leads its queues
  */
 public record ClientOptions(
         List<String> seeds,
@@ -32,10 +33,45 @@ public record ClientOptions(
         int maxFrameBytes,
         int maxBodyBytes,
         ClientListener listener,
-        @Nullable Certificate certificate) {
+        @Nullable Certificate certificate,
+        boolean followLeader) {
 
     /** PEM files of a client certificate, which are read when the client is made. */
     public record Certificate(Path chain, Path key) {}
+
+    /** Follows the leader. */
+    public ClientOptions(
+            List<String> seeds,
+            String tenant,
+            String key,
+            String name,
+            boolean tls,
+            @Nullable Path trustPem,
+            long connectTimeoutMs,
+            int heartbeatMs,
+            long minBackoffMs,
+            long maxBackoffMs,
+            int maxFrameBytes,
+            int maxBodyBytes,
+            ClientListener listener,
+            @Nullable Certificate certificate) {
+        this(
+                seeds,
+                tenant,
+                key,
+                name,
+                tls,
+                trustPem,
+                connectTimeoutMs,
+                heartbeatMs,
+                minBackoffMs,
+                maxBackoffMs,
+                maxFrameBytes,
+                maxBodyBytes,
+                listener,
+                certificate,
+                true);
+    }
 
     /** Without a client certificate. */
     public ClientOptions(
@@ -95,6 +131,7 @@ public record ClientOptions(
         private int maxFrameBytes = 32 << 20;
         private int maxBodyBytes = 64 << 20;
         private ClientListener listener = ClientListener.NONE;
+        private boolean followLeader = true;
 
         private Builder() {}
 
@@ -182,6 +219,12 @@ public record ClientOptions(
             return this;
         }
 
+        /** With false, the client leaves a node only if that fails or sends it away. */
+        public Builder followLeader(boolean value) {
+            followLeader = value;
+            return this;
+        }
+
         /** @throws IllegalArgumentException naming the option that is missing or wrong */
         public ClientOptions build() {
             require(!seeds.isEmpty(), "seeds: at least one host:port is needed");
@@ -209,7 +252,8 @@ public record ClientOptions(
                     maxFrameBytes,
                     maxBodyBytes,
                     listener,
-                    certificate);
+                    certificate,
+                    followLeader);
         }
 
         private static void require(boolean holds, String problem) {

@@ -11,6 +11,7 @@ import io.sluice.protocol.frame.GoAway;
 import io.sluice.protocol.frame.GroupDurability;
 import io.sluice.protocol.frame.GroupPartitions;
 import io.sluice.protocol.frame.Heartbeat;
+import io.sluice.protocol.frame.LeaderHint;
 import io.sluice.protocol.frame.Replied;
 import io.sluice.protocol.frame.RepliesOpened;
 import io.sluice.protocol.frame.Throttled;
@@ -216,12 +217,18 @@ final class ClientSession {
     }
 
     private void connected(Dialer.Dialed dialed) {
-        Link opened = dialed.link();
-        Connected answer = dialed.connected();
         if (ended != null || closing != null || link != null) {
-            opened.close();
+            dialed.link().close();
             return;
         }
+        attach(dialed);
+        firstConnection.tryComplete();
+        callbacks.state(ClientState.CONNECTED);
+    }
+
+    private void attach(Dialer.Dialed dialed) {
+        Link opened = dialed.link();
+        Connected answer = dialed.connected();
         link = opened;
         endpoint = dialed.endpoint();
         opened.handlers(this::received, this::lost);
@@ -234,8 +241,6 @@ final class ClientSession {
         armHeartbeat(opened, tickMs);
         armProbe(opened, Math.min(tickMs, MAX_PROBE_MS));
         new ArrayList<>(channels).forEach(channel -> channel.connected(opened));
-        firstConnection.tryComplete();
-        callbacks.state(ClientState.CONNECTED);
     }
 
     /**
@@ -314,6 +319,7 @@ final class ClientSession {
                 List.copyOf(channels).forEach(channel -> channel.partitionsChanged((GroupPartitions) frame));
             case ERROR -> refused((Failure) frame);
             case GOAWAY -> goAway((GoAway) frame);
+            case LEADER_HINT -> follow((LeaderHint) frame);
             case THROTTLED -> throttled((Throttled) frame);
             case HEARTBEAT, CONNECTED -> {}
             case CLOSED -> lost("the server closed the session");
@@ -377,17 +383,50 @@ final class ClientSession {
                 });
     }
 
-    /** Without CLOSE, so that the next connection can resume what this one had. */
+    /**
+     * Only to a seed: the application may have reasons to avoid other addresses. If the move is not possible now, the
+     * client stays, and the server repeats its hint.
+     */
+    private void follow(LeaderHint hint) {
+        Link from = link;
+        NodeAddress leader = endpoints.seed(hint.endpoint());
+        if (from == null || leader == null || !mayMove(from)) {
+            return;
+        }
+        dialer.dial(leader, key, resumeToken).onSuccess(dialed -> {
+            if (mayMove(from)) {
+                detach(from);
+                attach(dialed);
+            } else {
+                dialed.link().close();
+            }
+        });
+    }
+
+    private boolean mayMove(Link from) {
+        return link == from
+                && ended == null
+                && closing == null
+                && !from.isPinned()
+                && requests.isEmpty()
+                && channels.stream().allMatch(Channel::mayMove);
+    }
+
     private void disconnect(Link old) {
+        detach(old);
+        if (closing == null) {
+            callbacks.state(ClientState.RECONNECTING);
+        }
+    }
+
+    /** Without CLOSE, so that the next connection can resume what this one had. */
+    private void detach(Link old) {
         link = null;
         old.close();
         vertx.cancelTimer(heartbeatTimer);
         requests.clear();
         router.clear();
         new ArrayList<>(channels).forEach(Channel::disconnected);
-        if (closing == null) {
-            callbacks.state(ClientState.RECONNECTING);
-        }
     }
 
     private void lost(String reason) {

@@ -370,6 +370,11 @@ final class ConsumerChannel implements Channel {
     }
 
     @Override
+    public boolean mayMove() {
+        return !closing;
+    }
+
+    @Override
     public void disconnected() {
         dropHandle();
         link = null;

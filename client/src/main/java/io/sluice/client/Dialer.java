@@ -150,7 +150,7 @@ final class Dialer {
         link.send(new Connect(
                 Connect.VERSION,
                 Connect.VERSION,
-                FEATURES,
+                FEATURES | (options.followLeader() && options.seeds().size() > 1 ? Features.LEADER_HINTS : 0),
                 options.heartbeatMs(),
                 options.tenant(),
                 key,

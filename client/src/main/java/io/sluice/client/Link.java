@@ -10,6 +10,7 @@ import io.sluice.protocol.frame.FrameEncoder;
 import io.sluice.protocol.frame.FrameType;
 import io.sluice.protocol.frame.FrameType.Sender;
 import io.sluice.protocol.frame.Heartbeat;
+import io.sluice.protocol.frame.Publish;
 import io.sluice.vertxaccess.VertxSockets;
 import io.vertx.core.Context;
 import io.vertx.core.net.NetSocket;
@@ -43,6 +44,7 @@ final class Link {
     /** Attempts at other servers that have to fail before a dismissed client may stay. */
     private int untriedCount;
 
+    private boolean pinned;
     private boolean sentSinceHeard;
     private int unansweredProbes;
     private int idleProbes;
@@ -77,6 +79,7 @@ final class Link {
             out = Unpooled.buffer(OUT_BYTES);
             loop.runOnContext(nothing -> flush());
         }
+        note(frame);
         FrameEncoder.encode(frame, out);
     }
 
@@ -86,11 +89,25 @@ final class Link {
             return;
         }
         flush();
+        note(frame);
         ByteBuf head = Unpooled.buffer(256);
         FrameEncoder.encodeHead(frame, head);
         // Netty would merge a composite buffer on the heap, before it copies that for the system call.
         var unused = VertxSockets.handlerContext(socket).write(head);
         write(body.retainedSlice());
+    }
+
+    private void note(Frame sent) {
+        pinned |= switch (sent.type()) {
+            case OPEN_REPLIES, REPLY -> true;
+            case PUBLISH -> ((Publish) sent).isTransaction();
+            default -> false;
+        };
+    }
+
+    /** Whether it has carried requests, replies or transactions, which can fail when it ends. */
+    boolean isPinned() {
+        return pinned;
     }
 
     void flush() {

@@ -39,6 +39,12 @@ final class NodeRotation {
         return named;
     }
 
+    /** Null unless the application named that endpoint too. */
+    @Nullable
+    NodeAddress seed(String named) {
+        return parsed(List.of(named)).stream().filter(seeds::contains).findAny().orElse(null);
+    }
+
     /** Endpoints that a server named for everybody; those it does not name any more are forgotten, seeds excepted. */
     void learn(List<String> named) {
         known.clear();

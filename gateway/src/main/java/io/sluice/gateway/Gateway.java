@@ -4,6 +4,7 @@ import io.github.bucket4j.TimeMeter;
 import io.sluice.config.SluiceConfig.GatewaySettings;
 import io.sluice.config.SluiceConfig.TracingSettings;
 import io.sluice.gateway.api.FailedLogins;
+import io.sluice.gateway.api.NodeEndpoints;
 import io.sluice.gateway.binary.BinaryProtocol;
 import io.sluice.gateway.json.JsonProtocol;
 import io.sluice.gateway.link.SocketLimits;
@@ -38,7 +39,6 @@ import io.vertx.core.net.KeyCertOptions;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,7 +98,7 @@ public final class Gateway {
      * @param loopCount event loops to serve clients on, at least 1
      * @param routes everything on the HTTP port that is not a client's WebSocket
      * @param protocols beside those of Sluice itself
-     * @param endpoints {@code host:port} of the TCP listeners of all nodes, told to clients
+     * @param endpoints told to clients
      */
     public record Parts(
             Vertx vertx,
@@ -112,7 +112,7 @@ public final class Gateway {
             Meters meters,
             HttpRoutes routes,
             List<GatewayProtocol> protocols,
-            Supplier<List<String>> endpoints) {}
+            NodeEndpoints endpoints) {}
 
     /** The binary protocol in a dialect, for {@link Parts#protocols}. */
     public static GatewayProtocol binary(DialectPort port) {
@@ -224,7 +224,7 @@ public final class Gateway {
      * @param waitMs most time for clients to go by themselves
      */
     public Future<Void> drain(long waitMs) {
-        GoAway reason = new GoAway(ErrorCode.UNAVAILABLE, "the node shuts down", parts.endpoints.get());
+        GoAway reason = new GoAway(ErrorCode.UNAVAILABLE, "the node shuts down", parts.endpoints.all());
         List<Future<?>> draining = new ArrayList<>();
         loops.forEach(loop -> draining.add(loop.drain(reason, waitMs + CLOSE_MS)));
         return Future.all(draining)

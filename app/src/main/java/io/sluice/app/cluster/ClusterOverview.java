@@ -5,6 +5,7 @@ import io.sluice.app.report.LastReports;
 import io.sluice.app.report.NodeReport;
 import io.sluice.app.start.Endpoints;
 import io.sluice.config.SluiceConfig;
+import io.sluice.gateway.api.NodeEndpoints;
 import io.sluice.gatewaykafka.ReportedCluster;
 import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.spi.ClusterView;
@@ -152,7 +153,7 @@ public final class ClusterOverview implements ClusterView {
      * {@code host:port} for the binary protocol on each node that serves, this one first; where none does, this one,
      * which may come back.
      */
-    public List<String> clientAddresses() {
+    private List<String> clientAddresses() {
         List<String> addresses = new ArrayList<>();
         for (Node node : nodes()) {
             if (node.alive() && !node.tcp().isEmpty()) {
@@ -161,6 +162,23 @@ public final class ClusterOverview implements ClusterView {
         }
         Endpoints own = reports.own().endpoints();
         return addresses.isEmpty() && own != null ? List.of(own.tcp()) : addresses;
+    }
+
+    /** For the gateway. */
+    public NodeEndpoints clientEndpoints() {
+        return new NodeEndpoints() {
+            @Override
+            public List<String> all() {
+                return clientAddresses();
+            }
+
+            @Override
+            public String ofLeader(int shard) {
+                LastReports.Leader leader = reports.last().leaderOf(ClusterMap.log(shard));
+                NodeReport report = leader == null ? null : reports.last().of(leader.node());
+                return report == null || report.node().equals(self) ? "" : report.tcp();
+            }
+        };
     }
 
     /**

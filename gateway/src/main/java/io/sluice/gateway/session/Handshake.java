@@ -182,7 +182,7 @@ final class Handshake {
                 maxFrameBytes,
                 maxFrameBytes - FRAME_OVERHEAD_BYTES,
                 heartbeatMs(login.silenceMs()),
-                loop.endpoints());
+                loop.endpoints().all());
     }
 
     private static int heartbeatMs(int silenceMs) {

@@ -2,6 +2,7 @@ package io.sluice.gateway.session;
 
 import io.sluice.config.SluiceConfig.GatewaySettings;
 import io.sluice.gateway.api.FailedLogins;
+import io.sluice.gateway.api.NodeEndpoints;
 import io.sluice.gateway.held.HeldProducers;
 import io.sluice.gateway.held.SharedProducers;
 import io.sluice.gateway.link.AcceptedSocket;
@@ -361,7 +362,7 @@ public final class Loop implements LoopServices {
         return node.node();
     }
 
-    List<String> endpoints() {
-        return node.endpoints().get();
+    NodeEndpoints endpoints() {
+        return node.endpoints();
     }
 }

@@ -2,20 +2,19 @@ package io.sluice.gateway.session;
 
 import io.sluice.config.SluiceConfig.GatewaySettings;
 import io.sluice.gateway.api.FailedLogins;
+import io.sluice.gateway.api.NodeEndpoints;
 import io.sluice.gateway.memory.ClientMemory;
 import io.sluice.gateway.trace.MessageTracer;
 import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.tenantmanager.api.Admission;
 import io.sluice.tenantmanager.api.ClusterKeys;
 import io.sluice.tenantmanager.api.Directory;
-import java.util.List;
-import java.util.function.Supplier;
 
 /**
  * What all loops of the node's gateway share; every part is safe for any thread.
  *
  * @param node id of the node, told to clients
- * @param endpoints {@code host:port} of the TCP listeners of all nodes, told to clients
+ * @param endpoints told to clients
  */
 public record NodeServices(
         String node,
@@ -27,7 +26,7 @@ public record NodeServices(
         FailedLogins failedLogins,
         ResumeTokens tokens,
         GatewayMeters meters,
-        Supplier<List<String>> endpoints,
+        NodeEndpoints endpoints,
         ClientMemory memory,
         ClientList clients,
         MessageTracer tracer) {}

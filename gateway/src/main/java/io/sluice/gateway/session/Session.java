@@ -69,6 +69,7 @@ final class Session {
     private final RoutingSession routing;
     private final DurabilityNotices durabilities;
     private final PartitionNotices partitions;
+    private final @Nullable LeaderHints hints;
     private @Nullable ReadSession reads;
     private int lastHandle;
     private boolean ended;
@@ -85,6 +86,7 @@ final class Session {
         this.routing = new RoutingSession(scope);
         this.durabilities = new DurabilityNotices(scope);
         this.partitions = new PartitionNotices(scope);
+        this.hints = scope.wantsLeaderHints ? new LeaderHints(scope, producers, consumers) : null;
     }
 
     SessionRules rules() {
@@ -431,6 +433,9 @@ final class Session {
     void check(long nowNs) {
         scope.published.look(nowNs);
         scope.delivered.look(nowNs);
+        if (hints != null) {
+            hints.check(nowNs);
+        }
     }
 
     /** For people. */

@@ -38,6 +38,7 @@ final class SessionScope {
     final PresenceSession presences = new PresenceSession(this);
     final boolean wantsDurability;
     final boolean wantsPartitions;
+    final boolean wantsLeaderHints;
     private final Consumer<Refusal> fatal;
     private final boolean wantsSettled;
     private int toldPublishEpisode;
@@ -63,6 +64,7 @@ final class SessionScope {
         this.tellUnackedNs = nowNs;
         this.wantsDurability = (opened.connected().features() & Features.DURABILITY) != 0;
         this.wantsPartitions = (opened.connected().features() & Features.PARTITIONS) != 0;
+        this.wantsLeaderHints = (opened.connected().features() & Features.LEADER_HINTS) != 0;
         this.wantsSettled = (opened.connected().features() & Features.SETTLED) != 0;
     }
 

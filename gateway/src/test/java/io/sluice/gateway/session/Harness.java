@@ -3,6 +3,7 @@ package io.sluice.gateway.session;
 import io.github.bucket4j.TimeMeter;
 import io.sluice.config.SluiceConfig.GatewaySettings;
 import io.sluice.gateway.api.FailedLogins;
+import io.sluice.gateway.api.NodeEndpoints;
 import io.sluice.gateway.memory.ClientMemory;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.testkit.FakeLink;
@@ -42,6 +43,7 @@ final class Harness {
     final ClientMemory memory;
     final Loop loop;
     final Loop elsewhere;
+    String leaderEndpoint = "";
 
     Harness() {
         this(64 << 20);
@@ -86,6 +88,18 @@ final class Harness {
         }
     }
 
+    private final class Endpoints implements NodeEndpoints {
+        @Override
+        public List<String> all() {
+            return List.of("127.0.0.1:7610");
+        }
+
+        @Override
+        public String ofLeader(int shard) {
+            return leaderEndpoint;
+        }
+    }
+
     private Loop loop(String id, int index) {
         NodeServices node = new NodeServices(
                 id,
@@ -97,7 +111,7 @@ final class Harness {
                 new FailedLogins(),
                 new ResumeTokens(new Random(index)),
                 meters,
-                () -> List.of("127.0.0.1:7610"),
+                new Endpoints(),
                 memory,
                 clients,
                 MessageTracer.off());

@@ -32,12 +32,15 @@ public final class Features {
     /** The server sends {@link GroupPartitions}. */
     public static final long PARTITIONS = 1 << 24;
 
+    /** The server sends {@link LeaderHint}. */
+    public static final long LEADER_HINTS = 1 << 25;
+
     /** The bits that each format version brought, from version 1 on. */
     private static final long[] BROUGHT = {
         SETTLED | LZ4,
         0,
         REPLIES | DURABILITY | SUBSCRIPTION_OPTIONS | TRANSACTIONS | EXCHANGES | PRESENCES,
-        WIDE_MESSAGES | PARTITIONS
+        WIDE_MESSAGES | PARTITIONS | LEADER_HINTS
     };
 
     private Features() {}

@@ -139,6 +139,7 @@ final class SampleFrames {
             case REPLIES_OPENED -> new RepliesOpened(u31(), text());
             case REPLIED -> new Replied(u63(), messages(1));
             case DURABILITY -> new GroupDurability(text(), Durability.ofWire(random.nextInt(4)));
+            case LEADER_HINT -> new LeaderHint(text());
             case PARTITIONS ->
                 new GroupPartitions(
                         text(),

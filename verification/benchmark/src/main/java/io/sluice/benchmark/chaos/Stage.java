@@ -35,7 +35,7 @@ record Stage(LocalCluster cluster, Observations watch, TrafficPace pace) {
                 .setPreferNativeTransport(true));
     }
 
-    /** A client that tries the given node first. */
+    /** A client that tries the given node first. Most do not follow the leader, so that the bus stays under test. */
     SluiceClient connect(Vertx vertx, String tenant, String key, int firstNode) {
         List<String> seeds = new ArrayList<>(cluster.tcp());
         Collections.rotate(seeds, -firstNode);
@@ -46,6 +46,7 @@ record Stage(LocalCluster cluster, Observations watch, TrafficPace pace) {
                         .tenant(tenant)
                         .key(key)
                         .name("chaos")
+                        .followLeader(firstNode == 0)
                         .connectTimeoutMs(3_000)
                         .heartbeatMs(HEARTBEAT_MS)
                         .backoffMs(50, 1_000)
