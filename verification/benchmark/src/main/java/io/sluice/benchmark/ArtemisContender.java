@@ -9,6 +9,7 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
 /** Artemis with asynchronous sends of Qpid JMS. */
@@ -24,8 +25,8 @@ record ArtemisContender(ArtemisBroker broker) implements Contender {
     }
 
     @Override
-    public ProcessHandle process() {
-        return broker.process();
+    public List<ProcessHandle> processes() {
+        return List.of(broker.process());
     }
 
     @Override

@@ -34,6 +34,7 @@ final class BacklogBench implements Callable<Integer> {
     public Integer call() throws Exception {
         Medians medians = new Medians("backlog of " + messages + " × " + sizeBytes + " B, heap " + options.heap());
         for (int run = 0; run < options.runs(); run++) {
+            medians.beginRun();
             try (Server server = Server.start(options)) {
                 String key = server.onboard("bench", List.of("q"), new JsonObject());
                 BitSet confirmed = publish(server, key, medians);

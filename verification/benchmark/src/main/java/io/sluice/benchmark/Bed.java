@@ -21,10 +21,10 @@ interface Bed extends AutoCloseable {
     /** Onboards a tenant with one group {@code bench} and these queues, no limits but those given; answers its key. */
     String onboard(String tenant, List<String> queues, JsonObject limits) throws IOException;
 
-    /** A client to publish with: of a cluster, connected to a node that does not lead the tenant's shard. */
+    /** A client to publish with: of a cluster, it knows all nodes, and begins at one that does not lead. */
     SluiceClient producing(String tenant, String key);
 
-    /** A client to consume with: of a cluster, connected to another such node. */
+    /** A client to consume with: of a cluster, it begins at another such node. */
     SluiceClient consuming(String tenant, String key);
 
     /** A node; of a cluster the next one for each number. */

@@ -20,10 +20,11 @@ record BesideFloods(double perSecond, int floodCount) implements Scenario.Measur
     private static final int FIRST_SECONDS = 5;
 
     @Override
-    public void run(Options options, int warmupSeconds, Medians medians) throws Exception {
+    public void run(Options options, Warmup warmup, Medians medians) throws Exception {
         for (int run = 0; run < options.runs(); run++) {
+            medians.beginRun();
             try (Server server = Server.start(options)) {
-                measure(server, options.seconds(), Math.max(1, warmupSeconds - FIRST_SECONDS), medians);
+                measure(server, options.seconds(), warmup, medians);
             }
             RawLimits.addSmall(medians, options.folder(), SIZE_BYTES);
             Report.progress("run " + (run + 1) + " of " + options.runs() + ": p99 first "
@@ -33,7 +34,7 @@ record BesideFloods(double perSecond, int floodCount) implements Scenario.Measur
         }
     }
 
-    private void measure(Server server, int seconds, int restSeconds, Medians medians) throws Exception {
+    private void measure(Server server, int seconds, Warmup warmup, Medians medians) throws Exception {
         TenantFloods floods = new TenantFloods(server, floodCount, FLOOD_BODY_BYTES, FLOOD_UNDER_WAY);
         String key = server.onboard("victim", List.of("q"), new JsonObject());
         PublisherOptions publishing = PublisherOptions.DEFAULT.withCallbacksOnEventLoop(true);
@@ -43,7 +44,7 @@ record BesideFloods(double perSecond, int floodCount) implements Scenario.Measur
             starting.start();
             measure(victim, "first 5 s", FIRST_SECONDS, medians);
             starting.join();
-            victim.sender().steady(perSecond, restSeconds * 1_000_000_000L);
+            warmup.run(length -> victim.sender().steady(perSecond, length * 1_000_000_000L));
             CpuFigures cpu = CpuFigures.start(server.node());
             long before = Arrays.stream(floods.confirmed()).sum();
             long startNs = System.nanoTime();

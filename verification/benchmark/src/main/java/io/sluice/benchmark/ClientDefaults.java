@@ -6,6 +6,7 @@ import io.sluice.client.SluiceClient;
 import io.sluice.protocol.Message;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
 /** One producer and one consumer as an application begins with them: does what goes in come out as fast? */
@@ -17,10 +18,12 @@ final class ClientDefaults implements Scenario.Measurement {
     private final LongAdder received = new LongAdder();
 
     @Override
-    public void run(Options options, int warmupSeconds, Medians medians) throws Exception {
+    public void run(Options options, Warmup warmup, Medians medians) throws Exception {
         try (Server server = Server.start(options)) {
-            flood(server, "warmup", warmupSeconds, new Medians(""));
+            AtomicInteger round = new AtomicInteger();
+            warmup.run(seconds -> flood(server, "warmup" + round.incrementAndGet(), seconds, new Medians("")));
             for (int run = 0; run < options.runs(); run++) {
+                medians.beginRun();
                 flood(server, "run" + run, LONGER * options.seconds(), medians);
                 RawLimits.add(medians, options.folder(), BODY_BYTES);
                 Report.progress("run " + (run + 1) + " of " + options.runs() + ": in "

@@ -4,6 +4,7 @@ import io.sluice.client.ClientOptions;
 import io.sluice.client.SluiceClient;
 import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
+import io.sluice.local.LocalNodeSpec;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,12 +32,17 @@ final class Cluster implements Bed {
 
     /** How {@link #start(Options, int)} starts it, for those who change something. */
     static LocalCluster.Spec spec(Options options, int nodeCount) {
+        return new LocalCluster.Spec(node(options, "cluster", ""), nodeCount, 0);
+    }
+
+    /** @param name of its data folder @param classPath of another build; empty for this one */
+    static LocalNodeSpec node(Options options, String name, String classPath) {
         Path data = options.folder()
                 .toAbsolutePath()
-                .resolve("cluster-" + ProcessHandle.current().pid());
-        return LocalCluster.Spec.of(data, options.heap(), nodeCount)
-                .withJvmFlags(options.jvmFlags())
-                .withFlags(options.nodeFlags());
+                .resolve(name + "-" + ProcessHandle.current().pid());
+        String build =
+                classPath.isEmpty() ? LocalNodeSpec.of(data, options.heap()).classPath() : classPath;
+        return new LocalNodeSpec(build, options.heap(), data, options.jvmFlags(), options.nodeFlags());
     }
 
     static Cluster start(LocalCluster.Spec spec) throws IOException {
@@ -53,9 +59,23 @@ final class Cluster implements Bed {
         return Server.onboard(nodes.node(0), tenant, queues, limits);
     }
 
+    /** A client that knows one node, and so stays there while that serves. */
     SluiceClient client(int node, String tenant, String key) {
+        return client(tenant, key, nodes.node(node).tcp());
+    }
+
+    private SluiceClient beginningAt(int first, String tenant, String key) {
+        return client(
+                tenant,
+                key,
+                IntStream.range(first, first + nodes.size())
+                        .mapToObj(number -> node(number).tcp())
+                        .toArray(String[]::new));
+    }
+
+    private static SluiceClient client(String tenant, String key, String... seeds) {
         return SluiceClient.connect(ClientOptions.builder()
-                .seeds(nodes.node(node).tcp())
+                .seeds(seeds)
                 .tenant(tenant)
                 .key(key)
                 .name("bench")
@@ -64,12 +84,12 @@ final class Cluster implements Bed {
 
     @Override
     public SluiceClient producing(String tenant, String key) {
-        return client((leader(tenant) + 1) % nodes.size(), tenant, key);
+        return beginningAt(leader(tenant) + 1, tenant, key);
     }
 
     @Override
     public SluiceClient consuming(String tenant, String key) {
-        return client((leader(tenant) + 2) % nodes.size(), tenant, key);
+        return beginningAt(leader(tenant) + 2, tenant, key);
     }
 
     /** Which node leads the shard of the tenant's group. */

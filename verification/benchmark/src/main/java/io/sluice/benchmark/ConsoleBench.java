@@ -42,11 +42,8 @@ final class ConsoleBench implements Callable<Integer> {
             description = "of one core that the consoles may cost (default: ${DEFAULT-VALUE})")
     private double most;
 
-    @Option(
-            names = "--warmup-seconds",
-            defaultValue = "30",
-            description = "with consoles, before the first run: compilers come to rest (default: ${DEFAULT-VALUE})")
-    private int warmupSeconds;
+    @Mixin
+    private Warmup warmup;
 
     @Override
     public Integer call() throws Exception {
@@ -55,9 +52,10 @@ final class ConsoleBench implements Callable<Integer> {
         try (Server server = Server.start(options)) {
             List<Pair> pairs = steady.connect(server, medians);
             try (OpenConsoles open = new OpenConsoles(server.node(), consoles)) {
-                steady.send(pairs, warmupSeconds);
+                warmup.run(seconds -> steady.send(pairs, seconds));
             }
             for (int run = 0; run < options.runs(); run++) {
+                medians.beginRun();
                 double without = used(server, steady, pairs);
                 medians.add("CPU of the node without them", without, Medians::percent);
                 try (OpenConsoles open = new OpenConsoles(server.node(), consoles)) {

@@ -1,5 +1,7 @@
 package io.sluice.benchmark;
 
+import java.util.List;
+
 /** A running broker of {@link PeersBench}, and the way to use its Java client. */
 interface Contender extends AutoCloseable {
     /** One producer and one consumer of an empty queue. Closing them frees what the queue took of the disk. */
@@ -13,7 +15,8 @@ interface Contender extends AutoCloseable {
     /** What its confirm means, and how its clients are set. */
     String terms();
 
-    ProcessHandle process();
+    /** Of all its nodes; their children count too. */
+    List<ProcessHandle> processes();
 
     /** The most messages between producer and consumer. A deep queue slows some brokers down. */
     default int windowCount() {

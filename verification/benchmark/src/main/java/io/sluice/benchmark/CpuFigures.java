@@ -26,9 +26,7 @@ final class CpuFigures {
     }
 
     private static ThreadFigures ofClients() throws IOException {
-        ProcessHandle self = ProcessHandle.current();
-        long cpuNs = self.info().totalCpuDuration().orElseThrow().toNanos();
-        return ThreadFigures.of(self.pid(), cpuNs);
+        return ThreadFigures.of(ProcessHandle.current());
     }
 
     /** @param prefix of each row's name @param messages that were confirmed since the start */

@@ -19,11 +19,8 @@ final class EncryptionBench implements Callable<Integer> {
     @Option(names = "--size", defaultValue = "256", description = "bytes of a body (default: ${DEFAULT-VALUE})")
     private int sizeBytes;
 
-    @Option(
-            names = "--warmup-seconds",
-            defaultValue = "15",
-            description = "for each of the two, before the first run (default: ${DEFAULT-VALUE})")
-    private int warmupSeconds;
+    @Mixin
+    private Warmup warmup;
 
     @Override
     public Integer call() throws Exception {
@@ -31,10 +28,12 @@ final class EncryptionBench implements Callable<Integer> {
         try (Server server = Server.start(options)) {
             String key = server.onboard("bench", List.of("q"), new JsonObject());
             try (Pair pair = new Pair(server, "bench", key, "q", sizeBytes)) {
-                Medians warmup = new Medians("warm-up");
-                measure(server, pair, false, warmupSeconds, warmup);
-                measure(server, pair, true, warmupSeconds, warmup);
+                warmup.run(seconds -> {
+                    measure(server, pair, false, seconds, new Medians("warm-up"));
+                    measure(server, pair, true, seconds, new Medians("warm-up"));
+                });
                 for (int run = 0; run < options.runs(); run++) {
+                    medians.beginRun();
                     measure(server, pair, run % 2 == 0, options.seconds(), medians);
                     measure(server, pair, run % 2 != 0, options.seconds(), medians);
                     medians.add(

@@ -9,12 +9,13 @@ final class EqualFloods implements Scenario.Measurement {
     private static final int UNDER_WAY = 500;
 
     @Override
-    public void run(Options options, int warmupSeconds, Medians medians) throws Exception {
+    public void run(Options options, Warmup warmup, Medians medians) throws Exception {
         try (Server server = Server.start(options)) {
             TenantFloods floods = new TenantFloods(server, TENANTS, BODY_BYTES, UNDER_WAY);
             floods.start();
-            Thread.sleep(warmupSeconds * 1_000L);
+            warmup.run(seconds -> Thread.sleep(seconds * 1_000L));
             for (int run = 0; run < options.runs(); run++) {
+                medians.beginRun();
                 CpuFigures cpu = CpuFigures.start(server.node());
                 long[] before = floods.confirmed();
                 long startNs = System.nanoTime();

@@ -31,7 +31,7 @@ final class FairTurns implements Scenario.Measurement {
     private final Semaphore done = new Semaphore(0);
 
     @Override
-    public void run(Options options, int warmupSeconds, Medians medians) throws Exception {
+    public void run(Options options, Warmup warmup, Medians medians) throws Exception {
         try (Server server = Server.start(options)) {
             String key = server.onboard("fair", List.of("q"), new JsonObject());
             server.define("fair", "q", new JsonObject().put("fairBy", "key"));
@@ -52,8 +52,9 @@ final class FairTurns implements Scenario.Measurement {
                             ConsumerOptions.DEFAULT.withPrefetch(1, 1 << 20).withCallbacksOnEventLoop(true),
                             job -> work(timers, job));
                 }
-                submit(publisher, warmupSeconds);
+                warmup.run(seconds -> submit(publisher, seconds));
                 for (int run = 0; run < options.runs(); run++) {
+                    medians.beginRun();
                     waits.reset();
                     submit(publisher, options.seconds());
                     LatencyBench.add(medians, "wait of a job of " + JOB_MS + " ms", waits);

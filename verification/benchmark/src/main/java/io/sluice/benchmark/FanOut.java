@@ -38,7 +38,7 @@ final class FanOut implements Scenario.Measurement {
     }
 
     @Override
-    public void run(Options options, int warmupSeconds, Medians medians) throws Exception {
+    public void run(Options options, Warmup warmup, Medians medians) throws Exception {
         try (Server server = Server.start(options)) {
             String key = server.onboard("fan", List.of("q"), new JsonObject());
             server.define("fan", "news", new JsonObject().put("form", "topic").put("overflow", "reject"));
@@ -49,8 +49,9 @@ final class FanOut implements Scenario.Measurement {
                             "bench", oneByOne ? publishing.withBatch(1, publishing.batchBytes()) : publishing);
                     Pair victim = new Pair(server, "victim", neighbour, "q", SIZE_BYTES, publishing)) {
                 List<SluiceClient> consuming = subscribe(server, key);
-                measure(server, publisher, victim, warmupSeconds, new Medians(""));
+                warmup.run(seconds -> measure(server, publisher, victim, seconds, new Medians("")));
                 for (int run = 0; run < options.runs(); run++) {
+                    medians.beginRun();
                     BesideFloods.USUAL.measure(victim, "neighbour alone", ALONE_SECONDS, medians);
                     measure(server, publisher, victim, options.seconds(), medians);
                     Report.progress("run " + (run + 1) + " of " + options.runs() + ": "

@@ -14,13 +14,16 @@ final class FlatOut implements Scenario.Measurement {
     private static final List<Integer> TENANTS = List.of(8, 64);
 
     @Override
-    public void run(Options options, int warmupSeconds, Medians medians) throws Exception {
+    public void run(Options options, Warmup warmup, Medians medians) throws Exception {
         try (Server server = Server.start(options)) {
             Map<String, List<Pair>> groups = connect(server);
-            for (List<Pair> pairs : groups.values()) {
-                flood(pairs, Math.max(1, warmupSeconds / groups.size()));
-            }
+            warmup.run(seconds -> {
+                for (List<Pair> pairs : groups.values()) {
+                    flood(pairs, Math.max(1, seconds / groups.size()));
+                }
+            });
             for (int run = 0; run < options.runs(); run++) {
+                medians.beginRun();
                 for (Map.Entry<String, List<Pair>> group : groups.entrySet()) {
                     measure(server, group.getKey(), group.getValue(), options.seconds(), medians);
                 }

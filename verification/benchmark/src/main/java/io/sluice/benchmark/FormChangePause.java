@@ -20,13 +20,14 @@ final class FormChangePause implements Scenario.Measurement {
     private static final List<String> FORMS = List.of("work", "topic", "stream", "work", "state", "work");
 
     @Override
-    public void run(Options options, int warmupSeconds, Medians medians) throws Exception {
+    public void run(Options options, Warmup warmup, Medians medians) throws Exception {
         try (Server server = Server.start(options);
                 SluiceClient client =
                         server.client(TENANT, server.onboard(TENANT, List.of("probe"), new JsonObject()));
                 Publisher publisher = client.publisher("bench")) {
-            longestConfirmNs(publisher, idle(warmupSeconds * 1_000L));
+            warmup.run(seconds -> longestConfirmNs(publisher, idle(seconds * 1_000L)));
             for (int run = 0; run < options.runs(); run++) {
+                medians.beginRun();
                 String queue = "deep-" + run;
                 server.define(TENANT, queue, new JsonObject());
                 fill(server, publisher, queue);

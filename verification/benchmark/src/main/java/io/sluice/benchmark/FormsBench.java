@@ -22,8 +22,8 @@ final class FormsBench implements Callable<Integer> {
     @Mixin
     private Options options;
 
-    @Option(names = "--warmup-seconds", defaultValue = "15", description = "default: ${DEFAULT-VALUE}")
-    private int warmupSeconds;
+    @Mixin
+    private Warmup warmup;
 
     @Option(
             names = "--kafka",
@@ -67,7 +67,7 @@ final class FormsBench implements Callable<Integer> {
                 case FAIR_TURNS -> new FairTurns();
             };
             Medians medians = new Medians(kind.toString());
-            measurement.run(options, warmupSeconds, medians);
+            measurement.run(options, warmup, medians);
             Report.print(medians, "./sluice bench forms " + kind);
         }
         return 0;

@@ -26,11 +26,8 @@ final class IdleBench implements Callable<Integer> {
             description = "nodes of the cluster, 3 or more; 1 for a node alone (default: ${DEFAULT-VALUE})")
     private int nodeCount;
 
-    @Option(
-            names = "--warmup-seconds",
-            defaultValue = "30",
-            description = "before the first run: compilers come to rest (default: ${DEFAULT-VALUE})")
-    private int warmupSeconds;
+    @Mixin
+    private Warmup warmup;
 
     @Option(names = "--threads", description = "says for each run which threads woke up, and what they used")
     private boolean threads;
@@ -41,8 +38,9 @@ final class IdleBench implements Callable<Integer> {
                 new Medians((nodeCount == 1 ? "1 node" : nodeCount + " nodes") + ", a tenant with a queue, no clients");
         try (Cluster cluster = Cluster.start(options, nodeCount)) {
             String unused = cluster.onboard("bench", List.of("q"), new JsonObject());
-            Thread.sleep(warmupSeconds * 1_000L);
+            warmup.run(seconds -> Thread.sleep(seconds * 1_000L));
             for (int run = 0; run < options.runs(); run++) {
+                medians.beginRun();
                 measure(cluster, medians);
                 Report.progress("run " + (run + 1) + " of " + options.runs() + ": "
                         + Medians.percent(medians.last("CPU of a node, of one core")));

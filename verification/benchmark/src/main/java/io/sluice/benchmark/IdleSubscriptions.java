@@ -16,7 +16,7 @@ final class IdleSubscriptions implements Scenario.Measurement {
     private static final int THREADS = 100;
 
     @Override
-    public void run(Options options, int warmupSeconds, Medians medians) throws Exception {
+    public void run(Options options, Warmup warmup, Medians medians) throws Exception {
         // With a small cache of the log, what grows is the state.
         List<String> flags = List.of("--groups-max-subscriptions-per-tenant=" + COUNT, "--log-tail-cache-bytes=1MB");
         try (Server server = Server.start(options, flags)) {
@@ -26,6 +26,7 @@ final class IdleSubscriptions implements Scenario.Measurement {
             subscribe(server, key);
             medians.add("heap of 100,000, MB", (server.liveKb() - beforeKb) / 1024.0, Medians::plain);
             for (int run = 0; run < options.runs(); run++) {
+                medians.beginRun();
                 server.node().kill();
                 medians.add("ready after kill -9", server.restart(), Medians::millis);
             }

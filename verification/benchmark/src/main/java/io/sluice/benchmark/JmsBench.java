@@ -22,11 +22,8 @@ final class JmsBench implements Callable<Integer> {
     @Mixin
     private Options options;
 
-    @Option(
-            names = "--warmup-seconds",
-            defaultValue = "20",
-            description = "of load on each broker (default: ${DEFAULT-VALUE})")
-    private int warmupSeconds;
+    @Mixin
+    private Warmup warmup;
 
     @Option(
             names = "--journal-timeout-ns",
@@ -57,11 +54,14 @@ final class JmsBench implements Callable<Integer> {
             Rival theirs =
                     new Rival("Artemis", new JmsConnectionFactory("jms", "none", artemis.url()), artemis.process());
             for (Rival rival : List.of(theirs, ours)) {
-                for (JmsLoad.Sends sends : JmsLoad.Sends.values()) {
-                    new JmsLoad(sends).run(rival.connections, warmupSeconds / JmsLoad.Sends.values().length);
-                }
+                warmup.run(seconds -> {
+                    for (JmsLoad.Sends sends : JmsLoad.Sends.values()) {
+                        new JmsLoad(sends).run(rival.connections, seconds / JmsLoad.Sends.values().length);
+                    }
+                });
             }
             for (int run = 1; run <= options.runs(); run++) {
+                medians.beginRun();
                 for (JmsLoad.Sends sends : JmsLoad.Sends.values()) {
                     String figure = sends.name().toLowerCase(Locale.ROOT).replace('_', ' ') + ": ";
                     medians.add(

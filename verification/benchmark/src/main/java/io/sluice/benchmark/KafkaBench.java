@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.DoubleFunction;
 import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -32,11 +33,8 @@ final class KafkaBench implements Callable<Integer> {
     @Option(names = "--kafka", defaultValue = "target/kafka", description = "its jars (default: ${DEFAULT-VALUE})")
     private Path jars;
 
-    @Option(
-            names = "--warmup-runs",
-            defaultValue = "4",
-            description = "runs that do not count (default: ${DEFAULT-VALUE})")
-    private int warmupRuns;
+    @Option(names = "--warmup-runs", description = "runs that do not count (default: until the compilers rest)")
+    private @Nullable Integer warmupRuns;
 
     @Option(names = "--only-sluice", description = "puts no load on Kafka, for example to take a profile")
     private boolean onlySluice;
@@ -55,11 +53,9 @@ final class KafkaBench implements Callable<Integer> {
                 loads.add(new KafkaLoad(tools, library, kafka("forcing Kafka", kafka, Map.of("flush.messages", "1"))));
                 loads.add(new KafkaLoad(tools, library, kafka("default Kafka", kafka, Map.of())));
             }
-            for (int run = 1; run <= warmupRuns; run++) {
-                Report.progress("warm-up " + run);
-                run(new Medians("warm-up"));
-            }
+            Warmup.rounds(warmupRuns, () -> run(new Medians("warm-up")));
             for (int run = 1; run <= options.runs(); run++) {
+                medians.beginRun();
                 Report.progress("run " + run);
                 run(medians);
             }
@@ -89,7 +85,7 @@ final class KafkaBench implements Callable<Integer> {
 
     private static Side kafka(String name, KafkaBroker broker, Map<String, String> configs) {
         Map<String, String> login = Map.of("bootstrap.servers", broker.address());
-        return new Side(name, broker.process(), Collections.nCopies(1 + KafkaLoad.FLOODS, login), configs);
+        return new Side(name, broker.processes().get(0), Collections.nCopies(1 + KafkaLoad.FLOODS, login), configs);
     }
 
     private void run(Medians medians) throws Exception {

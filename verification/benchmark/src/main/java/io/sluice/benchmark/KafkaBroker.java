@@ -6,58 +6,79 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
-/** One Kafka node, broker and controller, in a JVM of its own on loopback. */
+/** Nodes of Kafka, each broker and controller, in JVMs of their own on loopback. All hold every topic. */
 final class KafkaBroker implements AutoCloseable {
     private static final String SETTINGS = """
         process.roles=broker,controller
-        node.id=1
-        listeners=PLAINTEXT://127.0.0.1:%1$s,CONTROLLER://127.0.0.1:%2$s
-        advertised.listeners=PLAINTEXT://127.0.0.1:%1$s,CONTROLLER://127.0.0.1:%2$s
+        node.id=%1$s
+        listeners=PLAINTEXT://127.0.0.1:%2$s,CONTROLLER://127.0.0.1:%3$s
+        advertised.listeners=PLAINTEXT://127.0.0.1:%2$s,CONTROLLER://127.0.0.1:%3$s
         controller.listener.names=CONTROLLER
-        controller.quorum.voters=1@127.0.0.1:%2$s
+        controller.quorum.voters=%4$s
         socket.send.buffer.bytes=-1
         socket.receive.buffer.bytes=-1
-        offsets.topic.replication.factor=1
+        replica.socket.receive.buffer.bytes=-1
+        default.replication.factor=%5$s
+        min.insync.replicas=%6$s
+        offsets.topic.replication.factor=%5$s
         offsets.topic.num.partitions=1
         group.initial.rebalance.delay.ms=0
         log.initial.task.delay.ms=0
         log.segment.delete.delay.ms=100
-        log.dirs=data
+        log.dirs=data-%1$s
         """;
-    private static final String SETTINGS_FILE = "server.properties";
     private static final String CLUSTER_ID = "c2x1aWNlLWJlbmNobWFyaw";
 
     private final Path jars;
     private final Path folder;
-    private final int port;
-    private final Process process;
+    private final List<Integer> ports;
+    private final List<Process> processes = new ArrayList<>();
 
-    /** Returns before the broker serves; its clients wait for that. */
     KafkaBroker(Path jars, Options options) throws IOException, InterruptedException {
+        this(jars, options, 1);
+    }
+
+    /** Returns before the brokers serve; their clients wait for that. */
+    KafkaBroker(Path jars, Options options, int nodeCount) throws IOException, InterruptedException {
         if (!Files.isDirectory(jars)) {
             throw new IOException(
                     jars + " is no folder: ./mvnw -f verification/benchmark/peers/kafka.xml makes target/kafka");
         }
-        List<Integer> ports = FreePorts.choose(2);
         this.jars = jars.toAbsolutePath();
         this.folder = Files.createTempDirectory(Files.createDirectories(options.folder()), "kafka-");
-        this.port = ports.get(0);
-        Files.writeString(folder.resolve(SETTINGS_FILE), SETTINGS.formatted(port, ports.get(1)));
-        if (java("kafka.tools.StorageTool", "format", "-t", CLUSTER_ID, "-c", SETTINGS_FILE)
+        this.ports = FreePorts.choose(2 * nodeCount);
+        for (int id = 0; id < nodeCount; id++) {
+            String file = format(id, nodeCount);
+            // The collector is set as by Kafka's start script.
+            processes.add(java(
+                    "-Xms" + options.heap(),
+                    "-Xmx" + options.heap(),
+                    "-XX:+UseG1GC",
+                    "-XX:MaxGCPauseMillis=20",
+                    "kafka.Kafka",
+                    file));
+        }
+    }
+
+    /** Returns the name of the node's file of settings. */
+    private String format(int id, int nodeCount) throws IOException, InterruptedException {
+        String voters = IntStream.range(0, nodeCount)
+                .mapToObj(each -> each + "@127.0.0.1:" + ports.get(nodeCount + each))
+                .collect(Collectors.joining(","));
+        String file = "server-" + id + ".properties";
+        Files.writeString(
+                folder.resolve(file),
+                SETTINGS.formatted(id, ports.get(id), ports.get(nodeCount + id), voters, nodeCount, nodeCount / 2 + 1));
+        if (java("kafka.tools.StorageTool", "format", "-t", CLUSTER_ID, "-c", file)
                         .waitFor()
                 != 0) {
-            Server.delete(folder);
+            close();
             throw new IOException("Kafka could not format its storage: check the jars in " + jars);
         }
-        // The collector is set as by Kafka's start script.
-        this.process = java(
-                "-Xms" + options.heap(),
-                "-Xmx" + options.heap(),
-                "-XX:+UseG1GC",
-                "-XX:MaxGCPauseMillis=20",
-                "kafka.Kafka",
-                SETTINGS_FILE);
+        return file;
     }
 
     private Process java(String... arguments) throws IOException {
@@ -73,8 +94,8 @@ final class KafkaBroker implements AutoCloseable {
                 .start();
     }
 
-    ProcessHandle process() {
-        return process.toHandle();
+    List<ProcessHandle> processes() {
+        return processes.stream().map(Process::toHandle).toList();
     }
 
     Path jars() {
@@ -82,12 +103,12 @@ final class KafkaBroker implements AutoCloseable {
     }
 
     String address() {
-        return "127.0.0.1:" + port;
+        return "127.0.0.1:" + ports.get(0);
     }
 
     @Override
     public void close() throws IOException {
-        process.destroyForcibly().onExit().join();
+        processes.forEach(process -> process.destroyForcibly().onExit().join());
         Server.delete(folder);
     }
 }

@@ -6,6 +6,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 
 /** One partition of Kafka. Each run deletes its topic, or the kernel would write it during the next broker's run. */
@@ -14,40 +15,49 @@ final class KafkaContender implements Contender {
 
     private final KafkaBroker broker;
     private final KafkaLibrary library;
+    private final boolean forcing;
     private int topicCount;
 
-    KafkaContender(KafkaBroker broker) throws IOException {
+    /** @param broker stays open, since both kinds of Kafka may share it */
+    KafkaContender(KafkaBroker broker, boolean forcing) throws Exception {
         this.broker = broker;
         this.library = new KafkaLibrary(broker);
+        this.forcing = forcing;
+        try (AutoCloseable producer = library.producer(Map.of())) {
+            // Waits until all brokers are there, since only then can they make the topic.
+            producer.getClass().getMethod("partitionsFor", String.class).invoke(producer, "ready");
+        }
     }
 
     @Override
     public String name() {
-        return "Kafka";
+        return forcing ? "forcing Kafka" : "Kafka";
     }
 
     @Override
     public String terms() {
-        return "a confirmed message is in the page cache, NOT forced to disk. One partition, acks=all, batch.size="
+        return "a confirmed message is "
+                + (forcing ? "forced to disk (flush.messages=1)" : "in the page cache, NOT forced to disk")
+                + ". One partition with a replica on each node, acks=all, batch.size="
                 + KafkaLibrary.BATCH_BYTES
                 + ", linger.ms=5 (0 at the steady rate), fetches of 8 MB, offsets committed every 100 ms.";
     }
 
     @Override
-    public ProcessHandle process() {
-        return broker.process();
+    public List<ProcessHandle> processes() {
+        return broker.processes();
     }
 
     @Override
-    public Clients connect(PeerLoad load) throws ReflectiveOperationException {
-        return new KafkaClients("bench-" + topicCount++, load);
+    public Clients connect(PeerLoad load) throws Exception {
+        String topic = (forcing ? "forced-" : "bench-") + topicCount++;
+        library.createTopic(Map.of(), topic, 1, forcing ? Map.of("flush.messages", "1") : Map.of());
+        return new KafkaClients(topic, load);
     }
 
     @Override
     public void close() throws IOException {
-        try (broker) {
-            library.close();
-        }
+        library.close();
     }
 
     private final class KafkaClients implements Clients {
@@ -65,8 +75,6 @@ final class KafkaContender implements Contender {
             Class<?> outcome = library.type("clients.producer.Callback");
             producer = library.producer(
                     Map.of("batch.size", "" + KafkaLibrary.BATCH_BYTES, "linger.ms", load.isSteady() ? "0" : "5"));
-            // Waits for the broker, which makes the topic.
-            producer.getClass().getMethod("partitionsFor", String.class).invoke(producer, topic);
             message = record.getConstructor(String.class, Object.class);
             send = producer.getClass().getMethod("send", record, outcome);
             callback = Proxy.newProxyInstance(

@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Future;
 
 /** Kafka's Java client, loaded from a broker's jars. The build does not depend on Kafka, so callers use reflection. */
@@ -69,8 +70,8 @@ final class KafkaLibrary implements AutoCloseable {
     void createTopic(Map<String, String> login, String topic, int partitions, Map<String, String> configs)
             throws Exception {
         Class<?> type = type("clients.admin.NewTopic");
-        Object wanted =
-                type.getConstructor(String.class, int.class, short.class).newInstance(topic, partitions, (short) 1);
+        Object wanted = type.getConstructor(String.class, Optional.class, Optional.class)
+                .newInstance(topic, Optional.of(partitions), Optional.empty());
         administer(login, "createTopics", type.getMethod("configs", Map.class).invoke(wanted, configs));
     }
 

@@ -30,11 +30,8 @@ final class LatencyBench implements Callable<Integer> {
     @Option(names = "--size", defaultValue = "256", description = "bytes of a body (default: ${DEFAULT-VALUE})")
     private int sizeBytes;
 
-    @Option(
-            names = "--warmup-seconds",
-            defaultValue = "15",
-            description = "before the first run (default: ${DEFAULT-VALUE})")
-    private int warmupSeconds;
+    @Mixin
+    private Warmup warmup;
 
     @Override
     public Integer call() throws Exception {
@@ -43,9 +40,10 @@ final class LatencyBench implements Callable<Integer> {
             String key = bed.onboard("bench", List.of("q"), new JsonObject());
             PublisherOptions publishing = PublisherOptions.DEFAULT.withCallbacksOnEventLoop(true);
             try (Pair pair = new Pair(bed, "bench", key, "q", sizeBytes, publishing)) {
-                pair.sender().steady(perSecond * 2, warmupSeconds * 1_000_000_000L);
+                warmup.run(seconds -> pair.sender().steady(perSecond * 2, seconds * 1_000_000_000L));
                 pair.settle();
                 for (int run = 0; run < options.runs(); run++) {
+                    medians.beginRun();
                     pair.receiver().latency().reset();
                     pair.sender().confirmLatency().reset();
                     long cpuNs = bed.cpuNs();

@@ -1,16 +1,26 @@
 package io.sluice.benchmark;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.DoubleFunction;
+import java.util.function.Supplier;
 
-/** Collects the figures of several runs and prints the median of each, with the least and the greatest. */
+/**
+ * Collects the figures of several runs and prints the median of each, with the least and the greatest. It marks the
+ * figures of runs that the host of a virtual machine disturbed.
+ */
 final class Medians {
+    private static final double DISTURBING_PART = 0.1;
+
     private final String title;
+    private final Supplier<StolenTime> host;
     private final Map<String, Series> all = new LinkedHashMap<>();
+    private final Map<String, Integer> disturbedCounts = new HashMap<>();
+    private StolenTime runBegan;
 
     private record Series(DoubleFunction<String> format, List<Double> values) {
         String least() {
@@ -29,13 +39,27 @@ final class Medians {
     }
 
     Medians(String title) {
+        this(title, StolenTime::now);
+    }
+
+    Medians(String title, Supplier<StolenTime> host) {
         this.title = title;
+        this.host = host;
+        this.runBegan = host.get();
+    }
+
+    /** The host's share of the time counts from here for the figures that follow. */
+    void beginRun() {
+        runBegan = host.get();
     }
 
     void add(String name, double value, DoubleFunction<String> format) {
         all.computeIfAbsent(name, key -> new Series(format, new ArrayList<>()))
                 .values()
                 .add(value);
+        if (runBegan.partUntil(host.get()) > DISTURBING_PART) {
+            disturbedCounts.merge(name, 1, Integer::sum);
+        }
     }
 
     void add(String name, long value, DoubleFunction<String> format) {
@@ -67,8 +91,18 @@ final class Medians {
         lines.add("| " + title + " | median | least to greatest |");
         lines.add("|---|---|---|");
         all.forEach((name, series) -> lines.add("| " + name + " | "
-                + series.format().apply(series.median()) + " | " + series.least() + " to " + series.greatest() + " |"));
+                + series.format().apply(series.median()) + " | " + series.least() + " to " + series.greatest()
+                + mark(name, series) + " |"));
+        if (!disturbedCounts.isEmpty()) {
+            lines.add("");
+            lines.add("† runs in which the host took over " + StolenTime.percent(DISTURBING_PART) + " of the time");
+        }
         return lines;
+    }
+
+    private String mark(String name, Series series) {
+        Integer count = disturbedCounts.get(name);
+        return count == null ? "" : " († " + count + " of " + series.values().size() + ")";
     }
 
     static String rate(double perSecond) {

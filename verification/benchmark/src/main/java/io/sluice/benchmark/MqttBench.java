@@ -26,6 +26,9 @@ final class MqttBench implements Callable<Integer> {
     @Mixin
     private Options options = new Options();
 
+    @Mixin
+    private Warmup warmup;
+
     @Option(names = "--mosquitto", description = "the program (default: ${DEFAULT-VALUE})")
     private Path mosquitto = Path.of("/usr/sbin/mosquitto");
 
@@ -42,7 +45,7 @@ final class MqttBench implements Callable<Integer> {
     private List<Integer> idle = List.of();
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    public Integer call() throws Exception {
         List<String> flags = new ArrayList<>(List.of("--mqtt-port=0"));
         if (!idle.isEmpty()) {
             flags.add("--gateway-max-connections=" + (Collections.max(idle) * 21 / 20 + 1024));
@@ -68,14 +71,15 @@ final class MqttBench implements Callable<Integer> {
                 URI.create("mqtt://" + server.node().address("mqtt")).getPort(), tenant, key);
     }
 
-    private void measureRates(Server server) throws IOException {
+    private void measureRates(Server server) throws Exception {
         MqttSocket.Broker sluice = onboard(server, "bench");
         Medians medians = new Medians("QoS 1, 256 B");
         for (int count : pairs) {
             int each = Math.max(1, window / count);
             String name = count + " pairs, " + each + " under way in each: ";
-            MqttLoad.run(sluice, count, each, 4 * options.seconds());
+            warmup.run(seconds -> MqttLoad.run(sluice, count, each, seconds));
             for (int run = 0; run < options.runs(); run++) {
+                medians.beginRun();
                 double peer = Math.max(peerRate(count, each, MOSQUITTO_DEFAULT_IN_FLIGHT), peerRate(count, each, each));
                 long cpuNs = server.cpuNs();
                 double own = MqttLoad.run(sluice, count, each, options.seconds());
@@ -118,6 +122,7 @@ final class MqttBench implements Callable<Integer> {
             medians.add(count + ": logins", 1e9 * added / (System.nanoTime() - startNs), Medians::rate);
             medians.add(count + ": kB of heap each", (double) (server.liveKb() - emptyKb) / count, Medians::plain);
             for (int run = 0; run < options.runs(); run++) {
+                medians.beginRun();
                 long cpuNs = server.cpuNs();
                 Thread.sleep(1000L * options.seconds());
                 medians.add(

@@ -15,6 +15,9 @@ final class NeighbourBench implements Callable<Integer> {
     @Mixin
     private Options options;
 
+    @Mixin
+    private Warmup warmup;
+
     @Option(names = "--rate", defaultValue = "500", description = "messages a second of the steady tenant")
     private double perSecond;
 
@@ -24,7 +27,7 @@ final class NeighbourBench implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Medians medians = new Medians("a tenant at " + perSecond + " msg/s beside " + floods + " floods");
-        new BesideFloods(perSecond, floods).run(options, 0, medians);
+        new BesideFloods(perSecond, floods).run(options, warmup, medians);
         Report.print(medians, "./sluice bench neighbour");
         return 0;
     }

@@ -53,11 +53,8 @@ final class PartitionsBench implements Callable<Integer> {
             description = "bytes a second that the logs of a capped node write (default: ${DEFAULT-VALUE})")
     private long diskBytesPerSecond;
 
-    @Option(
-            names = "--warmup-seconds",
-            defaultValue = "20",
-            description = "for each side of a comparison (default: ${DEFAULT-VALUE})")
-    private int warmupSeconds;
+    @Mixin
+    private Warmup warmup;
 
     @Option(names = "--only", description = "one of the two comparisons: disks or cpu")
     private String only = "";
@@ -121,7 +118,7 @@ final class PartitionsBench implements Callable<Integer> {
     }
 
     private void compareBuilds() throws Exception {
-        try (Cluster old = start(node("before", before));
+        try (Cluster old = start(Cluster.node(options, "before", before));
                 Cluster own = start(node("now"));
                 Side base = open("before", old, 1, USUAL);
                 Side other = open("this build", own, 1, USUAL)) {
@@ -136,11 +133,7 @@ final class PartitionsBench implements Callable<Integer> {
     }
 
     private LocalNodeSpec node(String name) {
-        return node(name, Cluster.spec(options, 1).node().classPath());
-    }
-
-    private LocalNodeSpec node(String name, String classPath) {
-        return new LocalNodeSpec(classPath, options.heap(), folder(name), options.jvmFlags(), options.nodeFlags());
+        return Cluster.node(options, name, "");
     }
 
     private static Cluster start(LocalNodeSpec node) throws IOException {
@@ -169,12 +162,14 @@ final class PartitionsBench implements Callable<Integer> {
 
     private void compare(String title, Side base, Side other) throws Exception {
         // In turns too, since each side makes the compiler discard code that it made for the other.
-        Medians warmup = new Medians("warm-up");
-        for (Side side : List.of(base, other, base, other)) {
-            measure(side, warmupSeconds * 500L, warmup);
-        }
+        warmup.run(seconds -> {
+            for (Side side : List.of(base, other, base, other)) {
+                measure(side, seconds * 500L, new Medians("warm-up"));
+            }
+        });
         Medians medians = new Medians(title + ", " + SIZE_BYTES + " B, " + keyCount + " keys");
         for (int run = 0; run < options.runs(); run++) {
+            medians.beginRun();
             for (Side side : run % 2 == 0 ? List.of(base, other) : List.of(other, base)) {
                 measure(side, options.seconds() * 1_000L, medians);
             }

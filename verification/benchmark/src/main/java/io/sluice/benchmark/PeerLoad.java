@@ -1,10 +1,13 @@
 package io.sluice.benchmark;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +30,8 @@ final class PeerLoad {
     private volatile @Nullable Exception failure;
     private long sentCount;
 
-    /** CPU times are those of one message. Only a steady load has a latency. */
-    record Result(double perSecond, double serverNs, double clientNs, double p50Ns) {}
+    /** CPU times are those of one message, without JIT compilers. Only a steady load has a latency. */
+    record Result(double perSecond, double serverNs, double clientNs, double p50Ns, double p99Ns) {}
 
     /** @param perSecond 0 for as fast as it goes */
     PeerLoad(int sizeBytes, int perSecond) {
@@ -47,8 +50,8 @@ final class PeerLoad {
             await(0);
             latency.reset();
             int window = Math.min(contender.windowCount(), WINDOW_BYTES / sizeBytes);
-            long serverNs = serverCpuNs(contender);
-            long clientNs = cpuNs(ProcessHandle.current());
+            long serverNs = workNs(contender.processes());
+            long clientNs = workNs(ProcessHandle.current());
             long startNs = System.nanoTime();
             long count = 0;
             for (long dueNs = startNs; dueNs - startNs < durationNs; dueNs = awaitDue(startNs, ++count)) {
@@ -57,9 +60,13 @@ final class PeerLoad {
             }
             await(0);
             double rate = count * 1e9 / (System.nanoTime() - startNs);
-            double clientEachNs = (cpuNs(ProcessHandle.current()) - clientNs) / (double) count;
-            return new Result(rate, (serverCpuNs(contender) - serverNs) / (double) count, clientEachNs, (double)
-                    latency.getValueAtPercentile(50));
+            double clientEachNs = (workNs(ProcessHandle.current()) - clientNs) / (double) count;
+            return new Result(
+                    rate,
+                    (workNs(contender.processes()) - serverNs) / (double) count,
+                    clientEachNs,
+                    (double) latency.getValueAtPercentile(50),
+                    (double) latency.getValueAtPercentile(99));
         }
     }
 
@@ -93,9 +100,21 @@ final class PeerLoad {
         }
     }
 
-    private static long serverCpuNs(Contender contender) {
-        return cpuNs(contender.process())
-                + contender.process().descendants().mapToLong(PeerLoad::cpuNs).sum();
+    /** CPU time of these processes and their children so far, without JIT compilers. */
+    static long workNs(List<ProcessHandle> processes) throws IOException {
+        long sumNs = 0;
+        for (ProcessHandle node : processes) {
+            for (ProcessHandle process :
+                    Stream.concat(Stream.of(node), node.descendants()).toList()) {
+                sumNs += workNs(process);
+            }
+        }
+        return sumNs;
+    }
+
+    private static long workNs(ProcessHandle process) throws IOException {
+        ThreadFigures used = ThreadFigures.of(process);
+        return used.cpuNs() - used.compilerNs();
     }
 
     static long cpuNs(ProcessHandle process) {

@@ -1,10 +1,13 @@
 package io.sluice.benchmark;
 
+import io.sluice.local.LocalCluster;
+import io.sluice.local.LocalNodeSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -21,21 +24,23 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** One node and its peers in turn, on the same work. Each broker starts once, and is idle while another is measured. */
+/** Sluice and its peers in turn, on the same work. Each broker starts once, and is idle while another is measured. */
 @Command(
         name = "peers",
         description = {
-            "Compares a node with Kafka, Artemis and RabbitMQ: 1 producer, 1 consumer, confirmed and acked.",
+            "Compares a node or a cluster with Kafka, Artemis and RabbitMQ: 1 producer, 1 consumer, confirmed and acked.",
             "Fetch them first: ./mvnw -f verification/benchmark/peers/kafka.xml, the same with artemis.xml,"
                     + " and build/tools.sh for RabbitMQ."
         },
         mixinStandardHelpOptions = true)
 final class PeersBench implements Callable<Integer> {
-    private static final List<String> PEERS = List.of("kafka", "artemis", "rabbitmq");
+    private static final List<String> PEERS =
+            List.of("kafka", "forcing-kafka", "artemis", "rabbitmq", "one-node", "none");
+    private static final List<String> USUAL_PEERS = List.of("kafka", "artemis", "rabbitmq");
+    private static final List<String> CLUSTER_PEERS = List.of("one-node", "kafka", "forcing-kafka", "rabbitmq");
     private static final int MOST_BYTES = 1_000_000;
     private static final int STEADY_BYTES = 256;
     private static final int SMALL_BYTES = 4096;
-    private static final int WARMUP_ROUNDS = 2;
 
     /** Time for a broker to delete its files before the next one is measured. */
     private static final int REST_MS = 200;
@@ -49,9 +54,18 @@ final class PeersBench implements Callable<Integer> {
     @Option(
             names = "--peers",
             split = ",",
-            defaultValue = "kafka,artemis,rabbitmq",
-            description = "the brokers to compare with (default: ${DEFAULT-VALUE})")
-    private Set<String> peers;
+            description = "of kafka, forcing-kafka, artemis, rabbitmq, one-node (of Sluice) and none"
+                    + " (default: kafka,artemis,rabbitmq; for a cluster one-node,kafka,forcing-kafka,rabbitmq)")
+    private @Nullable Set<String> chosenPeers;
+
+    @Option(
+            names = "--nodes",
+            defaultValue = "1",
+            description = "of each broker: 1, or 3 with three replicas (default: ${DEFAULT-VALUE})")
+    private int nodeCount;
+
+    @Option(names = "--before", paramLabel = "CLASSPATH", description = "compare with the nodes of another build too")
+    private String before = "";
 
     @Option(
             names = "--sizes",
@@ -66,11 +80,8 @@ final class PeersBench implements Callable<Integer> {
             description = "messages a second of the steady load; 0 for none (default: ${DEFAULT-VALUE})")
     private int perSecond;
 
-    @Option(
-            names = "--warmup-seconds",
-            defaultValue = "40",
-            description = "of load on each broker (default: ${DEFAULT-VALUE})")
-    private int warmupSeconds;
+    @Mixin
+    private Warmup warmup;
 
     @Option(names = "--kafka", defaultValue = "target/kafka", description = "its jars (default: ${DEFAULT-VALUE})")
     private Path kafkaJars;
@@ -79,11 +90,12 @@ final class PeersBench implements Callable<Integer> {
     private @Nullable Path chartFile;
 
     private final Medians medians = new Medians("1 producer, 1 consumer, confirmed and acked");
+    private @Nullable KafkaBroker kafka;
 
     /** Sluice is the first. */
     private final List<Contender> contenders = new ArrayList<>();
 
-    /** @param better "more" or "less" for a figure with ratios and a chart, else empty */
+    /** @param better "more" or "less" for a figure of the chart, else empty */
     private record Figure(
             String name, String better, ToDoubleFunction<PeerLoad.Result> value, DoubleFunction<String> format) {
         String of(Contender contender) {
@@ -101,10 +113,7 @@ final class PeersBench implements Callable<Integer> {
             works.add(steady());
         }
         try {
-            for (String peer : peers) {
-                contenders.add(start(peer));
-            }
-            contenders.add(0, new SluiceContender(options));
+            startAll();
             warmUp(works);
             for (Work work : works) {
                 for (int run = 0; run < options.runs(); run++) {
@@ -114,6 +123,9 @@ final class PeersBench implements Callable<Integer> {
         } finally {
             for (Contender contender : contenders) {
                 contender.close();
+            }
+            if (kafka != null) {
+                kafka.close();
             }
         }
         Report.print(
@@ -128,12 +140,16 @@ final class PeersBench implements Callable<Integer> {
     }
 
     private void check() {
-        require(PEERS.containsAll(peers), "--peers is " + peers + ": choose among " + PEERS);
+        require(nodeCount == 1 || nodeCount == 3, "--nodes is " + nodeCount + ": give 1 or 3");
+        require(PEERS.containsAll(peers()), "--peers is " + peers() + ": choose among " + PEERS);
+        require(
+                nodeCount == 1 || !peers().contains("artemis"),
+                "Artemis runs only as one node: take it out of --peers");
         require(
                 sizes.stream().allMatch(size -> size >= PeerLoad.LEAST_BYTES && size <= MOST_BYTES),
                 "--sizes is " + sizes + ": give " + PeerLoad.LEAST_BYTES + " to " + MOST_BYTES + " bytes");
         require(options.runs() > 0 && options.seconds() > 0, "--runs and --seconds must be 1 or more");
-        require(perSecond >= 0 && warmupSeconds >= 0, "--rate and --warmup-seconds must be 0 or more");
+        require(perSecond >= 0, "--rate must be 0 or more");
         require(
                 chartFile == null || !Files.isDirectory(chartFile) && Files.isDirectory(chartFile.resolveSibling(".")),
                 "--chart is " + chartFile + ": name a file in a folder that exists");
@@ -145,11 +161,45 @@ final class PeersBench implements Callable<Integer> {
         }
     }
 
-    private Contender start(String peer) throws IOException, InterruptedException {
+    private Collection<String> peers() {
+        if (chosenPeers != null) {
+            return chosenPeers;
+        }
+        return nodeCount == 1 ? USUAL_PEERS : CLUSTER_PEERS;
+    }
+
+    private void startAll() throws Exception {
+        contenders.add(sluice("Sluice", nodeCount, ""));
+        if (!before.isEmpty()) {
+            contenders.add(sluice("before", nodeCount, before));
+        }
+        for (String peer : peers()) {
+            if (!peer.equals("none")) {
+                contenders.add(start(peer));
+            }
+        }
+    }
+
+    private Contender sluice(String name, int count, String classPath) throws IOException {
+        Report.progress("starting " + name);
+        LocalNodeSpec node = Cluster.node(options, "sluice" + contenders.size(), classPath);
+        return new SluiceContender(name, Cluster.start(new LocalCluster.Spec(node, count, 0)));
+    }
+
+    private KafkaBroker kafka() throws IOException, InterruptedException {
+        if (kafka == null) {
+            kafka = new KafkaBroker(kafkaJars, options, nodeCount);
+        }
+        return kafka;
+    }
+
+    private Contender start(String peer) throws Exception {
         return switch (peer) {
-            case "kafka" -> new KafkaContender(new KafkaBroker(kafkaJars, options));
+            case "one-node" -> sluice("one node", 1, "");
+            case "kafka" -> new KafkaContender(kafka(), false);
+            case "forcing-kafka" -> new KafkaContender(kafka(), true);
             case "artemis" -> new ArtemisContender(new ArtemisBroker(options, ArtemisBroker.JOURNAL_TIMEOUT_NS));
-            default -> new RabbitContender(new RabbitBroker(options));
+            default -> new RabbitContender(new RabbitBroker(options, nodeCount));
         };
     }
 
@@ -173,20 +223,18 @@ final class PeersBench implements Callable<Integer> {
                 perSecond,
                 List.of(
                         new Figure("p50" + at, "less", PeerLoad.Result::p50Ns, Medians::millis),
+                        new Figure("p99" + at, "", PeerLoad.Result::p99Ns, Medians::millis),
                         new Figure("server CPU" + at, "less", PeerLoad.Result::serverNs, Medians::micros)));
     }
 
     /** In rounds, since each new kind of load makes a JVM discard compiled code. */
     private void warmUp(List<Work> works) throws Exception {
-        int count = WARMUP_ROUNDS * works.size();
-        for (int i = 0; i < count && warmupSeconds > 0; i++) {
-            for (Contender contender : contenders) {
-                measure(
-                        "warm-up, ",
-                        contender,
-                        works.get((count - 1 - i) % works.size()),
-                        TimeUnit.SECONDS.toNanos(warmupSeconds) / count);
-            }
+        for (Contender contender : contenders) {
+            warmup.run(seconds -> {
+                for (Work work : works) {
+                    measure("warm-up, ", contender, work, TimeUnit.SECONDS.toNanos(seconds) / works.size());
+                }
+            });
         }
     }
 
@@ -199,6 +247,7 @@ final class PeersBench implements Callable<Integer> {
     }
 
     private void compare(Work work, boolean backwards) throws Exception {
+        medians.beginRun();
         PeerLoad.Result[] results = new PeerLoad.Result[contenders.size()];
         for (int turn = 0; turn < results.length; turn++) {
             int i = backwards ? results.length - 1 - turn : turn;
@@ -209,7 +258,7 @@ final class PeersBench implements Callable<Integer> {
             double[] values = Arrays.stream(results).mapToDouble(figure.value).toArray();
             for (int i = 0; i < values.length; i++) {
                 medians.add(figure.of(contenders.get(i)), values[i], figure.format);
-                if (i > 0 && !figure.better.isEmpty()) {
+                if (i > 0) {
                     medians.add(
                             figure.name + ": Sluice ÷ " + contenders.get(i).name(),
                             values[0] / values[i],
@@ -233,8 +282,8 @@ final class PeersBench implements Callable<Integer> {
             }
         }
         return chart.svg(List.of(
-                "One producer and one consumer. Confirmed messages are forced to disk"
-                        + (peers.contains("kafka") ? ", except by Kafka." : "."),
+                Bed.title(nodeCount) + "1 producer, 1 consumer. Confirmed messages are forced to disk"
+                        + (peers().contains("kafka") ? ", except by Kafka." : "."),
                 "Medians of " + options.runs() + " × " + options.seconds() + " s; " + Options.machine() + "."));
     }
 }

@@ -66,6 +66,10 @@ final class PerfTestRun implements AutoCloseable {
         }
     }
 
+    ProcessHandle process() {
+        return process.toHandle();
+    }
+
     @Override
     public void close() throws IOException {
         process.destroyForcibly().onExit().join();

@@ -56,6 +56,7 @@ final class PlatformBench implements Callable<Integer> {
         int many = FACTOR * tenantCount;
         Medians medians = new Medians("1 node; each tenant has 2 queues and " + MESSAGES_EACH + " messages of 1 kB");
         for (int run = 0; run < options.runs(); run++) {
+            medians.beginRun();
             Map<String, Double> small = measure(tenantCount);
             measure(many).forEach((step, ms) -> {
                 double smallMs = Objects.requireNonNull(small.get(step));

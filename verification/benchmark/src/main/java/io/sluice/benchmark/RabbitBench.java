@@ -8,7 +8,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleFunction;
@@ -40,15 +43,13 @@ final class RabbitBench implements Callable<Integer> {
             description = "its jars (default: ${DEFAULT-VALUE})")
     private Path jars;
 
-    @Option(
-            names = "--warmup-seconds",
-            defaultValue = "15",
-            description = "of load on each broker (default: ${DEFAULT-VALUE})")
-    private int warmupSeconds;
+    @Mixin
+    private Warmup warmup;
 
     private final Medians medians = new Medians("256 B, persistent, confirmed and acked");
     private final List<String> ours = new ArrayList<>();
     private final List<String> theirs = new ArrayList<>();
+    private final Map<String, ProcessHandle> processes = new HashMap<>();
 
     private interface Measurement {
         /** @param urls one for each tenant */
@@ -60,18 +61,20 @@ final class RabbitBench implements Callable<Integer> {
         if (!Files.isDirectory(jars)) {
             throw new IOException(jars + " is no folder: run ./mvnw -f verification/benchmark/peers/perf-test.xml");
         }
-        try (RabbitBroker rabbit = new RabbitBroker(options);
+        try (RabbitBroker rabbit = new RabbitBroker(options, 1);
                 Server server = Server.start(options, List.of("--amqp-port=0"))) {
+            processes.put("Sluice", ProcessHandle.of(server.node().pid()).orElseThrow());
+            processes.put("RabbitMQ", rabbit.process());
             for (int i = 0; i <= FLOODS; i++) {
                 ours.add(onboard(server, "t" + i));
                 theirs.add(rabbit.url(i));
             }
-            RabbitBroker.connect(theirs.get(0)).close();
             for (String url : List.of(ours.get(0), theirs.get(0))) {
-                load(url, 0, warmupSeconds);
+                warmup.run(seconds -> load(url, 0, seconds));
             }
             for (int run = 1; run <= options.runs(); run++) {
-                compare("one queue", Medians::rate, (broker, urls) -> rate(load(urls.get(0), 0, options.seconds())));
+                medians.beginRun();
+                compare("one queue", Medians::rate, this::oneQueue);
                 compare("p99 beside four floods", Medians::millis, this::besideFloods);
                 compare("queues declared, bound and deleted", Medians::rate, (broker, urls) -> cycles(urls.get(0)));
             }
@@ -105,6 +108,28 @@ final class RabbitBench implements Callable<Integer> {
         medians.add(figure + ": RabbitMQ", rabbit, format);
         medians.add(figure + ": Sluice ÷ RabbitMQ", sluice / rabbit, Medians::plain);
         Report.progress(figure + ": " + format.apply(sluice) + " and " + format.apply(rabbit));
+    }
+
+    /** The CPU of both ends shows which of them limits the rate. */
+    private double oneQueue(String broker, List<String> urls) throws Exception {
+        try (PerfTestRun run = new PerfTestRun(jars, options.folder(), urls.get(0), 0)) {
+            List<ProcessHandle> client = List.of(run.process());
+            List<ProcessHandle> server = List.of(Objects.requireNonNull(processes.get(broker)));
+            int started = run.await(STARTING_SECONDS).size();
+            long clientNs = PeerLoad.workNs(client);
+            long serverNs = PeerLoad.workNs(server);
+            long startNs = System.nanoTime();
+            double rate = rate(run.await(started + options.seconds()).subList(started, started + options.seconds()));
+            double count = rate * (System.nanoTime() - startNs) / 1e9;
+            medians.add("CPU a message: " + broker, (PeerLoad.workNs(server) - serverNs) / count, Medians::micros);
+            medians.add(
+                    "CPU a message: PerfTest with " + broker,
+                    (PeerLoad.workNs(client) - clientNs) / count,
+                    Medians::micros);
+            return rate;
+        } finally {
+            deleteQueue(urls.get(0));
+        }
     }
 
     private List<PerfTestRun.Second> load(String url, int perSecond, int seconds) throws Exception {

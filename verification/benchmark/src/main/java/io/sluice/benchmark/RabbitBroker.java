@@ -8,30 +8,45 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
-/** One RabbitMQ node with its defaults, on loopback. It ends with this process at the latest. */
+/** Nodes of RabbitMQ with their defaults, on loopback. They end with this process at the latest. */
 final class RabbitBroker implements AutoCloseable {
     private static final Path SCRIPT = Path.of("verification/benchmark/peers/rabbitmq.sh");
     private static final long START_NS = TimeUnit.MINUTES.toNanos(2);
 
     private final Path folder;
     private final int port;
+    private final int nodeCount;
     private final Process process;
 
-    /** Returns before the broker serves; {@link #connect} waits for that. */
-    RabbitBroker(Options options) throws IOException {
+    /** Returns when all nodes serve. */
+    RabbitBroker(Options options, int nodeCount) throws Exception {
         if (!Files.isDirectory(Path.of("target/tools/rabbitmq"))) {
             throw new IOException(
                     "there is no target/tools/rabbitmq: run build/tools.sh, and this in the root of the checkout");
         }
-        List<Integer> ports = FreePorts.choose(3);
+        List<Integer> ports = FreePorts.choose(1 + 2 * nodeCount);
         this.folder = Files.createTempDirectory(Files.createDirectories(options.folder()), "rabbitmq-");
         this.port = ports.get(0);
-        this.process = new ProcessBuilder(
+        this.nodeCount = nodeCount;
+        ProcessBuilder script = new ProcessBuilder(
                         SCRIPT.toString(), folder.toString(), "" + port, "" + ports.get(1), "" + ports.get(2))
                 .redirectErrorStream(true)
-                .redirectOutput(options.folder().resolve("rabbitmq.log").toFile())
-                .start();
+                .redirectOutput(options.folder().resolve("rabbitmq.log").toFile());
+        List<Integer> others = ports.subList(3, ports.size());
+        script.environment()
+                .put("MORE_PORTS", others.stream().map(String::valueOf).collect(Collectors.joining(" ")));
+        this.process = script.start();
+        connect(url(0)).close();
+        // A node opens its port after it has joined the others.
+        for (int i = 0; i < others.size(); i += 2) {
+            connect(url(others.get(i), 0)).close();
+        }
+    }
+
+    int nodeCount() {
+        return nodeCount;
     }
 
     ProcessHandle process() {
@@ -40,6 +55,10 @@ final class RabbitBroker implements AutoCloseable {
 
     /** @param vhost 0 to 7 */
     String url(int vhost) {
+        return url(port, vhost);
+    }
+
+    private static String url(int port, int vhost) {
         return "amqp://test:test@127.0.0.1:" + port + "/t" + vhost;
     }
 

@@ -5,6 +5,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.MessageProperties;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -22,12 +23,13 @@ record RabbitContender(RabbitBroker broker) implements Contender {
 
     @Override
     public String terms() {
-        return "a confirmed message is forced to disk (quorum queue). Its Java client acks " + ACK_EVERY + " at once.";
+        return "a confirmed message is forced to disk on a majority (quorum queue). Its Java client connects to the leader, and acks "
+                + ACK_EVERY + " at once.";
     }
 
     @Override
-    public ProcessHandle process() {
-        return broker.process();
+    public List<ProcessHandle> processes() {
+        return List.of(broker.process());
     }
 
     @Override
@@ -40,7 +42,12 @@ record RabbitContender(RabbitBroker broker) implements Contender {
         Connection in = RabbitBroker.connect(broker.url(0));
         Connection out = RabbitBroker.connect(broker.url(0));
         Channel producing = out.createChannel();
-        producing.queueDeclare(QUEUE, true, false, false, Map.of("x-queue-type", "quorum"));
+        producing.queueDeclare(
+                QUEUE,
+                true,
+                false,
+                false,
+                Map.of("x-queue-type", "quorum", "x-quorum-initial-group-size", broker.nodeCount()));
         consume(in.createChannel(), load);
         NavigableSet<Long> unconfirmed = new ConcurrentSkipListSet<>();
         producing.confirmSelect();

@@ -18,7 +18,6 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.SynchronizedHistogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** Request and reply through a transient topic, beside bare sockets in the same run. */
 @Command(
@@ -33,11 +32,11 @@ final class RoundTripBench implements Callable<Integer> {
     @Mixin
     private Options options;
 
-    @Option(names = "--warmup-seconds", defaultValue = "15", description = "default: ${DEFAULT-VALUE}")
-    private int warmupSeconds;
+    @Mixin
+    private Warmup warmup;
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws Exception {
         Medians medians = new Medians("request and reply, 256 B");
         try (Server server = Server.start(options)) {
             String key = server.onboard("rpc", List.of(), new JsonObject());
@@ -53,10 +52,12 @@ final class RoundTripBench implements Callable<Integer> {
                         ConsumerOptions.DEFAULT.withAutoAck(true).withCallbacksOnEventLoop(true),
                         request -> request.reply(Message.of(request.body())));
                 Publisher publisher = asking.publisher("live", PublisherOptions.DEFAULT.withCallbacksOnEventLoop(true));
-                long warmupNs = TimeUnit.SECONDS.toNanos(warmupSeconds);
-                trips(publisher, MANY, warmupNs / 4);
-                trips(publisher, 1, warmupNs / 4 * 3);
+                warmup.run(seconds -> {
+                    trips(publisher, MANY, TimeUnit.SECONDS.toNanos(seconds) / 4);
+                    trips(publisher, 1, TimeUnit.SECONDS.toNanos(seconds) / 4 * 3);
+                });
                 for (int run = 0; run < options.runs(); run++) {
+                    medians.beginRun();
                     run(publisher, medians);
                 }
             }

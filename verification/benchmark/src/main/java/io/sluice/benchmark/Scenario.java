@@ -11,7 +11,7 @@ enum Scenario {
             new FlatOut()),
     BESIDE_FLOODS(
             "beside-floods",
-            "a tenant at 500 msg/s beside 4 floods: in their first 5 s on a young node, and after 20 s",
+            "a tenant at 500 msg/s beside 4 floods: in their first 5 s on a young node, and after the warm-up",
             BesideFloods.USUAL),
     SMALL_TENANTS(
             "small-tenants",
@@ -35,7 +35,7 @@ enum Scenario {
 
     /** Adds the figures of all runs to a table. */
     interface Measurement {
-        void run(Options options, int warmupSeconds, Medians medians) throws Exception;
+        void run(Options options, Warmup warmup, Medians medians) throws Exception;
     }
 
     private final String label;
@@ -56,9 +56,9 @@ enum Scenario {
         return description;
     }
 
-    Medians measure(Options options, int warmupSeconds) throws Exception {
+    Medians measure(Options options, Warmup warmup) throws Exception {
         Medians medians = new Medians(description);
-        measurement.run(options, warmupSeconds, medians);
+        measurement.run(options, warmup, medians);
         return medians;
     }
 

@@ -34,7 +34,7 @@ final class SelectorRouting implements Scenario.Measurement {
             new Shape("10,000, messages for all", "many", COUNT));
 
     @Override
-    public void run(Options options, int warmupSeconds, Medians medians) throws Exception {
+    public void run(Options options, Warmup warmup, Medians medians) throws Exception {
         try (Server server = Server.start(options, List.of("--groups-max-subscriptions-per-tenant=" + 2 * COUNT))) {
             String key = server.onboard(TENANT, List.of("q"), new JsonObject());
             PublisherOptions batched = PublisherOptions.DEFAULT.withCallbacksOnEventLoop(true);
@@ -43,15 +43,20 @@ final class SelectorRouting implements Scenario.Measurement {
                     Publisher singly = client.publisher("bench", batched.withBatch(1, batched.batchBytes()))) {
                 subscribe(server, client, "one", 1);
                 subscribe(server, client, "many", COUNT);
-                for (int run = -1; run < options.runs(); run++) {
-                    long eachNs = TimeUnit.SECONDS.toNanos(run < 0 ? warmupSeconds : options.seconds())
-                            / (2L * SHAPES.size());
-                    Medians table = run < 0 ? new Medians("") : medians;
-                    measure(server, singly, "singly, ", eachNs, table);
-                    measure(server, inBatches, "batches, ", eachNs, table);
+                warmup.run(seconds -> measureBoth(server, singly, inBatches, seconds, new Medians("")));
+                for (int run = 0; run < options.runs(); run++) {
+                    medians.beginRun();
+                    measureBoth(server, singly, inBatches, options.seconds(), medians);
                 }
             }
         }
+    }
+
+    private void measureBoth(Server server, Publisher singly, Publisher inBatches, int seconds, Medians medians)
+            throws Exception {
+        long eachNs = TimeUnit.SECONDS.toNanos(seconds) / (2L * SHAPES.size());
+        measure(server, singly, "singly, ", eachNs, medians);
+        measure(server, inBatches, "batches, ", eachNs, medians);
     }
 
     private static void subscribe(Server server, SluiceClient client, String topic, int count) throws Exception {

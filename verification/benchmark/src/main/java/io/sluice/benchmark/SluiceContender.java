@@ -11,35 +11,40 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.List;
 
-/** One node with its defaults, and the Java client. */
+/** Nodes with their defaults, and the Java client. Its two connections last, as those of an application do. */
 final class SluiceContender implements Contender {
-    private final Server server;
-    private final String key;
+    private final String name;
+    private final Cluster cluster;
+    private final SluiceClient in;
+    private final SluiceClient out;
 
-    SluiceContender(Options options) throws IOException {
-        server = Server.start(options);
-        key = server.onboard("bench", List.of("q"), new JsonObject());
+    SluiceContender(String name, Cluster cluster) throws IOException {
+        this.name = name;
+        this.cluster = cluster;
+        String key = cluster.onboard("bench", List.of("q"), new JsonObject());
+        this.in = cluster.consuming("bench", key);
+        this.out = cluster.producing("bench", key);
     }
 
     @Override
     public String name() {
-        return "Sluice";
+        return name;
     }
 
     @Override
     public String terms() {
-        return "a confirmed message is forced to disk. The Java client acks each batch.";
+        return "a confirmed message is forced to disk on a majority of its nodes. The Java client acks each batch.";
     }
 
     @Override
-    public ProcessHandle process() {
-        return ProcessHandle.of(server.node().pid()).orElseThrow();
+    public List<ProcessHandle> processes() {
+        return cluster.nodes().nodes().stream()
+                .map(node -> ProcessHandle.of(node.pid()).orElseThrow())
+                .toList();
     }
 
     @Override
     public Clients connect(PeerLoad load) {
-        SluiceClient in = server.client("bench", key);
-        SluiceClient out = server.client("bench", key);
         Consumer consumer = in.batchConsumer(
                 "bench/q",
                 ConsumerOptions.DEFAULT.withPrefetch(10_000, 8 << 20).withCallbacksOnEventLoop(true),
@@ -59,14 +64,14 @@ final class SluiceContender implements Contender {
             public void close() {
                 publisher.close();
                 consumer.close();
-                out.close();
-                in.close();
             }
         };
     }
 
     @Override
     public void close() throws IOException {
-        server.close();
+        out.close();
+        in.close();
+        cluster.close();
     }
 }

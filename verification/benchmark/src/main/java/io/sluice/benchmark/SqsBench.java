@@ -66,9 +66,9 @@ final class SqsBench implements Callable<Integer> {
 
     @Option(
             names = "--warmup-runs",
-            defaultValue = "1",
-            description = "runs of the load, and rounds of the polls, that do not count (default: ${DEFAULT-VALUE})")
-    private int warmupRuns;
+            description =
+                    "runs of the load, and rounds of the polls, that do not count (default: until the compilers rest)")
+    private @Nullable Integer warmupRuns;
 
     private final Vertx vertx = Vertx.vertx();
 
@@ -103,16 +103,21 @@ final class SqsBench implements Callable<Integer> {
             if (peer != null) {
                 contenders.add(new Contender("ElasticMQ", new Access(peer.endpoint(), "x", "x"), peer::cpuNs, false));
             }
-            for (int run = 1 - warmupRuns; run <= options.runs(); run++) {
-                Medians into = run < 1 ? new Medians("warm-up") : medians;
-                for (Contender each : contenders) {
-                    if (sdk) {
-                        measureWithSdk(each, into);
-                    } else {
-                        measure(each, into);
-                    }
-                }
-                Report.progress(run < 1 ? "warm-up" : "run " + run + " of " + options.runs());
+            Warmup.rounds(warmupRuns, () -> measureAll(contenders, new Medians("warm-up")));
+            for (int run = 1; run <= options.runs(); run++) {
+                measureAll(contenders, medians);
+                Report.progress("run " + run + " of " + options.runs());
+            }
+        }
+    }
+
+    private void measureAll(List<Contender> contenders, Medians medians) throws Exception {
+        for (Contender each : contenders) {
+            medians.beginRun();
+            if (sdk) {
+                measureWithSdk(each, medians);
+            } else {
+                measure(each, medians);
             }
         }
     }
@@ -199,9 +204,10 @@ final class SqsBench implements Callable<Integer> {
         }
         medians.add("heap of an idle long poll, kB", (server.liveKb() - heapKb) / (double) polls, Medians::plain);
         medians.add("its resident memory, kB", (residentKb(server) - residentKb) / (double) polls, Medians::plain);
-        // Warm-up: in each round, every poll ends and begins again.
-        Thread.sleep(LONGEST_WAIT_SECONDS * 1_000L * warmupRuns);
+        // In each round, every poll ends and begins again.
+        Warmup.rounds(warmupRuns, () -> Thread.sleep(LONGEST_WAIT_SECONDS * 1_000L));
         for (int run = 0; run < options.runs(); run++) {
+            medians.beginRun();
             ThreadFigures before = ThreadFigures.of(server.node().pid(), server.cpuNs());
             Thread.sleep(options.seconds() * 1_000L);
             ThreadFigures used =

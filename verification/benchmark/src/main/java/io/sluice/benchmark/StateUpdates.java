@@ -27,7 +27,7 @@ final class StateUpdates implements Scenario.Measurement {
     }
 
     @Override
-    public void run(Options options, int warmupSeconds, Medians medians) throws Exception {
+    public void run(Options options, Warmup warmup, Medians medians) throws Exception {
         try (Server server = Server.start(options)) {
             String key = server.onboard("prices", List.of("work"), new JsonObject());
             server.define("prices", "state", new JsonObject().put("form", "state"));
@@ -37,9 +37,12 @@ final class StateUpdates implements Scenario.Measurement {
                             producing.publisher("bench", PublisherOptions.DEFAULT.withCallbacksOnEventLoop(true))) {
                 Flow work = new Flow("work", MOST_BEHIND, publisher, consuming);
                 Flow state = new Flow("state", Long.MAX_VALUE, publisher, consuming);
-                work.rate(warmupSeconds * 500L);
-                state.rate(warmupSeconds * 500L);
+                warmup.run(seconds -> {
+                    work.rate(seconds * 500L);
+                    state.rate(seconds * 500L);
+                });
                 for (int run = 0; run < options.runs(); run++) {
+                    medians.beginRun();
                     medians.add("work, messages", work.rate(options.seconds() * 500L), Medians::rate);
                     medians.add("state, updates", state.rate(options.seconds() * 500L), Medians::rate);
                     medians.add(

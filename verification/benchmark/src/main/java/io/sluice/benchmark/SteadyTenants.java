@@ -16,11 +16,12 @@ record SteadyTenants(int tenants, double perSecond, boolean ownRuntimes) impleme
     private static final int SIZE_BYTES = 256;
 
     @Override
-    public void run(Options options, int warmupSeconds, Medians medians) throws Exception {
+    public void run(Options options, Warmup warmup, Medians medians) throws Exception {
         try (Server server = Server.start(options)) {
             List<Pair> pairs = connect(server, medians);
-            send(pairs, warmupSeconds);
+            warmup.run(seconds -> send(pairs, seconds));
             for (int run = 0; run < options.runs(); run++) {
+                medians.beginRun();
                 measure(server, pairs, options.seconds(), medians);
                 RawLimits.addSmall(medians, options.folder(), SIZE_BYTES);
                 Report.progress("run " + (run + 1) + " of " + options.runs() + ": p50 "

@@ -35,8 +35,11 @@ public record StolenTime(long stolenTicks, long allTicks) {
 
     /** The stolen part of all cores' time since then, from 0 to 1. */
     public double partSince() {
-        StolenTime now = now();
-        return (now.stolenTicks - stolenTicks) / (double) Math.max(1, now.allTicks - allTicks);
+        return partUntil(now());
+    }
+
+    double partUntil(StolenTime later) {
+        return (later.stolenTicks - stolenTicks) / (double) Math.max(1, later.allTicks - allTicks);
     }
 
     public static String percent(double part) {

@@ -35,7 +35,7 @@ final class StreamReplay implements Scenario.Measurement {
     }
 
     @Override
-    public void run(Options options, int warmupSeconds, Medians medians) throws Exception {
+    public void run(Options options, Warmup warmup, Medians medians) throws Exception {
         try (KafkaBroker broker = kafkaJars == null ? null : new KafkaBroker(kafkaJars, options);
                 KafkaHistory kafka = broker == null ? null : new KafkaHistory(broker);
                 Server server = Server.start(options)) {
@@ -48,11 +48,14 @@ final class StreamReplay implements Scenario.Measurement {
                 fill(client, oneByOne ? publishing.withBatch(1, publishing.batchBytes()) : publishing);
                 if (kafka != null) {
                     kafka.fill(count, new byte[SIZE_BYTES], oneByOne);
-                    replay(() -> kafka.replay(count), warmupSeconds);
+                    warmup.run(seconds -> replay(() -> kafka.replay(count), seconds));
                 }
-                replay(() -> replayOnce(client), warmupSeconds);
-                beside(client, victim, warmupSeconds, new Medians(""));
+                warmup.run(seconds -> {
+                    replay(() -> replayOnce(client), seconds);
+                    beside(client, victim, seconds, new Medians(""));
+                });
                 for (int run = 0; run < options.runs(); run++) {
+                    medians.beginRun();
                     medians.add("replayed", replay(() -> replayOnce(client), options.seconds()), Medians::rate);
                     if (kafka != null) {
                         double rate = replay(() -> kafka.replay(count), options.seconds());

@@ -28,11 +28,8 @@ final class TenantsBench implements Callable<Integer> {
     @Mixin
     private Options options;
 
-    @Option(
-            names = "--warmup-seconds",
-            defaultValue = "25",
-            description = "before the first run, so that compilers are done (default: ${DEFAULT-VALUE})")
-    private int warmupSeconds;
+    @Mixin
+    private Warmup warmup;
 
     @Option(names = "--tenants", hidden = true, description = "deprecated: so many steady tenants, and no scenario")
     private @Nullable Integer tenants;
@@ -54,12 +51,12 @@ final class TenantsBench implements Callable<Integer> {
             SteadyTenants steady = new SteadyTenants(
                     Objects.requireNonNullElse(tenants, 1_000), Objects.requireNonNullElse(perSecond, 5.0), false);
             Medians medians = new Medians(steady.tenants() + " tenants at " + steady.perSecond() + " msg/s");
-            steady.run(options, warmupSeconds, medians);
+            steady.run(options, warmup, medians);
             Report.print(medians, "./sluice bench tenants --tenants " + steady.tenants());
         }
         for (Scenario scenario : chosen()) {
             Report.progress(scenario.label());
-            Report.print(scenario.measure(options, warmupSeconds), "./sluice bench tenants " + scenario.label());
+            Report.print(scenario.measure(options, warmup), "./sluice bench tenants " + scenario.label());
         }
         return 0;
     }

@@ -2,6 +2,7 @@ package io.sluice.benchmark;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -29,6 +30,10 @@ record ThreadFigures(long cpuNs, Map<String, Figures> byName) {
         }
     }
 
+    static ThreadFigures of(ProcessHandle process) throws IOException {
+        return of(process.pid(), PeerLoad.cpuNs(process));
+    }
+
     static ThreadFigures of(long pid, long cpuNs) throws IOException {
         Map<String, Figures> byName = new TreeMap<>();
         Path tasks = Path.of("/proc/" + pid + "/task");
@@ -37,6 +42,8 @@ record ThreadFigures(long cpuNs, Map<String, Figures> byName) {
                 for (Path task : all.toList()) {
                     addIfAlive(task, byName);
                 }
+            } catch (NoSuchFileException ended) {
+                byName.clear();
             }
         }
         return new ThreadFigures(cpuNs, byName);

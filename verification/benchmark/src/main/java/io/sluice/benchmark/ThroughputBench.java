@@ -25,11 +25,8 @@ final class ThroughputBench implements Callable<Integer> {
     @Option(names = "--size", defaultValue = "256", description = "bytes of a body (default: ${DEFAULT-VALUE})")
     private int sizeBytes;
 
-    @Option(
-            names = "--warmup-seconds",
-            defaultValue = "10",
-            description = "before the first run (default: ${DEFAULT-VALUE})")
-    private int warmupSeconds;
+    @Mixin
+    private Warmup warmup;
 
     @Override
     public Integer call() throws Exception {
@@ -38,9 +35,10 @@ final class ThroughputBench implements Callable<Integer> {
         try (Bed bed = Bed.start(options, nodeCount)) {
             String key = bed.onboard("bench", List.of("q"), new JsonObject());
             try (Pair pair = new Pair(bed, "bench", key, "q", sizeBytes)) {
-                pair.sender().flood(warmupSeconds * 1_000_000_000L);
+                warmup.run(seconds -> pair.sender().flood(seconds * 1_000_000_000L));
                 pair.settle();
                 for (int run = 0; run < options.runs(); run++) {
+                    medians.beginRun();
                     measure(bed, pair, medians);
                     Report.progress("run " + (run + 1) + " of " + options.runs() + ": "
                             + Medians.rate(medians.last("messages")) + ", "

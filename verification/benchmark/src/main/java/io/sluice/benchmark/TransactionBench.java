@@ -66,8 +66,9 @@ final class TransactionBench implements Callable<Integer> {
                     var unused = first.publish("ring", stamped(System.nanoTime()));
                 }
             }
-            measure(server, new Medians("warm-up"));
+            Warmup.untilRest(() -> measure(server, new Medians("warm-up")));
             for (int run = 0; run < options.runs(); run++) {
+                medians.beginRun();
                 measure(server, medians);
             }
             over = true;

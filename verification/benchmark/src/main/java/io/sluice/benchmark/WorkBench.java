@@ -30,10 +30,12 @@ final class WorkBench implements Callable<Integer> {
     private static final String TENANT = "bench";
     private static final List<String> QUEUES = List.of("there", "back");
     private static final long LONGEST_NS = 60_000_000_000L;
-    private static final int WARM_UP_SECONDS = 15;
 
     @Mixin
     private Options options;
+
+    @Mixin
+    private Warmup warmup;
 
     @Option(names = "--size", defaultValue = "256", description = "bytes of a body (default: ${DEFAULT-VALUE})")
     private int sizeBytes;
@@ -69,8 +71,9 @@ final class WorkBench implements Callable<Integer> {
             for (int i = 0; i < clients; i++) {
                 working.add(work(open.get(i), QUEUES.get(i % 2), QUEUES.get(1 - i % 2)));
             }
-            TimeUnit.SECONDS.sleep(WARM_UP_SECONDS);
+            warmup.run(TimeUnit.SECONDS::sleep);
             for (int run = 0; run < options.runs(); run++) {
+                medians.beginRun();
                 measure(server, medians);
             }
             over = true;
