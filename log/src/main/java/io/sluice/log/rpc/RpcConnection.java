@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.google.protobuf.Message;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
 import io.sluice.vertxaccess.VertxSockets;
 import io.vertx.core.net.NetSocket;
 import java.util.Map;
@@ -91,7 +92,9 @@ final class RpcConnection {
         if (flushDue.compareAndSet(false, true)) {
             transport.vertx().setTimer(SpareFollower.WAIT_MS, due -> {
                 flushDue.set(false);
-                VertxSockets.handlerContext(socket).flush();
+                ChannelHandlerContext channel = VertxSockets.handlerContext(socket);
+                // As a task, since writes that rely on this flush may still be among the tasks.
+                channel.executor().execute(channel::flush);
             });
         }
         return written;
