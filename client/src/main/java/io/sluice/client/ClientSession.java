@@ -57,6 +57,7 @@ final class ClientSession {
     private final Map<Integer, PendingRequest> requests = new HashMap<>();
     private final Promise<Void> firstConnection = Promise.promise();
     private int lastRequestId;
+    private int keyChangeCount;
     private long heartbeatTimer = -1;
     private String key;
     private byte[] resumeToken = new byte[0];
@@ -289,7 +290,9 @@ final class ClientSession {
             }
             Link from = link;
             NodeAddress target = endpoint == null ? endpoints.next() : endpoint;
+            keyChangeCount++;
             dialer.dial(target, newKey, resumeToken)
+                    .andThen(done -> keyChangeCount--)
                     .onSuccess(dialed -> {
                         key = newKey;
                         if (from != null && link == from && ended == null && closing == null) {
@@ -407,6 +410,7 @@ final class ClientSession {
         return link == from
                 && ended == null
                 && closing == null
+                && keyChangeCount == 0
                 && !from.isPinned()
                 && requests.isEmpty()
                 && channels.stream().allMatch(Channel::mayMove);

@@ -75,6 +75,7 @@ final class FakeServer implements AutoCloseable {
     final List<Peer> peers = new CopyOnWriteArrayList<>();
     volatile BiPredicate<Peer, Frame> script = (peer, frame) -> false;
     volatile long creditBytes = Long.MAX_VALUE;
+    volatile long features = Features.SETTLED;
     volatile int heartbeatMs = 1_000;
     volatile boolean ordersByKey;
     volatile List<String> endpoints = List.of();
@@ -222,15 +223,7 @@ final class FakeServer implements AutoCloseable {
         private Connected connected(Connect connect) {
             byte[] token = "token".getBytes(StandardCharsets.UTF_8);
             return new Connected(
-                    1,
-                    Features.SETTLED & connect.features(),
-                    "n1",
-                    "s",
-                    token,
-                    1 << 24,
-                    1 << 20,
-                    heartbeatMs,
-                    endpoints);
+                    1, features & connect.features(), "n1", "s", token, 1 << 24, 1 << 20, heartbeatMs, endpoints);
         }
 
         private void openProducer(OpenProducer open) {

@@ -10,8 +10,10 @@ import io.sluice.protocol.frame.Connect;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.LeaderHint;
+import io.sluice.protocol.frame.OpenReplies;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.Receive;
+import io.sluice.protocol.frame.RepliesOpened;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxTest;
 import java.util.concurrent.CompletableFuture;
@@ -101,6 +103,26 @@ class LeaderHintIT {
             Publisher publisher = client.publisher("g");
             var unused = CompletableFuture.runAsync(() -> client.receiver("g/q").receive(1, 20_000));
             first.await(Receive.class);
+            hint();
+
+            assertStays(publisher);
+        }
+    }
+
+    @Test
+    void staysOnceItHasSentARequest() throws Exception {
+        first.features = Features.REPLIES;
+        first.script = (peer, frame) -> {
+            if (frame instanceof OpenReplies open) {
+                peer.send(new RepliesOpened(open.requestId(), "address"));
+            }
+            return false;
+        };
+        try (SluiceClient client = SluiceClient.connect(both().build())) {
+            Publisher publisher = client.publisher("g");
+            var unused = publisher.request("q", Message.of("question"), 60_000);
+            first.await(Publish.class);
+            first.stored.clear();
             hint();
 
             assertStays(publisher);

@@ -15,6 +15,9 @@ final class LeaderHints {
     /** Opening more again could use up the tenant's operations, and outlast the grace of its consumers. */
     private static final int MOST_HANDLES = 16;
 
+    /** With a shorter grace, a consumer that moves could lose its unacked messages to others. */
+    private static final int LEAST_GRACE_MS = 3_000;
+
     private static final long STEADY_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long REPEAT_NS = TimeUnit.SECONDS.toNanos(30);
 
@@ -43,12 +46,13 @@ final class LeaderHints {
         }
     }
 
-    /** Empty too if a move would lose something: consumers of several partitions cannot resume. */
+    /** Empty too if a consumer could not resume, as those of several partitions cannot. */
     private String commonLeader() {
         List<Integer> shards = new ArrayList<>();
         producers.open().forEach(producer -> shards.add(producer.route().shard()));
         for (ClientConsumer consumer : consumers.open()) {
-            if (!(consumer instanceof ConsumerSession single)) {
+            if (!(consumer instanceof ConsumerSession single)
+                    || scope.loop.settings().resumeGraceMs() < LEAST_GRACE_MS) {
                 return "";
             }
             shards.add(single.route().shard());

@@ -36,7 +36,7 @@ final class Harness {
     final ManualLoop time = new ManualLoop();
     final FakeShards shards = new FakeShards(() -> time);
     final FakeTenants tenants = new FakeTenants().add(ACME, "acme").add(BETA, "beta");
-    final GatewaySettings settings = TestSettings.plain();
+    final GatewaySettings settings;
     final GatewayMeters meters = new GatewayMeters(new NoMeters());
     final ClientList clients = new ClientList(() -> time.nowNs() / 1_000_000);
     private final Admission admission;
@@ -51,6 +51,11 @@ final class Harness {
 
     /** @param memoryBytes for what clients sent and for what they have not taken, half each */
     Harness(long memoryBytes) {
+        this(memoryBytes, TestSettings.plain());
+    }
+
+    Harness(long memoryBytes, GatewaySettings settings) {
+        this.settings = settings;
         memory = ClientMemory.of(memoryBytes);
         this.admission = tenants;
         loop = loop("n1", 0);
@@ -60,6 +65,7 @@ final class Harness {
 
     /** {@code acme} has this publish rate, and both tenants the gates of the real admission. */
     Harness(Limits.Rate publishMessages) {
+        settings = TestSettings.plain();
         memory = ClientMemory.of(64 << 20);
         tenants.limitPublish(ACME, publishMessages);
         AdmissionControl real = new AdmissionControl(tenants, new LocalTokenSource(new Clock()), new NoMeters());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.config.ShardNumbers;
 import io.sluice.gateway.session.Harness.Client;
 import io.sluice.gateway.testkit.TestClient;
+import io.sluice.gateway.testkit.TestSettings;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.frame.Connect;
 import io.sluice.protocol.frame.Features;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 final class LeaderHintsTest {
     private static final LeaderHint HINT = new LeaderHint("b:7610");
 
-    private final Harness harness = new Harness();
+    private Harness harness = new Harness();
     private Client client;
     private int producer;
     private long sentCount;
@@ -44,6 +45,21 @@ final class LeaderHintsTest {
         assertThat(hintsAfter(4, 200)).containsExactly(HINT);
         assertThat(hintsAfter(25, 200)).containsExactly(HINT);
         assertThat(hintsAfter(6, 200)).containsExactly(HINT, HINT);
+    }
+
+    @Test
+    void consumerIsToldIfItCanResume() {
+        connect(Features.LEADER_HINTS);
+        client.subscribe(1);
+        assertThat(hintsAfter(5, 200)).containsExactly(HINT);
+    }
+
+    @Test
+    void consumerWithoutAGraceIsNotTold() {
+        harness = new Harness(64 << 20, TestSettings.withoutGrace());
+        connect(Features.LEADER_HINTS);
+        client.subscribe(1);
+        assertThat(hintsAfter(5, 200)).isEmpty();
     }
 
     @Test

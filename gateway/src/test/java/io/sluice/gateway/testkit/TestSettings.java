@@ -44,6 +44,16 @@ public final class TestSettings {
 
     private static GatewaySettings with(
             TlsSettings tls, int connectTimeoutMs, int writeStallTimeoutMs, List<String> proxies) {
+        return with(tls, connectTimeoutMs, writeStallTimeoutMs, proxies, 5_000);
+    }
+
+    /** Consumers cannot resume. */
+    public static GatewaySettings withoutGrace() {
+        return with(new TlsSettings("", ""), CONNECT_TIMEOUT_MS, 5_000, List.of(), 0);
+    }
+
+    private static GatewaySettings with(
+            TlsSettings tls, int connectTimeoutMs, int writeStallTimeoutMs, List<String> proxies, int graceMs) {
         return new GatewaySettings(
                 "127.0.0.1",
                 "",
@@ -62,6 +72,6 @@ public final class TestSettings {
                 1_000,
                 4 << 20,
                 writeStallTimeoutMs,
-                5_000);
+                graceMs);
     }
 }

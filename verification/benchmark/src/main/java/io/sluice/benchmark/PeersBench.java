@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "peers",
         description = {
-            "Compares a node or a cluster with Kafka, Artemis and RabbitMQ: 1 producer, 1 consumer, confirmed and acked.",
+            "Compares Sluice with Kafka, Artemis and RabbitMQ: 1 producer, 1 consumer, confirmed and acked.",
             "Fetch them first: ./mvnw -f verification/benchmark/peers/kafka.xml, the same with artemis.xml,"
                     + " and build/tools.sh for RabbitMQ."
         },
@@ -169,6 +169,7 @@ final class PeersBench implements Callable<Integer> {
     }
 
     private void startAll() throws Exception {
+        Report.progress("starting the brokers");
         contenders.add(sluice("Sluice", nodeCount, ""));
         if (!before.isEmpty()) {
             contenders.add(sluice("before", nodeCount, before));
@@ -181,7 +182,6 @@ final class PeersBench implements Callable<Integer> {
     }
 
     private Contender sluice(String name, int count, String classPath) throws IOException {
-        Report.progress("starting " + name);
         LocalNodeSpec node = Cluster.node(options, "sluice" + contenders.size(), classPath);
         return new SluiceContender(name, Cluster.start(new LocalCluster.Spec(node, count, 0)));
     }

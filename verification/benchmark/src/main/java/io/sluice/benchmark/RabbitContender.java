@@ -23,7 +23,8 @@ record RabbitContender(RabbitBroker broker) implements Contender {
 
     @Override
     public String terms() {
-        return "a confirmed message is forced to disk on a majority (quorum queue). Its Java client connects to the leader, and acks "
+        return "a confirmed message is forced to disk on a majority (quorum queue)."
+                + " Its Java client connects to the leader, and acks "
                 + ACK_EVERY + " at once.";
     }
 

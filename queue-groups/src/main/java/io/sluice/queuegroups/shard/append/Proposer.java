@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * waits for all entries in flight. Under {@link Contention}, the same holds for the commands of {@link HeavyTenants}.
  * The work for an entry counts towards their next pause, by their part of it.
  *
- * <p><em>Invariants:</em> entries in flight take at most the bytes of {@code inFlightEntries} largest ones; every command
- * offered is told once how it went.
+ * <p><em>Invariants:</em> entries in flight take at most the bytes of {@code inFlightEntries} largest ones; every
+ * command offered is told once how it went.
  *
  * <p><em>Confined to:</em> the shard's context.
  */
