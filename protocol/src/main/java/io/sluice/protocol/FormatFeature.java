@@ -107,7 +107,13 @@ public enum FormatFeature {
     /** Commands carry what their tenant has in other shards. */
     QUOTAS_ACROSS_SHARDS(4),
     /** What clients of Kafka need: offsets in confirms, stamps, reads by offset, and ranges that a stream drops. */
-    KAFKA(4);
+    KAFKA(4),
+    /** A full audit log displaces the records of the tenant, and then of the key, that has most. */
+    FAIR_AUDIT(5),
+    /** Messages in outboxes count for what a change drops, and wait for a deleted queue while it is kept. */
+    KEPT_RESULTS(5),
+    /** Control entries and shards check again what a change was allowed to do. */
+    GUARDED_CHANGES(5);
 
     private final int since;
 

@@ -6,7 +6,7 @@ package io.sluice.protocol;
  */
 public final class FormatVersion {
     /** The newest version that this release reads and writes. */
-    public static final int NEWEST = 4;
+    public static final int NEWEST = 5;
 
     private FormatVersion() {}
 }
