@@ -1,6 +1,8 @@
 package io.sluice.tenantmanager.control.state;
 
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One change, or one refused attempt.
@@ -11,9 +13,10 @@ import java.util.List;
  * @param action for example {@code put tenant}
  * @param target what it was about, for example {@code acme/orders}
  * @param result {@code done}, {@code unchanged}, or why it was refused
+ * @param makers see {@link KeyLineage}; null in the formats before {@code FAIR_AUDIT}
  */
 public record AuditRecord(
-        long sequence, long timeMs, String who, String from, String action, String target, String what, String result) {
+        long sequence, long timeMs, String who, String from, String action, String target, String what, String result, @Nullable List<String> makers) {
     /** How {@code who} begins for a tenant's key. */
     public static final String KEY = "key ";
 
@@ -22,6 +25,11 @@ public record AuditRecord(
 
     /** Actions whose target is a tenant, though their names do not say so. */
     private static final List<String> ON_TENANTS = List.of("erase deleted", "hold expiry", "release expiry");
+
+    public AuditRecord(
+            long sequence, long timeMs, String who, String from, String action, String target, String what, String result) {
+        this(sequence, timeMs, who, from, action, target, what, result, null);
+    }
 
     /** Whether it is about that tenant or something of it. A plan or a node may have the same name. */
     public boolean isAbout(String tenant) {
@@ -37,11 +45,39 @@ public record AuditRecord(
 
     /** Whether a tenant can cause it: with its key, or by having the nodes do something later, such as end a key. */
     boolean countsForTenant() {
-        return byKey() || (who.equals(NODES) && target.contains(":"));
+        return byKey() || (who.equals(NODES) && (target.contains(":") || (makers != null && ON_TENANTS.contains(action))));
+    }
+
+    boolean changedSomething() {
+        return result.equals("done");
+    }
+
+    boolean repeats(AuditRecord other) {
+        return who.equals(other.who)
+                && action.equals(other.action)
+                && target.equals(other.target)
+                && what.equals(other.what)
+                && result.equals(other.result);
+    }
+
+    /**
+     * Its path in the tree by which the records of a tenant share their room: the makers of its key, the key, an empty
+     * name for the key's own records, and the action. No path is the start of another.
+     */
+    List<String> share() {
+        List<String> path = new ArrayList<>(makers == null ? List.of() : makers);
+        path.add(byKey() ? who.substring(KEY.length()) : "(" + who + ")");
+        path.add("");
+        path.add(action);
+        return path;
     }
 
     /** Whose key it was. */
     String tenant() {
+        return tenantIn(target);
+    }
+
+    static String tenantIn(String target) {
         int colon = target.indexOf(':');
         return colon < 0 ? target : target.substring(0, colon);
     }

@@ -238,7 +238,8 @@ public final class ControlState {
         Counters c = counters;
         long sequence = c.auditSequence() + 1;
         ControlCommand command = entry.command();
-        audit.add(new AuditRecord(
+        boolean fair = has(FormatFeature.FAIR_AUDIT);
+        AuditRecord record = new AuditRecord(
                 sequence,
                 c.timeMs(),
                 entry.who(),
@@ -246,7 +247,13 @@ public final class ControlState {
                 command.action(),
                 command.target(),
                 cut(what),
-                cut(result)));
+                cut(result),
+                fair ? KeyLineage.makers(tenant(AuditRecord.tenantIn(command.target())), entry.who()) : null);
+        if (!fair) {
+            audit.addInOrder(record);
+        } else if (!audit.addFairly(record, command.isAct())) {
+            return;
+        }
         counters = new Counters(c.lastIndex(), c.timeMs(), sequence, c.placed());
     }
 
@@ -254,7 +261,7 @@ public final class ControlState {
     public void restore(AuditRecord record) {
         Counters c = counters;
         if (record.sequence() > c.auditSequence()) {
-            audit.add(record);
+            audit.addInOrder(record);
             counters = new Counters(c.lastIndex(), c.timeMs(), record.sequence(), c.placed());
         }
     }
