@@ -99,17 +99,14 @@ public final class BackupCommand implements Runnable {
             ProgressLine progress = new ProgressLine(spec.commandLine().getErr());
 
             BackupDownload download = new BackupDownload(api, folder, (long) rate << 20, progress);
-            BackupManifest manifest = download.run(keep == null ? Integer.MAX_VALUE : keep);
+            BackupManifest manifest = download.run();
             progress.end("Backup %s is complete and verified: %s bytes, of which %s were copied."
                     .formatted(download.id(), Figures.count(manifest.bytes()), Figures.count(download.copiedBytes())));
             if (admin.printsJson()) {
                 admin.printer().print(row(download.id(), manifest).put("copiedBytes", download.copiedBytes()));
             }
             if (keep != null) {
-                // By its name the new one may not be the last, if a clock was wrong.
-                List<String> older = new ArrayList<>(folder.ids(BackupIds.branch(download.id())));
-                older.remove(download.id());
-                folder.delete(older.subList(0, Math.max(0, older.size() + 1 - keep)));
+                folder.delete(folder.displacedBy(download.id(), keep));
                 if (BackupIds.newestOfEach(folder.ids()).size() > 1) {
                     admin.say("Backups of this cluster's original or of its copies stay: see --list and --delete.");
                 }
@@ -152,8 +149,12 @@ public final class BackupCommand implements Runnable {
                 }
                 rows.add(row(id, folder.manifest(id)));
             } catch (IOException e) {
-                spec.commandLine().getErr().println(describe(e));
-                unusableCount++;
+                if (folder.ids().contains(id)) {
+                    spec.commandLine().getErr().println(describe(e));
+                    unusableCount++;
+                } else {
+                    admin.say("Backup " + id + " was deleted meanwhile.");
+                }
             }
         }
         admin.printer().print(rows);

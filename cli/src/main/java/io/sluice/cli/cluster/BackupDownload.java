@@ -59,8 +59,7 @@ final class BackupDownload {
         return copiedBytes;
     }
 
-    /** @param keepCount older backups of this cluster beyond so many are deleted first, which makes room */
-    BackupManifest run(int keepCount) throws IOException {
+    BackupManifest run() throws IOException {
         JsonNode recorded = patiently(() -> api.get(AdminApi.path("backups"))).path("last");
         branch = BackupIds.branch(recorded.path("id").asText());
         List<String> own = folder.ids(branch);
@@ -83,7 +82,6 @@ final class BackupDownload {
             if (last != null) {
                 checkOwner(last, begun, !own.isEmpty(), !recorded.isMissingNode());
             }
-            makeRoom(keepCount);
             manifest = store(begun);
         } catch (IOException | RuntimeException e) {
             try {
@@ -105,17 +103,6 @@ final class BackupDownload {
     private JsonNode begin() {
         path = AdminApi.path("backups", id());
         return patiently(() -> api.post(path, null));
-    }
-
-    private void makeRoom(int keepCount) {
-        try {
-            List<String> surplus = folder.surplus(branch, keepCount);
-            if (!surplus.isEmpty()) {
-                folder.delete(surplus);
-            }
-        } catch (IOException e) {
-            progress.end("No backup was deleted in advance: " + e.getMessage());
-        }
     }
 
     private BackupManifest store(JsonNode begun) throws IOException {

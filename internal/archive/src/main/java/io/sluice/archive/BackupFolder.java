@@ -9,6 +9,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -165,36 +166,81 @@ public final class BackupFolder {
                 }
             }
         }
+        if (!ids().contains(id)) {
+            throw new IOException("backup " + id + " was deleted while it was read: use another one");
+        }
         throw new IOException("backup %s is damaged: %s (%s of %s) %s; use another backup, or another copy of that file"
                 .formatted(id, store.describe(name), part.name(), log.name(), problem));
     }
 
     public void add(Part part, BackupStore.Content content) throws IOException {
+        if (lock.isLost()) {
+            throw StoreLease.takenOver(store);
+        }
         store.put(OBJECTS + part.sha256(), fingerprint(part), content);
     }
 
-    /** Completes a backup whose files were all added. */
+    /** Completes a backup whose files were all added or found. Throws if one is gone, or the lock was lost. */
     public void commit(String id, BackupManifest manifest) throws IOException {
         byte[] bytes = manifest.encode();
         BackupManifest.read(new ByteArrayInputStream(bytes), store.describe(id + SUFFIX));
-        lock.check();
+        lock.confirm();
+        if (lacksFiles(manifest)) {
+            throw incomplete(id);
+        }
         store.put(id + SUFFIX, Fingerprint.of(bytes), out -> out.write(bytes));
+        // That write may have been late. A whole backup stays even then: another writer may have kept only this one.
+        if (lacksFiles(manifest)) {
+            store.delete(id + SUFFIX);
+            throw incomplete(id);
+        }
+        checkAfterWriting(lock::confirm);
+    }
+
+    private boolean lacksFiles(BackupManifest manifest) throws IOException {
+        Set<String> stored = store.list(OBJECTS).keySet();
+        return manifest.parts().stream().anyMatch(part -> !stored.contains(part.sha256()));
+    }
+
+    private IOException incomplete(String id) {
+        return new IOException("files of backup " + id + " were deleted from " + location()
+                + " while it was taken, so it was given up: run it again");
+    }
+
+    /** No store can refuse a request that arrives after its sender has lost the lock. */
+    private static void checkAfterWriting(LockCheck check) throws IOException {
+        try {
+            check.run();
+        } catch (IOException e) {
+            throw new IOException(e.getMessage() + ", and check the backups with --verify", e);
+        }
+    }
+
+    private interface LockCheck {
+        void run() throws IOException;
+    }
+
+    /** The backups to delete so that {@code keepCount} of its branch stay with this one. Throws if it is damaged. */
+    public List<String> displacedBy(String id, int keepCount) throws IOException {
+        // By its name a new backup may not be the last, if a clock was wrong.
+        List<String> others = ids(BackupIds.branch(id)).stream()
+                .filter(other -> !other.equals(id))
+                .toList();
+        if (others.size() < keepCount) {
+            return List.of();
+        }
+        for (Part part : manifest(id).parts()) {
+            if (!has(part)) {
+                throw new IOException("backup " + id + " is damaged, so the older ones stay: see --verify and --delete");
+            }
+        }
+        return others.subList(0, others.size() + 1 - keepCount);
     }
 
     /** The backups of a branch beyond its newest ones. Throws if there are any, and the very newest is damaged. */
     public List<String> surplus(String branch, int keepCount) throws IOException {
         List<String> ids = ids(branch);
-        if (ids.size() <= keepCount) {
-            return List.of();
-        }
-        String newest = ids.get(ids.size() - 1);
-        for (Part part : manifest(newest).parts()) {
-            if (!has(part)) {
-                throw new IOException(
-                        "backup " + newest + " is damaged, so the older ones stay: see --verify and --delete");
-            }
-        }
-        return ids.subList(0, ids.size() - keepCount);
+        return ids.isEmpty() ? List.of() : displacedBy(ids.get(ids.size() - 1), keepCount);
     }
 
     /** Frees a disk of what a failed backup has copied. In an object store it stays for the next one. */
@@ -219,15 +265,17 @@ public final class BackupFolder {
                 }
             }
         }
-        for (String id : unwanted) {
-            lock.check();
-            store.delete(id + SUFFIX);
+        List<String> names = new ArrayList<>();
+        unwanted.forEach(id -> names.add(id + SUFFIX));
+        store.list(OBJECTS).keySet().stream()
+                .filter(name -> name.matches("[0-9a-f]{64}") && !needed.contains(name))
+                .forEach(name -> names.add(OBJECTS + name));
+        // The choice is right only if nobody else has written since the lock was taken.
+        lock.confirm();
+        for (String name : names) {
+            store.delete(name);
+            checkAfterWriting(lock::check);
         }
-        for (String name : store.list(OBJECTS).keySet()) {
-            if (name.matches("[0-9a-f]{64}") && !needed.contains(name)) {
-                lock.check();
-                store.delete(OBJECTS + name);
-            }
-        }
+        checkAfterWriting(lock::confirm);
     }
 }

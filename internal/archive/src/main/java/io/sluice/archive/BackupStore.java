@@ -27,8 +27,18 @@ public interface BackupStore extends Closeable {
 
     /** Keeps other writers out until it is closed. */
     interface WriteLock extends Closeable {
-        /** Throws if another writer has taken over. */
-        default void check() throws IOException {}
+        /** Throws unless the lock has been held without a break until now. It asks the store. */
+        default void confirm() throws IOException {}
+
+        /** The same, but it trusts an answer that is too recent for another writer to have taken over. */
+        default void check() throws IOException {
+            confirm();
+        }
+
+        /** Whether another writer is known to have taken over. It never waits. */
+        default boolean isLost() {
+            return false;
+        }
     }
 
     static boolean isUrl(String location) {

@@ -9,15 +9,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /** Backups in a folder, which may be on a network share. Locking and deleting need no free space. */
 record DiskStore(Path path) implements BackupStore {
-    private static final String DRAFT = BackupFolder.OBJECTS + "draft";
+    /** Each draft has a name of its own, since a writer that has lost its lock may still write to one. */
+    private static final String DRAFT = "draft";
 
     @Override
     public String describe(String name) {
@@ -49,7 +53,7 @@ record DiskStore(Path path) implements BackupStore {
 
     @Override
     public void put(String name, Fingerprint expected, Content content) throws IOException {
-        Path draft = path.resolve(DRAFT);
+        Path draft = path.resolve(BackupFolder.OBJECTS + DRAFT + "-" + UUID.randomUUID());
         try {
             try (FileOutputStream out = new FileOutputStream(draft.toFile())) {
                 content.writeTo(out);
@@ -98,7 +102,11 @@ record DiskStore(Path path) implements BackupStore {
             } else {
                 Files.createDirectories(objects);
             }
-            Files.deleteIfExists(path.resolve(DRAFT));
+            for (String name : list(BackupFolder.OBJECTS).keySet()) {
+                if (name.startsWith(DRAFT)) {
+                    Files.deleteIfExists(objects.resolve(name));
+                }
+            }
             return lock;
         } catch (IOException e) {
             lock.close();
@@ -111,7 +119,7 @@ record DiskStore(Path path) implements BackupStore {
                 path.resolve(BackupFolder.MARKER), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
             if (file.tryLock() != null) {
-                return file::close;
+                return new MarkerLock(this, file, markerKey());
             }
         } catch (IOException shareWithoutLocks) {
             file.close();
@@ -119,6 +127,28 @@ record DiskStore(Path path) implements BackupStore {
         }
         file.close();
         throw StoreLease.busy(this);
+    }
+
+    /** Tells one marker file from a later one of the same name. */
+    private Optional<Object> markerKey() throws IOException {
+        return Optional.ofNullable(Files.readAttributes(path.resolve(BackupFolder.MARKER), BasicFileAttributes.class)
+                .fileKey());
+    }
+
+    /** A lock on a marker that somebody has deleted keeps no writer out. */
+    private record MarkerLock(DiskStore store, FileChannel file, Optional<Object> key) implements WriteLock {
+        @Override
+        public void confirm() throws IOException {
+            if (!Files.exists(store.path.resolve(BackupFolder.MARKER)) || !store.markerKey().equals(key)) {
+                throw new IOException(store.describe(BackupFolder.MARKER)
+                        + " was deleted, so another backup may have taken over: run the command again");
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            file.close();
+        }
     }
 
     private void forceFolderOf(String name) {

@@ -3,6 +3,7 @@ package io.sluice.archive;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Executors;
@@ -11,8 +12,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The lock of a store that has none of its own. A writer keeps a file in {@code locks} fresh, and may write if it found
- * no other one there afterwards. The next writer deletes a stale file, which tells its owner. Safe for any thread.
+ * The lock of a store that has none of its own. A writer keeps a fresh file in {@code locks}, and may write once it has
+ * found no other one there. The next writer deletes a stale file, which tells its owner.
+ *
+ * <p><em>Invariants:</em> a holder never writes a name twice, so no late write can bring a deleted file back. A renewal
+ * counts only if the former file outlasted the writing of the new one. A lost lease stays lost. Safe for any thread.
  */
 public final class StoreLease implements BackupStore.WriteLock {
     private static final String LOCKS = "locks/";
@@ -21,9 +25,11 @@ public final class StoreLease implements BackupStore.WriteLock {
 
     private final BackupStore store;
     private final Duration renewal;
-    private final String own = UUID.randomUUID().toString();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private String own = UUID.randomUUID().toString();
     private long renewedMs;
+    private boolean closed;
+    private volatile boolean lost;
 
     private StoreLease(BackupStore store, Duration renewal) {
         this.store = store;
@@ -52,7 +58,12 @@ public final class StoreLease implements BackupStore.WriteLock {
         return new IOException("another backup writes to " + store.describe("") + ": wait until it ends");
     }
 
-    private void awaitOthers() throws IOException {
+    static IOException takenOver(BackupStore store) {
+        return new IOException(
+                "another backup took over " + store.describe("") + " while this one stalled: run it again");
+    }
+
+    private synchronized void awaitOthers() throws IOException {
         Map<String, Instant> first = freshOthers();
         for (Map<String, Instant> others = first; !others.isEmpty(); others = freshOthers()) {
             if (!first.entrySet().containsAll(others.entrySet())) {
@@ -72,28 +83,64 @@ public final class StoreLease implements BackupStore.WriteLock {
                     + " does not list a file that was just written: use a store with consistent listings");
         }
         Instant staleBefore = now.minus(renewal.multipliedBy(RENEWALS_UNTIL_STALE));
-        for (Map.Entry<String, Instant> other : others.entrySet()) {
-            if (other.getValue().isBefore(staleBefore)) {
-                store.delete(LOCKS + other.getKey());
-            }
+        List<String> stale = others.entrySet().stream()
+                .filter(other -> other.getValue().isBefore(staleBefore))
+                .map(Map.Entry::getKey)
+                .toList();
+        for (String name : stale) {
+            store.delete(LOCKS + name);
         }
-        others.values().removeIf(time -> time.isBefore(staleBefore));
+        if (stale.isEmpty()) {
+            return others;
+        }
+        // Their owner may have renewed just before the deletion. Only a later listing shows that.
+        others = store.list(LOCKS);
+        if (others.remove(own) == null || stale.stream().anyMatch(others::containsKey)) {
+            throw busy(store);
+        }
         return others;
     }
 
     /** By the wall clock, which also counts the time in which this machine slept. */
     @Override
     public synchronized void check() throws IOException {
-        long nowMs = System.currentTimeMillis();
-        if (Math.abs(nowMs - renewedMs) < renewal.toMillis()) {
-            return;
+        if (lost || Math.abs(System.currentTimeMillis() - renewedMs) >= renewal.toMillis()) {
+            confirm();
         }
-        if (!store.list(LOCKS).containsKey(own)) {
-            throw new IOException(
-                    "another backup took over " + store.describe("") + " while this one stalled: run it again");
+    }
+
+    @Override
+    public synchronized void confirm() throws IOException {
+        if (lost || closed) {
+            throw takenOver(store);
         }
-        store.touch(LOCKS + own);
-        renewedMs = nowMs;
+        long begunMs = System.currentTimeMillis();
+        String next = UUID.randomUUID().toString();
+        String surplus = next;
+        try {
+            store.touch(LOCKS + next);
+            lost = !store.list(LOCKS).keySet().containsAll(List.of(own, next));
+            if (lost) {
+                throw takenOver(store);
+            }
+            surplus = own;
+            own = next;
+            renewedMs = begunMs;
+        } finally {
+            deleteQuietly(surplus);
+        }
+        // The process may have been paused since the listing.
+        if (System.currentTimeMillis() - begunMs >= renewal.toMillis()) {
+            lost = !store.list(LOCKS).containsKey(own);
+            if (lost) {
+                throw takenOver(store);
+            }
+        }
+    }
+
+    @Override
+    public boolean isLost() {
+        return lost;
     }
 
     private void renewQuietly() {
@@ -106,9 +153,14 @@ public final class StoreLease implements BackupStore.WriteLock {
 
     @Override
     public synchronized void close() {
+        closed = true;
         timer.shutdown();
+        deleteQuietly(own);
+    }
+
+    private void deleteQuietly(String name) {
         try {
-            store.delete(LOCKS + own);
+            store.delete(LOCKS + name);
         } catch (IOException ignored) {
             // It becomes stale.
         }
