@@ -77,7 +77,8 @@ class DataLossGuardsTest {
                 + "'files':[{'name':'state/a','bytes':1}]}]}";
         String wrongChecksum = "{'last':{},'sha256':'" + "0".repeat(64) + "'}";
 
-        assertThat(run(Map.of("POST", begun, "GET", wrongChecksum), "backup", dir.toString(), "--keep=1")).isOne();
+        assertThat(run(Map.of("POST", begun, "GET", wrongChecksum), "backup", dir.toString(), "--keep=1"))
+                .isOne();
         assertThat(err.toString()).contains("cannot write");
         assertThat(folder.ids()).containsExactly("0", "1");
     }

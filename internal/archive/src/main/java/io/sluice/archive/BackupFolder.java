@@ -231,7 +231,8 @@ public final class BackupFolder {
         }
         for (Part part : manifest(id).parts()) {
             if (!has(part)) {
-                throw new IOException("backup " + id + " is damaged, so the older ones stay: see --verify and --delete");
+                throw new IOException(
+                        "backup " + id + " is damaged, so the older ones stay: see --verify and --delete");
             }
         }
         return others.subList(0, others.size() + 1 - keepCount);

@@ -139,7 +139,8 @@ record DiskStore(Path path) implements BackupStore {
     private record MarkerLock(DiskStore store, FileChannel file, Optional<Object> key) implements WriteLock {
         @Override
         public void confirm() throws IOException {
-            if (!Files.exists(store.path.resolve(BackupFolder.MARKER)) || !store.markerKey().equals(key)) {
+            if (!Files.exists(store.path.resolve(BackupFolder.MARKER))
+                    || !store.markerKey().equals(key)) {
                 throw new IOException(store.describe(BackupFolder.MARKER)
                         + " was deleted, so another backup may have taken over: run the command again");
             }

@@ -81,7 +81,10 @@ class LostLeaseTest {
     }
 
     private static Part part(int content) throws IOException {
-        return new Part("state/f" + content, 1, Fingerprint.of(new byte[] {(byte) content}).sha256());
+        return new Part(
+                "state/f" + content,
+                1,
+                Fingerprint.of(new byte[] {(byte) content}).sha256());
     }
 
     private static BackupManifest manifest(int content) throws IOException {

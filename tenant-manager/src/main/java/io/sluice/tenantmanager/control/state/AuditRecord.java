@@ -16,7 +16,15 @@ import org.jspecify.annotations.Nullable;
  * @param makers see {@link KeyLineage}; null in the formats before {@code FAIR_AUDIT}
  */
 public record AuditRecord(
-        long sequence, long timeMs, String who, String from, String action, String target, String what, String result, @Nullable List<String> makers) {
+        long sequence,
+        long timeMs,
+        String who,
+        String from,
+        String action,
+        String target,
+        String what,
+        String result,
+        @Nullable List<String> makers) {
     /** How {@code who} begins for a tenant's key. */
     public static final String KEY = "key ";
 
@@ -27,7 +35,14 @@ public record AuditRecord(
     private static final List<String> ON_TENANTS = List.of("erase deleted", "hold expiry", "release expiry");
 
     public AuditRecord(
-            long sequence, long timeMs, String who, String from, String action, String target, String what, String result) {
+            long sequence,
+            long timeMs,
+            String who,
+            String from,
+            String action,
+            String target,
+            String what,
+            String result) {
         this(sequence, timeMs, who, from, action, target, what, result, null);
     }
 
@@ -45,7 +60,8 @@ public record AuditRecord(
 
     /** Whether a tenant can cause it: with its key, or by having the nodes do something later, such as end a key. */
     boolean countsForTenant() {
-        return byKey() || (who.equals(NODES) && (target.contains(":") || (makers != null && ON_TENANTS.contains(action))));
+        return byKey()
+                || (who.equals(NODES) && (target.contains(":") || (makers != null && ON_TENANTS.contains(action))));
     }
 
     boolean changedSomething() {
