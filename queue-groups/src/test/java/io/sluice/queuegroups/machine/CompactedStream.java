@@ -49,7 +49,7 @@ final class CompactedStream {
     private final int epoch;
     private long roundCount;
     private final StoredMessageReader reader = new StoredMessageReader(
-            new LoggedMessages(new TestDisk(h.log::get), tenantId -> null),
+            new LoggedMessages(new TestDisk(index -> h.log.get(index)), tenantId -> null),
             new BodyReaders(0, new HeavyTenants(new Contention(() -> 0))));
 
     /** @param key null for none */

@@ -5,10 +5,12 @@ import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.StartPosition;
+import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.UsagePage;
+import io.sluice.queuegroups.api.command.CountReadsCommand;
 import io.sluice.queuegroups.api.command.DeleteGroupCommand;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.ForwardedCommand;
@@ -22,6 +24,7 @@ import io.sluice.queuegroups.api.command.SortLanesCommand;
 import io.sluice.queuegroups.api.command.StateHashCommand;
 import io.sluice.queuegroups.api.command.TransactionParts;
 import io.sluice.queuegroups.machine.context.MachineLimits;
+import io.sluice.queuegroups.machine.entry.CommandReader;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -34,8 +37,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -78,6 +84,33 @@ record RecordedLogs(Map<String, String> fields, List<List<Step>> logs) {
         return recorded;
     }
 
+    /** Adds the shortest scenario for each type of command that these logs lack. */
+    RecordedLogs withEveryCommand() {
+        Set<CommandType> logged = commandTypes();
+        List<List<ByteBuffer>> scenarios = new ArrayList<>(ScenarioLogs.all());
+        scenarios.sort(Comparator.comparingInt(List::size));
+        for (List<ByteBuffer> log : scenarios) {
+            if (logged.addAll(commandTypes(log.stream()))) {
+                add(log, Math.max(2, log.size() / 4));
+            }
+        }
+        return this;
+    }
+
+    Set<CommandType> commandTypes() {
+        return commandTypes(logs.stream().flatMap(List::stream).map(Step::entry));
+    }
+
+    private static Set<CommandType> commandTypes(Stream<ByteBuffer> entries) {
+        Set<CommandType> types = EnumSet.noneOf(CommandType.class);
+        entries.forEach(entry -> {
+            for (CommandReader command = new CommandReader(entry.duplicate()); command.next(); ) {
+                types.add(command.type());
+            }
+        });
+        return types;
+    }
+
     /** Each log gets about four snapshots. */
     static RecordedLogs recordScenarios() {
         RecordedLogs recorded = new RecordedLogs(new TreeMap<>(), new ArrayList<>());
@@ -96,6 +129,7 @@ record RecordedLogs(Map<String, String> fields, List<List<Step>> logs) {
         h.apply(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
         h.queue(TOPIC, QueueOptions.DEFAULT.with(Map.of("form", "stream", "defaultSubscription", "all")));
         h.apply(Harness.publish(2, h.openProducer(2), 1, false, TOPIC, Harness.plain(2, 3)));
+        h.apply(new CountReadsCommand(TOPIC, 2, 30).forGroup(Harness.TENANT, Harness.GROUP));
         h.apply(new SeekCommand(TOPIC, "all", StartPosition.offset(3)).forGroup(Harness.TENANT, Harness.GROUP));
         h.queue(TOPIC, QueueOptions.DEFAULT.with(QueueOption.DEFAULT_SUBSCRIPTION, "all"));
         h.queue(TOPIC, QueueOptions.DEFAULT.with(Map.of("form", "stream", "defaultSubscription", "all")));

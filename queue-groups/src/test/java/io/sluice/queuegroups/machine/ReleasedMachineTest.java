@@ -7,15 +7,12 @@ import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.machine.RecordedLogs.Step;
 import io.sluice.queuegroups.machine.context.MachineLimits;
-import io.sluice.queuegroups.machine.entry.CommandReader;
 import io.sluice.queuegroups.machine.entry.ShardEntry;
 import io.sluice.queuegroups.machine.entry.ShardEntryWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -42,11 +39,14 @@ class ReleasedMachineTest {
         return List.of(
                 new Release("machine", 1, "9b556f7eb4d59a5b6cd37020dffdb6aa1db28751ecf3e3bd42bd4792eca07956"),
                 new Release("machine", 2, "2c84fb2e1325aa79ef878bfd9215a639798fca195c55f4e8629208e93b40dacf"),
-                new Release("machine", 3, "8e961c218a5ff28ab7d2304de44dfee09a6ac0075184f5ee49bf762d513e8e3a"));
+                new Release("machine", 3, "8e961c218a5ff28ab7d2304de44dfee09a6ac0075184f5ee49bf762d513e8e3a"),
+                new Release("machine", 4, "7da19d9949b4fda098afa1d589a29a4ec47f20566259ac27b6aaf106e3553aa4"));
     }
 
     static List<Release> scenarios() {
-        return List.of(new Release("scenarios", 3, "d7d5382d1fe1dabe7631f161a5530e2465d8ee6d9b8cb5dcf887631e66aa19f7"));
+        return List.of(
+                new Release("scenarios", 3, "d7d5382d1fe1dabe7631f161a5530e2465d8ee6d9b8cb5dcf887631e66aa19f7"),
+                new Release("scenarios", 4, "579e9b263f6c65ee9a2129ba26fd4e2600424e106c61e841a16591e469fb6fa1"));
     }
 
     private static Path file(String kind, int format) {
@@ -56,7 +56,7 @@ class ReleasedMachineTest {
     @Test
     @EnabledIfSystemProperty(named = "sluice.release", matches = "\\d+", disabledReason = "records only when asked")
     void recordsTheLogsOfThisRelease() throws IOException {
-        RecordedLogs.record(SEEDS).write(file("machine", Integer.getInteger("sluice.release")));
+        RecordedLogs.record(SEEDS).withEveryCommand().write(file("machine", Integer.getInteger("sluice.release")));
     }
 
     @Test
@@ -68,13 +68,7 @@ class ReleasedMachineTest {
     @ParameterizedTest
     @MethodSource("releases")
     void theLogsHoldEveryCommandOfTheirRelease(Release release) throws IOException {
-        Set<CommandType> logged = EnumSet.noneOf(CommandType.class);
-        for (Step step : release.read().logs().stream().flatMap(List::stream).toList()) {
-            for (CommandReader command = new CommandReader(step.entry()); command.next(); ) {
-                logged.add(command.type());
-            }
-        }
-        assertThat(logged)
+        assertThat(release.read().commandTypes())
                 .containsAll(Stream.of(CommandType.values())
                         .filter(type -> type.knows(release.format()))
                         .toList());

@@ -7,9 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.platform.commons.annotation.Testable;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.HierarchyTraversalMode;
 import org.junit.platform.commons.support.ReflectionSupport;
@@ -21,7 +24,7 @@ final class ScenarioLogs {
     /** Leaves out the tests of bounds, whose states are large. */
     private static final int MAX_LOG_BYTES = 60_000;
 
-    /** Add the tests of a new feature here. Their parameterized methods are not run. */
+    /** Add the tests of a new feature here. Parameterized methods run with their listed values. */
     private static final List<Class<?>> TESTS = List.of(
             CountedMessagesTest.class,
             ExchangesTest.class,
@@ -35,7 +38,32 @@ final class ScenarioLogs {
             StreamTest.class,
             SubscriptionOptionsTest.class,
             FormConversionTest.class,
-            UsageBookTest.class);
+            UsageBookTest.class,
+            CompactionTest.class,
+            ConsumerGroupExpiryTest.class,
+            ExpiryHoldsTest.class,
+            IdleClockTest.class,
+            KeptQueuesTest.class,
+            OmittedKeysTest.class,
+            OverLimitTest.class,
+            PartitionOutboxesTest.class,
+            PlugInExchangesTest.class,
+            PoisonMessagesTest.class,
+            PoliciesTest.class,
+            PriorityLevelsTest.class,
+            QueueSurveyTest.class,
+            RecordTimesTest.class,
+            RoutedCopiesTest.class,
+            SessionLinesTest.class,
+            SharedPrefetchTest.class,
+            StampsTest.class,
+            StickyKeysTest.class,
+            TakeoverTest.class,
+            UnresumableConsumersTest.class);
+
+    /** The types of the fields through which a test reaches its harnesses. */
+    private static final List<Class<?>> HOLDERS =
+            List.of(Harness.class, TwoShards.class, RoutedGroup.class, CompactedStream.class, MqttTopic.class);
 
     private ScenarioLogs() {}
 
@@ -45,9 +73,12 @@ final class ScenarioLogs {
             logs.addAll(logsOf(new StateSimulation(seed), simulation -> simulation.run(100)));
         }
         logs.addAll(logsOf(new TransactionSimulation(1, TransactionSimulation.Fault.NONE), TransactionSimulation::run));
+        logs.addAll(logsOf(new FifoSimulationTest(), simulation -> simulation.eachAnswerIsThatOfTheModel(1)));
         for (Class<?> type : TESTS) {
-            for (Method test : AnnotationSupport.findAnnotatedMethods(type, Test.class, ORDER)) {
-                logsOf(ReflectionSupport.newInstance(type), instance -> run(test, instance)).stream()
+            for (Method test : AnnotationSupport.findAnnotatedMethods(type, Testable.class, ORDER)) {
+                arguments(test)
+                        .map(values -> logsOf(ReflectionSupport.newInstance(type), it -> run(test, it, values)))
+                        .flatMap(List::stream)
                         .filter(log -> log.size() > 2
                                 && log.stream().mapToInt(ByteBuffer::remaining).sum() < MAX_LOG_BYTES)
                         .forEach(logs::add);
@@ -56,10 +87,33 @@ final class ScenarioLogs {
         return logs;
     }
 
-    private static void run(Method test, Object instance) {
+    /** The arguments of each run. A method with another source of arguments is not run. */
+    private static Stream<Object[]> arguments(Method test) {
+        if (test.getParameterCount() == 0) {
+            return Stream.<Object[]>of(new Object[0]);
+        }
+        List<Object> values = new ArrayList<>();
+        ValueSource listed = test.getAnnotation(ValueSource.class);
+        if (listed != null) {
+            LongStream.of(listed.longs()).forEach(values::add);
+            for (boolean value : listed.booleans()) {
+                values.add(value);
+            }
+        }
+        EnumSource constants = test.getAnnotation(EnumSource.class);
+        if (constants != null) {
+            List<String> names = List.of(constants.names());
+            Stream.of(test.getParameterTypes()[0].getEnumConstants())
+                    .filter(constant -> names.isEmpty() || names.contains(((Enum<?>) constant).name()))
+                    .forEach(values::add);
+        }
+        return values.stream().map(value -> new Object[] {value});
+    }
+
+    private static void run(Method test, Object instance, Object[] arguments) {
         AnnotationSupport.findAnnotatedMethods(instance.getClass(), BeforeEach.class, ORDER)
                 .forEach(before -> ReflectionSupport.invokeMethod(before, instance));
-        ReflectionSupport.invokeMethod(test, instance);
+        ReflectionSupport.invokeMethod(test, instance, arguments);
     }
 
     private static <T> List<List<ByteBuffer>> logsOf(T owner, Consumer<T> scenario) {
@@ -71,14 +125,17 @@ final class ScenarioLogs {
     /** Scenarios delete the entries that the machine has released. The returned list gets and keeps all of them. */
     private static List<ByteBuffer> watch(Harness h) {
         List<ByteBuffer> entries = new ArrayList<>(h.log.values());
-        ShardMachine watched = h.machine;
         try {
             Field log = Harness.class.getDeclaredField("log");
             log.setAccessible(true);
             log.set(h, new TreeMap<Long, ByteBuffer>(h.log) {
+                private ShardMachine watched = h.machine;
+
                 @Override
                 public ByteBuffer put(Long index, ByteBuffer entry) {
-                    if (h.machine.equals(watched)) {
+                    // A machine that was restarted continues the log. That of another shard does not.
+                    if (h.machine.equals(watched) || h.machine.stateHash() == watched.stateHash()) {
+                        watched = h.machine;
                         entries.add(entry);
                     }
                     return super.put(index, entry);
@@ -98,9 +155,9 @@ final class ScenarioLogs {
             return two.shards.stream();
         }
         return Stream.of(owner.getClass().getDeclaredFields())
-                .filter(field -> List.of(Harness.class, TwoShards.class, RoutedGroup.class)
-                        .contains(field.getType()))
+                .filter(field -> HOLDERS.contains(field.getType()))
                 .flatMap(field -> harnesses(
-                        ReflectionSupport.tryToReadFieldValue(field, owner).getOrThrow(IllegalStateException::new)));
+                        ReflectionSupport.tryToReadFieldValue(field, owner).getOrThrow(IllegalStateException::new)))
+                .distinct();
     }
 }

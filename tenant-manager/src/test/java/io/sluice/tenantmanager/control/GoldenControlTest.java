@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -56,9 +57,7 @@ class GoldenControlTest {
         return entries;
     }
 
-    @ParameterizedTest
-    @MethodSource("logs")
-    void theLogLeadsToTheSnapshotOfItsRelease(Path log) throws IOException {
+    private void writeSnapshotAfter(Path log) throws IOException {
         ControlState state = new ControlState();
         ControlMachine machine = new ControlMachine(state);
         long index = 0;
@@ -66,6 +65,20 @@ class GoldenControlTest {
             machine.apply(++index, entry);
         }
         new SnapshotFile().capture(state).write(folder);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "sluice.release", matches = "\\d+", disabledReason = "records only when asked")
+    void recordsTheSnapshotOfThisRelease() throws IOException {
+        Path log = release(Integer.getInteger("sluice.release"));
+        writeSnapshotAfter(log);
+        Files.copy(folder.resolve(SNAPSHOT), log.resolve(SNAPSHOT));
+    }
+
+    @ParameterizedTest
+    @MethodSource("logs")
+    void theLogLeadsToTheSnapshotOfItsRelease(Path log) throws IOException {
+        writeSnapshotAfter(log);
         assertThat(folder.resolve(SNAPSHOT)).hasSameBinaryContentAs(log.resolve(SNAPSHOT));
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.client.SluiceClient;
 import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.protocol.Message;
+import io.sluice.protocol.Partitions;
 import io.sluice.systemtests.ClientScript.Language;
 import io.vertx.core.json.JsonObject;
 import java.io.File;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The Java, Node.js and Python clients of the newest release and of format 1, against a node of this build. */
+/** The Java, Node.js and Python clients of the newest release and of the formats 1 and 3, against a node of this build. */
 @Tag("long")
 @Timeout(180)
 class OldClientsIT {
@@ -60,16 +61,18 @@ class OldClientsIT {
     @Test
     @Timeout(900)
     void aJavaProgramWorksWithTheClientOfFormat1(@TempDir Path dir) throws Exception {
-        Path sources = OldRelease.sources(1);
-        runFormat1Program(
-                dir,
-                "java-1",
-                Stream.of(OldRelease.ofFormat(0).clientClassPath().split(File.pathSeparator))
-                        .filter(jar -> !new File(jar).getName().matches("(sluice|logback)-.*"))
-                        .collect(joining(File.pathSeparator)),
-                sources.resolve("client/src/main/java")
-                        + File.pathSeparator
-                        + sources.resolve("protocol/src/main/java"));
+        runFormat1Program(dir, "java-1", libraries(OldRelease.ofFormat(0)), clientSources(1));
+    }
+
+    private static String libraries(OldRelease of) {
+        return Stream.of(of.clientClassPath().split(File.pathSeparator))
+                .filter(jar -> !new File(jar).getName().matches("(sluice|logback)-.*"))
+                .collect(joining(File.pathSeparator));
+    }
+
+    private static String clientSources(int format) throws Exception {
+        Path sources = OldRelease.sources(format);
+        return sources.resolve("client/src/main/java") + File.pathSeparator + sources.resolve("protocol/src/main/java");
     }
 
     private static void runFormat1Program(Path dir, String tenant, String jars, String sourcePath) throws Exception {
@@ -98,12 +101,36 @@ class OldClientsIT {
     @Test
     @DisabledIfSystemProperty(named = "sluice.old.format", matches = "[12]")
     void aJavaProgramUsesTheFeaturesOfFormat3(@TempDir Path dir) throws Exception {
-        Cli shell = new Cli(dir, node, "java-3", onboardWithForms("java-3"));
+        runFormat3Program(dir, "java-forms", release.clientClassPath(), "");
+    }
 
-        assertThat(runProgram("Format3Program", shell, dir, release.clientClassPath(), ""))
+    @Test
+    @DisabledIfSystemProperty(named = "sluice.old.format", matches = "[12]")
+    void aJavaProgramWorksWithTheClientOfFormat3(@TempDir Path dir) throws Exception {
+        runFormat3Program(dir, "java-3", libraries(release), clientSources(3));
+    }
+
+    private static void runFormat3Program(Path dir, String tenant, String jars, String sourcePath) throws Exception {
+        Cli shell = new Cli(dir, node, tenant, onboardWithForms(tenant));
+
+        assertThat(runProgram("Format3Program", shell, dir, jars, sourcePath))
                 .containsExactly("offset 2", "billed {total=4000}", "pong");
-        node.awaitHeld("java-3", "g/work", 1);
-        node.awaitHeld("java-3", "bills/open", 2);
+        node.awaitHeld(tenant, "g/work", 1);
+        node.awaitHeld(tenant, "bills/open", 2);
+    }
+
+    @Test
+    @DisabledIfSystemProperty(named = "sluice.old.format", matches = "[123]")
+    void aJavaProgramUsesThePartitionsOfFormat4(@TempDir Path dir) throws Exception {
+        String key = node.onboard("java-4", new JsonObject(), "parts/orders", "bills/open");
+        node.define("java-4", "parts/orders", JsonObject.of("partitions", 4, "orderByKey", true));
+
+        assertThat(runProgram("Format4Program", new Cli(dir, node, "java-4", key), dir, release.clientClassPath(), ""))
+                .containsExactlyElementsOf(Stream.of("a", "b", "c", "d")
+                        .map(name -> name + " in " + Partitions.ofKey(name, 4) + ": 12")
+                        .toList());
+        node.awaitEmpty("java-4", "parts/orders");
+        node.awaitHeld("java-4", "bills/open", 8);
     }
 
     @ParameterizedTest
@@ -147,6 +174,7 @@ class OldClientsIT {
     void scriptsPublishConsumeAndUnderstandRefusals(Language language, String folder) throws Exception {
         language.assumeInstalled();
         checkScripts(language, release.folder().resolve(folder));
+        checkScripts(language, OldRelease.sources(3).resolve(folder));
         checkScripts(language, OldRelease.sources(1).resolve(folder));
     }
 

@@ -49,6 +49,9 @@ record OldRelease(Path folder) {
         if (format >= 3) {
             all.addAll(List.of("--amqp-port", "0", "--mqtt-port", "0", TestCluster.LEADERS_STAY));
         }
+        if (format >= 4) {
+            all.addAll(List.of("--kafka-port", "0"));
+        }
         return all.toArray(String[]::new);
     }
 

@@ -100,7 +100,7 @@ class ReleaseArchivesIT {
             List<Stored> all = Stored.writeTenants(node, format, "acme", LEASE_MS);
             // The second backup builds on the first, and holds the record of it.
             run(release, node, "backup backups");
-            for (Stored tenant : all) {
+            for (Stored tenant : all.stream().filter(Stored::isExported).toList()) {
                 run(release, node, "tenant export " + tenant.name() + " --file " + tenant.name() + ".sluice");
             }
             all.add(StoredPlatform.write(node));

@@ -80,9 +80,8 @@ class ReleaseCopiesIT {
         Files.copy(
                 copies.resolve("cluster.secret"),
                 Files.createDirectory(dir.resolve("new")).resolve("cluster.secret"));
-        List<Stored> tenants = Stored.readNotes(copies).stream()
-                .filter(stored -> !(stored instanceof StoredPlatform))
-                .toList();
+        List<Stored> tenants =
+                Stored.readNotes(copies).stream().filter(Stored::isExported).toList();
         assertThat(tenants).isNotEmpty();
         try (TestNode node = start()) {
             for (Stored tenant : tenants) {

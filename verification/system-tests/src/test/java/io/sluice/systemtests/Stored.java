@@ -27,7 +27,12 @@ interface Stored {
     /** Checks definitions and counts. It can be repeated. */
     void checkWithoutTaking(LocalNode node) throws Exception;
 
-    /** The same for a tenant that came from an export. */
+    /** Whether the export of a tenant holds this state. */
+    default boolean isExported() {
+        return true;
+    }
+
+    /** Checks definitions and counts of a tenant that came from an export. */
     default void checkImported(LocalNode node) throws Exception {
         checkWithoutTaking(node);
     }
@@ -40,6 +45,11 @@ interface Stored {
         List<Stored> all = new ArrayList<>();
         if (format >= 3) {
             all.add(StoredForms.write(node, name + "-forms"));
+        }
+        if (format >= 4) {
+            all.add(StoredPartitions.write(node, name + "-partitions"));
+            all.add(StoredKafka.write(node, name + "-kafka"));
+            all.add(StoredDeletions.write(node, name + "-deletions"));
         }
         all.add(StoredTenant.write(node, name, leaseMs));
         return all;
@@ -67,6 +77,9 @@ interface Stored {
         return switch (notes.getString("kind", "")) {
             case "forms" -> new StoredForms(notes);
             case "platform" -> new StoredPlatform(notes);
+            case "partitions" -> new StoredPartitions(notes);
+            case "kafka" -> new StoredKafka(notes);
+            case "deletions" -> new StoredDeletions(notes);
             default -> new StoredTenant(notes);
         };
     }

@@ -53,6 +53,11 @@ record StoredPlatform(JsonObject notes) implements Stored {
     }
 
     @Override
+    public boolean isExported() {
+        return false;
+    }
+
+    @Override
     public void checkWithoutTaking(LocalNode node) throws Exception {
         checkAnswer(node, "/v1/identity");
         assertThat(get(node, "/v1/tenants/placed/placement").getString("role")).isEqualTo("dedicated");
