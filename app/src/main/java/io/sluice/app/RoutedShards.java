@@ -12,6 +12,7 @@ import io.sluice.queuegroups.api.ForeignImage;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
+import io.sluice.queuegroups.api.OutboxLoads;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.PolicyQuery;
@@ -226,6 +227,11 @@ final class RoutedShards implements DataShards {
     @Override
     public Future<ExpiryPage> expiry(int shard, ExpiryPage.Query query) {
         return ask(router -> router.expiry(shard, query));
+    }
+
+    @Override
+    public Future<OutboxLoads> outboxes(int shard, OutboxLoads.Query query) {
+        return ask(router -> router.outboxes(shard, query));
     }
 
     @Override

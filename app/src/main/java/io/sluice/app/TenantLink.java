@@ -167,6 +167,11 @@ final class TenantLink implements TenantLookup, UsageListener {
     }
 
     @Override
+    public boolean isKept(long groupId, long queueId) {
+        return directory.isKept(groupId, queueId);
+    }
+
+    @Override
     public boolean wasDeleted(long tenantId, long groupId) {
         return directory.wasDeleted(tenantId, groupId);
     }

@@ -13,6 +13,7 @@ import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.MoveStatus;
 import io.sluice.queuegroups.api.Origin;
+import io.sluice.queuegroups.api.OutboxLoads;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.PolicyQuery;
@@ -391,6 +392,11 @@ public final class FakeShards implements ShardRouter {
     @Override
     public Future<ExpiryPage> expiry(int shard, ExpiryPage.Query query) {
         return Future.succeededFuture(ExpiryPage.EMPTY);
+    }
+
+    @Override
+    public Future<OutboxLoads> outboxes(int shard, OutboxLoads.Query query) {
+        return Future.succeededFuture(OutboxLoads.EMPTY);
     }
 
     @Override

@@ -27,13 +27,39 @@ public record QueueSurvey(
     /**
      * Asks for a page.
      *
-     * @param queues by id; empty for all queues
+     * @param queues by id, and then also deleted ones that are kept; empty for all living queues
      * @param policyChange the bytes of a {@link RoutingChange}, or none
      * @param presenceId if it is not 0, only that presence is looked at
+     * @param arrivals what waits for the group's queues in outboxes; only from format version 5 on
      */
-    public record Query(long groupId, long afterId, List<Proposed> queues, ByteBuffer policyChange, long presenceId) {
+    public record Query(
+            long groupId,
+            long afterId,
+            List<Proposed> queues,
+            ByteBuffer policyChange,
+            long presenceId,
+            List<Arriving> arrivals) {
+        public Query(long groupId, long afterId, List<Proposed> queues, ByteBuffer policyChange, long presenceId) {
+            this(groupId, afterId, queues, policyChange, presenceId, List.of());
+        }
+
         public @Nullable RoutingChange decodedChange() {
             return policyChange.hasRemaining() ? RoutingChange.ofBytes(bytesOf(policyChange)) : null;
+        }
+    }
+
+    /**
+     * The confirmed messages that wait for one queue, in the outboxes of all groups.
+     *
+     * @param results those of them that transactions have left in other groups
+     */
+    public record Arriving(long queueId, long messages, long bytes, long results) {
+        public static Arriving none(long queueId) {
+            return new Arriving(queueId, 0, 0, 0);
+        }
+
+        public Arriving plus(Arriving other) {
+            return new Arriving(queueId, messages + other.messages, bytes + other.bytes, results + other.results);
         }
     }
 
@@ -56,6 +82,7 @@ public record QueueSurvey(
      * One queue.
      *
      * @param own its present options, without those of a policy
+     * @param messages those that a deletion would drop, also in outboxes; partition 0 counts what it forwards
      * @param purgeable the messages that a purge would drop
      * @param forwarding those of them that wait for other partitions
      */
@@ -77,7 +104,7 @@ public record QueueSurvey(
     /**
      * The messages that would leave a queue by the change.
      *
-     * @param overflowing those beyond its new bounds; for a bound of bytes by their average size
+     * @param overflowing those beyond its new bounds, also once its outboxes are forwarded; for a bound of bytes by their average size
      * @param expiring those beyond {@code lifeMs}
      * @param counted false if {@code expiring} is only an upper bound
      * @param idleMs the shorter time after which a local queue would end unused, or 0

@@ -53,6 +53,9 @@ public interface ShardRouter {
     /** What queues hold, and what a change would drop. Only from format version 4 on. */
     Future<QueueSurvey> survey(int shard, QueueSurvey.Query query);
 
+    /** What waits in a tenant's outboxes. Only from format version 5 on. */
+    Future<OutboxLoads> outboxes(int shard, OutboxLoads.Query query);
+
     /** Presences or local queues of a group. */
     Future<LocalsPage> locals(int shard, LocalsPage.Query query);
 

@@ -34,6 +34,11 @@ public interface TenantLookup {
         return false;
     }
 
+    /** Whether the queue, or its group, is deleted and may return, so that results wait for it. */
+    default boolean isKept(long groupId, long queueId) {
+        return false;
+    }
+
     /** Whether this node lets clients in: it has started, and misses no change of tenants. */
     default boolean servesClients() {
         return true;

@@ -3,8 +3,10 @@ package io.sluice.queuegroups.bus;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.QueueId;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.vertx.core.buffer.Buffer;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,7 +31,19 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
     private static final byte USED = 20;
     private static final byte EXPORTING = 21;
     private static final byte OVERDUE = 22;
+    private static final byte SURVEYING_ARRIVALS = 23;
+    private static final byte OUTBOXES = 24;
     private static final byte STREAMS = 30;
+
+    private static final RecordWire<PlainSurvey> PLAIN_SURVEY = new RecordWire<>(PlainSurvey.class);
+
+    /** A query without arrivals, as nodes of format 4 read it. */
+    record PlainSurvey(
+            long groupId, long afterId, List<QueueSurvey.Proposed> queues, ByteBuffer policyChange, long presenceId) {
+        QueueSurvey.Query query() {
+            return new QueueSurvey.Query(groupId, afterId, queues, policyChange, presenceId);
+        }
+    }
 
     @Override
     public void write(Buffer target, ShardAsk ask) {
@@ -43,7 +57,9 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
             target.appendByte(STATS).appendInt(stats.queues().size());
             stats.queues().forEach(queue -> target.appendLong(queue.groupId()).appendLong(queue.queueId()));
         } else if (ask instanceof ShardAsk.Surveying surveying) {
-            RecordWire.SURVEY_QUERY.write(target.appendByte(SURVEYING), surveying.query());
+            writeSurvey(target, surveying.query());
+        } else if (ask instanceof ShardAsk.OfOutboxes outboxes) {
+            RecordWire.OUTBOXES_QUERY.write(target.appendByte(OUTBOXES), outboxes.query());
         } else if (ask instanceof ShardAsk.Locals locals) {
             RecordWire.LOCALS_QUERY.write(target.appendByte(LOCALS), locals.query());
         } else if (ask instanceof ShardAsk.OfRoute route) {
@@ -81,6 +97,21 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
         }
     }
 
+    private static void writeSurvey(Buffer target, QueueSurvey.Query query) {
+        if (query.arrivals().isEmpty()) {
+            PLAIN_SURVEY.write(
+                    target.appendByte(SURVEYING),
+                    new PlainSurvey(
+                            query.groupId(),
+                            query.afterId(),
+                            query.queues(),
+                            query.policyChange(),
+                            query.presenceId()));
+        } else {
+            RecordWire.SURVEY_QUERY.write(target.appendByte(SURVEYING_ARRIVALS), query);
+        }
+    }
+
     @Override
     public ShardAsk read(Buffer source, int position) {
         CommandWire.requireVersion(source.getByte(position), VERSION);
@@ -88,7 +119,10 @@ final class AskWire implements LocalCodec.WireForm<ShardAsk> {
             case DEFINE -> define(source, position + 2);
             case STREAMS -> new ShardAsk.OfStreams(RecordWire.STREAM_READ.read(source, position + 2));
             case STATS -> new ShardAsk.Stats(queues(source, position + 2));
-            case SURVEYING -> new ShardAsk.Surveying(RecordWire.SURVEY_QUERY.read(source, position + 2));
+            case SURVEYING ->
+                new ShardAsk.Surveying(PLAIN_SURVEY.read(source, position + 2).query());
+            case OUTBOXES -> new ShardAsk.OfOutboxes(RecordWire.OUTBOXES_QUERY.read(source, position + 2));
+            case SURVEYING_ARRIVALS -> new ShardAsk.Surveying(RecordWire.SURVEY_QUERY.read(source, position + 2));
             case LOCALS -> new ShardAsk.Locals(RecordWire.LOCALS_QUERY.read(source, position + 2));
             case ROUTE -> new ShardAsk.OfRoute(RecordWire.ROUTE_PROBE.read(source, position + 2));
             case ROUTINGS -> new ShardAsk.Routings(RecordWire.ROUTING_WANTED.read(source, position + 2));

@@ -12,6 +12,7 @@ public final class BusCodecs {
     private static final String REPORT = "sluice.report";
     private static final String STATS = "sluice.stats";
     private static final String SURVEY = "sluice.survey";
+    private static final String OUTBOXES = "sluice.outboxes";
     private static final String MOVE_STATUS = "sluice.move-status";
     private static final String MOVE_PROGRESS = "sluice.move-progress";
     private static final String PEEKED = "sluice.peeked";
@@ -34,6 +35,7 @@ public final class BusCodecs {
         bus.registerCodec(new LocalCodec<>(REPORT, RecordWire.LOOP_REPORT));
         bus.registerCodec(new LocalCodec<>(STATS, new QueueReportsWire()));
         bus.registerCodec(new LocalCodec<>(SURVEY, RecordWire.SURVEY));
+        bus.registerCodec(new LocalCodec<>(OUTBOXES, RecordWire.OUTBOXES));
         bus.registerCodec(new LocalCodec<>(MOVE_STATUS, RecordWire.MOVE_STATUS));
         bus.registerCodec(new LocalCodec<>(MOVE_PROGRESS, RecordWire.MOVE_PROGRESS));
         bus.registerCodec(new LocalCodec<>(PEEKED, RecordWire.PEEKED));
@@ -59,6 +61,7 @@ public final class BusCodecs {
                         ROUTING,
                         STATS,
                         SURVEY,
+                        OUTBOXES,
                         MOVE_STATUS,
                         MOVE_PROGRESS,
                         PEEKED,
@@ -100,6 +103,11 @@ public final class BusCodecs {
     /** Options for a reply of {@link io.sluice.queuegroups.api.QueueSurvey}. */
     public static DeliveryOptions forSurvey() {
         return new DeliveryOptions().setCodecName(SURVEY);
+    }
+
+    /** Options for a reply of {@link io.sluice.queuegroups.api.OutboxLoads}. */
+    public static DeliveryOptions forOutboxes() {
+        return new DeliveryOptions().setCodecName(OUTBOXES);
     }
 
     /** Options for a reply of {@link io.sluice.queuegroups.api.MoveStatus}. */

@@ -13,6 +13,7 @@ import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.MoveStatus;
 import io.sluice.queuegroups.api.NodeIdentity;
 import io.sluice.queuegroups.api.Origin;
+import io.sluice.queuegroups.api.OutboxLoads;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.PolicyQuery;
@@ -159,6 +160,11 @@ public final class BusRouter implements ShardRouter {
                 shard,
                 new ShardAsk.Overdue(query),
                 nowMs() + (ShardNumbers.isMemoryShard(shard) ? 0 : REQUEST_TIMEOUT_MS));
+    }
+
+    @Override
+    public Future<OutboxLoads> outboxes(int shard, OutboxLoads.Query query) {
+        return ask(shard, new ShardAsk.OfOutboxes(query), nowMs() + REQUEST_TIMEOUT_MS);
     }
 
     @Override

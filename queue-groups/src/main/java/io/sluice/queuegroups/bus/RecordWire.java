@@ -7,6 +7,7 @@ import io.sluice.queuegroups.api.ExportPart;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.MoveStatus;
+import io.sluice.queuegroups.api.OutboxLoads;
 import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.PolicyQuery;
 import io.sluice.queuegroups.api.QueueSurvey;
@@ -22,6 +23,8 @@ final class RecordWire<T> implements LocalCodec.WireForm<T> {
     static final RecordWire<LoopReport> LOOP_REPORT = new RecordWire<>(LoopReport.class);
     static final RecordWire<QueueSurvey.Query> SURVEY_QUERY = new RecordWire<>(QueueSurvey.Query.class);
     static final RecordWire<QueueSurvey> SURVEY = new RecordWire<>(QueueSurvey.class);
+    static final RecordWire<OutboxLoads.Query> OUTBOXES_QUERY = new RecordWire<>(OutboxLoads.Query.class);
+    static final RecordWire<OutboxLoads> OUTBOXES = new RecordWire<>(OutboxLoads.class);
     static final RecordWire<LocalsPage.Query> LOCALS_QUERY = new RecordWire<>(LocalsPage.Query.class);
     static final RecordWire<LocalsPage> LOCALS = new RecordWire<>(LocalsPage.class);
     static final RecordWire<ConsumerGroupPage.Query> CONSUMER_GROUPS_QUERY =

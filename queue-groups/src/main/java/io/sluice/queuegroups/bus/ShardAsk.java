@@ -5,6 +5,7 @@ import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.ExportAsk;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveOrder;
+import io.sluice.queuegroups.api.OutboxLoads;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PolicyQuery;
 import io.sluice.queuegroups.api.QueueId;
@@ -48,6 +49,9 @@ public sealed interface ShardAsk {
 
     /** The reply is a {@link QueueSurvey}. */
     record Surveying(QueueSurvey.Query query) implements ShardAsk {}
+
+    /** The reply is the {@link OutboxLoads}. */
+    record OfOutboxes(OutboxLoads.Query query) implements ShardAsk {}
 
     /** The reply is an {@link ExpiryPage}. */
     record Overdue(ExpiryPage.Query query) implements ShardAsk {}

@@ -25,6 +25,7 @@ import io.sluice.queuegroups.bus.CommandBatch;
 import io.sluice.queuegroups.bus.LoopReport;
 import io.sluice.queuegroups.bus.ShardAsk;
 import io.sluice.queuegroups.machine.ConsumerGroupQueries;
+import io.sluice.queuegroups.machine.OutboxQueries;
 import io.sluice.queuegroups.machine.RouteProbes;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.machine.entry.ShardEntry;
@@ -111,12 +112,20 @@ final class ShardRequests {
                     .onComplete(page -> message.reply(page, pageOptions), failure -> fail(message, failure));
         } else if (body instanceof ShardAsk.Define define) {
             define(define.command(), message);
-        } else if (body instanceof ShardAsk.Stats stats) {
+        } else {
+            question(body, message);
+        }
+    }
+
+    private void question(Object body, Message<Object> message) {
+        if (body instanceof ShardAsk.Stats stats) {
             stats(stats, message);
         } else if (body instanceof ShardAsk.Subscriptions list) {
             subscriptions(list, message);
         } else if (body instanceof ShardAsk.Surveying surveying) {
             survey(surveying.query(), message);
+        } else if (body instanceof ShardAsk.OfOutboxes outboxes) {
+            answer(message, BusCodecs.forOutboxes(), machine -> OutboxQueries.answer(machine, outboxes.query()));
         } else if (body instanceof ShardAsk.Locals locals) {
             answer(message, BusCodecs.forLocals(), machine -> machine.locals(locals.query()));
         } else if (body instanceof ShardAsk.OfConsumerGroups groups) {

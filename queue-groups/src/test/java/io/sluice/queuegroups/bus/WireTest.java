@@ -19,6 +19,7 @@ import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
 import io.sluice.queuegroups.api.MoveStatus;
 import io.sluice.queuegroups.api.Origin;
+import io.sluice.queuegroups.api.OutboxLoads;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.PolicyQuery;
@@ -150,6 +151,18 @@ class WireTest {
                 new QueueSurvey(List.of(new QueueSurvey.Surveyed(1, "q", bytes, 2, 3, 1, 4, 5, excess)), 1, 2, 3, true);
         assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
         assertThat(roundTrip(RecordWire.SURVEY, page)).isEqualTo(page);
+    }
+
+    @Test
+    void whatWaitsInOutboxesArrivesAsItWasSent() {
+        List<QueueSurvey.Arriving> arrivals = List.of(new QueueSurvey.Arriving(3, 4, 5, 6));
+        for (ShardAsk sent : List.of(
+                new ShardAsk.OfOutboxes(new OutboxLoads.Query(1, List.of(2L, 3L))),
+                new ShardAsk.Surveying(new QueueSurvey.Query(1, 2, List.of(), ByteBuffer.allocate(0), 0, arrivals)))) {
+            assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
+        }
+        OutboxLoads loads = new OutboxLoads(List.of(new OutboxLoads.Load(1, 2, true, 3, 4)));
+        assertThat(roundTrip(RecordWire.OUTBOXES, loads)).isEqualTo(loads);
     }
 
     @Test

@@ -12,11 +12,13 @@ import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.QueueCounters;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.PurgeQueueCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.machine.Clients.Taker;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -47,6 +49,23 @@ class DeadLettersTest {
         assertThat(reader.ids()).containsExactly(3L, 4L);
         assertThat(h.stats(10).failing()).isZero();
         assertThat(h.stats(10).delayed()).isZero();
+    }
+
+    @Test
+    void aSurveyCountsTheDeadLettersThatWaitForRoom() {
+        h.queue(11, options(2, OverflowPolicy.REJECT, 20));
+        h.queue(10, options(0, OverflowPolicy.REJECT, 1), 11);
+        clients.send(10, plain(1, 5));
+        List.of(1L, 2L, 3L, 4L, 5L).forEach(clients.subscribe(10, 10)::fail);
+        QueueOptions dropping = options(2, OverflowPolicy.DROP_OLDEST, 20);
+        var query = new QueueSurvey.Query(
+                Harness.GROUP, 0, List.of(QueueSurvey.Proposed.of(11, dropping)), ByteBuffer.allocate(0), 0);
+
+        assertThat(h.machine.survey(query, h.nowMs).queues().get(0).excess().overflowing())
+                .isEqualTo(3);
+        h.queue(11, dropping);
+        clients.pass(8_000);
+        assertThat(h.stats(11).counters().overflowed()).isEqualTo(3);
     }
 
     @Test

@@ -7,6 +7,7 @@ import static io.sluice.queuegroups.machine.Harness.only;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.DropReason;
@@ -28,6 +29,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class OutboxesTest {
 
@@ -102,6 +105,39 @@ class OutboxesTest {
                 .extracting(Effect.QueueDeleted::messages)
                 .containsExactly(2L, 3L);
         assertThat(shards.liveBytes()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, 21, 2", "5, 0, 2", "4, 21, 0", "4, 0, 0"})
+    void resultsWaitForAKeptTargetFromFormatFiveOn(int version, long keptId, long arriving) {
+        shards.raise(version);
+        transact(21, 21);
+        shards.keep(TARGET, keptId);
+        shards.forward(10);
+        shards.shards.forEach(Harness::restart);
+        shards.tick();
+        assertThat(shards.of(GROUP).machine.usage(TENANT).storageBytes())
+                .isEqualTo(arriving * new Messages.Spec(0).sizeBytes());
+
+        shards.undelete(TARGET, 21, QueueOptions.DEFAULT);
+        shards.forward(10);
+        assertThat(ready(21)).isEqualTo(arriving);
+    }
+
+    @Test
+    void aKeptTargetHoldsUpNoOtherAndItsErasureIsCounted() {
+        shards.raise(FormatFeature.KEPT_RESULTS.since());
+        transact(21, 21, 20);
+        shards.keep(TARGET, 21);
+        shards.forward(10);
+        assertThat(ready(20)).isOne();
+        assertThat(only(effects, Effect.QueueDeleted.class)).isEmpty();
+
+        shards.apply(new DeleteQueueCommand(99, 21).forGroup(TENANT, TARGET));
+        shards.forward(10);
+        assertThat(only(effects, Effect.QueueDeleted.class))
+                .extracting(Effect.QueueDeleted::messages)
+                .containsExactly(2L);
     }
 
     @Test

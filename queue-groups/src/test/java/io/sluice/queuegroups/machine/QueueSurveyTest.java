@@ -10,6 +10,7 @@ import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.QueueSurvey;
+import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -85,5 +86,49 @@ class QueueSurveyTest {
 
         assertDrops(0, List.of(), put.toBytes(), () -> group.change(put));
         assertDrops(8, List.of(), delete.toBytes(), () -> group.change(delete));
+    }
+
+    private long overflowing(long queueId, QueueOptions next) {
+        List<QueueSurvey.Proposed> queues = List.of(QueueSurvey.Proposed.of(queueId, next));
+        return group.home()
+                .machine
+                .survey(new QueueSurvey.Query(GROUP, 0, queues, ByteBuffer.allocate(0), 0), group.home().nowMs)
+                .queues()
+                .get(0)
+                .excess()
+                .overflowing();
+    }
+
+    @Test
+    void ofAnOverflowIntoADeadLetterQueueThatDrops() {
+        QueueOptions source = fill(GroupForm.WORK)
+                .with(Map.of("overflow", "dead-letter", "deadLetterQueue", "q11", "maxMessages", 3));
+        group.shards.queue(GROUP, 11, Harness.options(2, OverflowPolicy.DROP_OLDEST, 20));
+
+        assertThat(overflowing(QUEUE, source)).isEqualTo(5);
+        group.shards.apply(new DefineQueueCommand(1_000, QUEUE, 11, "q10", source).forGroup(Harness.TENANT, GROUP));
+        group.pass(QueueSurvey.SOON_MS);
+
+        assertThat(group.home().stats(QUEUE).ready() + group.home().stats(11).ready())
+                .isEqualTo(5);
+    }
+
+    @Test
+    void aKeptQueueAnswersOnlyToItsId() {
+        fill(GroupForm.WORK);
+        long bytes = group.home().stats(QUEUE).bytes();
+        group.shards.keep(GROUP, QUEUE);
+        ByteBuffer none = ByteBuffer.allocate(0);
+        var byId = new QueueSurvey.Query(GROUP, 0, List.of(QueueSurvey.Proposed.unchanged(QUEUE)), none, 0);
+
+        assertThat(group.home().machine.survey(byId, 0).queues())
+                .extracting(QueueSurvey.Surveyed::bytes)
+                .containsExactly(bytes);
+        assertThat(group.home()
+                        .machine
+                        .survey(new QueueSurvey.Query(GROUP, 0, List.of(), none, 0), 0)
+                        .queues())
+                .extracting(QueueSurvey.Surveyed::queueId)
+                .doesNotContain(QUEUE);
     }
 }

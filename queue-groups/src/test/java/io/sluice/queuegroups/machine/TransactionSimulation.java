@@ -7,6 +7,7 @@ import static io.sluice.queuegroups.machine.Harness.only;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.Effect;
@@ -31,8 +32,9 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 /**
- * A worker acks inputs and publishes results to three groups, which move between two shards. The forwarder's steps
- * are lost, late, repeated or sent to the wrong shard, as after a change of leader.
+ * A worker acks inputs and publishes results to four groups, of which three move between two shards. The forwarder's
+ * steps are lost, late, repeated or sent to the wrong shard, as after a change of leader. With an odd seed, the fourth
+ * group or its queue is now and then deleted and undeleted.
  *
  * <p>The model: a queue delivers exactly the results of confirmed transactions, in order, and an input is used once.
  */
@@ -51,6 +53,9 @@ final class TransactionSimulation {
      */
     private static final long INPUT = 10;
 
+    /** The group and the queue that are deleted. The queue gets its consumer at the end. */
+    private static final long KEPT = 4;
+
     private static final long PRODUCER = 20;
     private static final int INPUT_COUNT = 40;
 
@@ -60,6 +65,7 @@ final class TransactionSimulation {
     private final Map<Long, Reader> readers = new TreeMap<>();
     private final Set<Long> used = new HashSet<>();
     private final List<Runnable> network = new ArrayList<>();
+    private final boolean deletes;
     private final int epoch;
     private long sequence = INPUT_COUNT;
     private long lastResult = 1_000;
@@ -76,6 +82,13 @@ final class TransactionSimulation {
     TransactionSimulation(long seed, Fault fault) {
         this.random = new Random(seed);
         this.fault = fault;
+        this.deletes = seed % 2 != 0;
+        if (deletes) {
+            shards.raise(FormatFeature.KEPT_RESULTS.since());
+        }
+        shards.group(KEPT, 1);
+        shards.queue(KEPT, KEPT, QueueOptions.DEFAULT);
+        readers.put(KEPT, new Reader());
         for (long id = 1; id <= 3; id++) {
             shards.group(id, random.nextInt(2));
             subscribe(id, id, Harness.options(3 + random.nextInt(6), OverflowPolicy.REJECT, 5));
@@ -87,8 +100,7 @@ final class TransactionSimulation {
 
     private void subscribe(long groupId, long queueId, QueueOptions options) {
         shards.queue(groupId, queueId, options);
-        Reader reader = new Reader();
-        readers.put(queueId, reader);
+        Reader reader = readers.computeIfAbsent(queueId, any -> new Reader());
         reader.groupId = groupId;
         ShardCommand subscribe = new SubscribeCommand(queueId, 5, 1 << 20).from(TENANT, groupId, ORIGIN, queueId);
         reader.epoch = only(shards.apply(subscribe), ShardEvent.Subscribed.class)
@@ -112,12 +124,13 @@ final class TransactionSimulation {
             assertThat(step).as("steps until all inputs are used").isLessThan(2_000);
             step();
         }
+        subscribe(KEPT, KEPT, QueueOptions.DEFAULT);
         while (!shards.outboxes().isEmpty() || readers.values().stream().anyMatch(reader -> !reader.held.isEmpty())) {
             assertThat(readers.get(INPUT).held).as("inputs that came again").isEmpty();
             shards.forward(5);
-            LongStream.rangeClosed(1, 3).forEach(id -> settle(id, SettleCommand.Outcome.ACK));
+            LongStream.rangeClosed(1, KEPT).forEach(id -> settle(id, SettleCommand.Outcome.ACK));
         }
-        for (long id = 1; id <= 3; id++) {
+        for (long id = 1; id <= KEPT; id++) {
             assertThat(readers.get(id).got).as("results").isEqualTo(readers.get(id).expected);
         }
         assertThat(shards.liveBytes()).as("bytes that stay pinned").isZero();
@@ -139,7 +152,19 @@ final class TransactionSimulation {
             case 4, 5, 6 -> settle(groupId, SettleCommand.Outcome.ACK);
             case 7, 8, 9 -> shards.outboxes().forEach(this::beginRound);
             case 10, 11, 12, 13 -> transact();
+            case 14 -> deleteForAWhile();
             default -> replay();
+        }
+    }
+
+    private void deleteForAWhile() {
+        if (deletes) {
+            shards.keep(KEPT, random.nextBoolean() ? KEPT : 0);
+            replay();
+            shards.forward(1 + random.nextInt(6));
+            anyShard().restart();
+            shards.relocate(anyShard());
+            shards.undelete(KEPT, KEPT, QueueOptions.DEFAULT);
         }
     }
 
@@ -187,7 +212,8 @@ final class TransactionSimulation {
         int consumerEpoch = worker.epoch - (random.nextInt(15) == 0 ? 1 : 0);
         boolean holds =
                 consumerEpoch == worker.epoch && worker.held.containsKey(first) && worker.held.containsKey(last);
-        List<Long> targets = random.longs(random.nextInt(4), 1, 4).boxed().toList();
+        List<Long> targets =
+                random.longs(random.nextInt(4), 1, KEPT + 1).boxed().toList();
         ShardCommand command =
                 command(new Pushed(GROUP, INPUT, consumerEpoch, Harness.ack(first, last)), targets, holds);
         List<Harness.Sent> sent = shards.apply(command);

@@ -18,6 +18,7 @@ import io.sluice.queuegroups.api.command.ForwardedCommand;
 import io.sluice.queuegroups.api.command.HoldGroupCommand;
 import io.sluice.queuegroups.api.command.ImportMessagesCommand;
 import io.sluice.queuegroups.api.command.ImportStateCommand;
+import io.sluice.queuegroups.api.command.KeepDeletedCommand;
 import io.sluice.queuegroups.api.command.LeaveGroupCommand;
 import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
@@ -42,7 +43,7 @@ final class TwoShards {
 
     TwoShards(BiConsumer<Harness, List<Harness.Sent>> listener) {
         this.listener = listener;
-        shards.forEach(shard -> shard.apply(new RaiseVersionCommand(3).forShard()));
+        raise(3);
     }
 
     Harness of(long groupId) {
@@ -60,6 +61,20 @@ final class TwoShards {
 
     void queue(long groupId, long queueId, QueueOptions options) {
         apply(new DefineQueueCommand(++lastNumber, queueId, 0, "q" + queueId, options).forGroup(TENANT, groupId));
+    }
+
+    void raise(int version) {
+        shards.forEach(shard -> shard.apply(new RaiseVersionCommand(version).forShard()));
+    }
+
+    /** Deletes a queue with a grace period, or for 0 its group. */
+    void keep(long groupId, long queueId) {
+        apply(new KeepDeletedCommand(++lastNumber, queueId).forGroup(TENANT, groupId));
+    }
+
+    void undelete(long groupId, long queueId, QueueOptions options) {
+        group(groupId, shards.indexOf(of(groupId)));
+        queue(groupId, queueId, options);
     }
 
     List<Harness.Sent> apply(ShardCommand command) {

@@ -72,6 +72,11 @@ public interface Directory {
         return false;
     }
 
+    /** Whether the queue, or its group, is deleted and may return, so that results wait for it. */
+    default boolean isKept(long groupId, long queueId) {
+        return false;
+    }
+
     /** Rises after each change of a tenant. */
     default long changeCount() {
         return 0;

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.directory;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.tenantmanager.api.AuthResult;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.Directory;
@@ -11,6 +12,7 @@ import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.control.identity.Key;
 import io.sluice.tenantmanager.control.placement.ShardTask;
 import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.control.tenants.DeletedItems;
 import io.sluice.tenantmanager.control.tenants.StagedTenant;
 import io.sluice.tenantmanager.control.tenants.TenantKeys;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -117,8 +119,20 @@ public final class TenantDirectory implements Directory {
     }
 
     @Override
+    public boolean isKept(long groupId, long queueId) {
+        DeletedItems items = state.offboarding().items();
+        return state.has(FormatFeature.KEPT_RESULTS) && (items.keeps(groupId) || items.keeps(queueId));
+    }
+
+    @Override
     public boolean wasDeleted(long tenantId, long groupId) {
-        if (ControlState.indexOf(groupId) > completeIndex
+        long index = completeIndex;
+        // While an entry is applied, a group that returns is neither kept nor alive.
+        return ControlState.indexOf(groupId) <= index && isGone(tenantId, groupId) && state.lastIndex() == index;
+    }
+
+    private boolean isGone(long tenantId, long groupId) {
+        if (isKept(groupId, 0)
                 || imports.stream().anyMatch(staged -> staged.tenant().id() == tenantId)) {
             return false;
         }

@@ -1,11 +1,14 @@
 package io.sluice.tenantmanager.service;
 
 import io.sluice.config.ShardNumbers;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.LocalsPage;
+import io.sluice.queuegroups.api.OutboxLoads;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports.Report;
 import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.TenantContents;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -20,15 +23,17 @@ public final class ContentCounter {
     private static final int QUEUES_A_QUESTION = 100;
     private static final long WAIT_MS = 3_000;
 
+    private final ControlState state;
     private final DataShards shards;
 
-    public ContentCounter(DataShards shards) {
+    public ContentCounter(ControlState state, DataShards shards) {
+        this.state = state;
         this.shards = shards;
     }
 
     /** Counts the groups on disk. Empty if a shard does not answer in time, which must not hold up a deletion. */
     public Future<Optional<TenantContents>> count(TenantRecord tenant) {
-        Future<TenantContents> total = Future.succeededFuture(TenantContents.NONE);
+        Future<TenantContents> total = inOutboxes(tenant);
         for (GroupRecord group : tenant.groups().values()) {
             if (group.ready() && !ShardNumbers.isMemoryShard(group.shard())) {
                 List<QueueId> ids = group.queues().values().stream()
@@ -40,6 +45,19 @@ public final class ContentCounter {
         return total.timeout(WAIT_MS, TimeUnit.MILLISECONDS).map(Optional::of).otherwise(Optional.empty());
     }
 
+    private Future<TenantContents> inOutboxes(TenantRecord tenant) {
+        return !state.has(FormatFeature.KEPT_RESULTS)
+                ? Future.succeededFuture(TenantContents.NONE)
+                : Arrivals.loads(tenant, List.of(), state, shards)
+                        .map(loads -> new TenantContents(
+                                loads.stream()
+                                        .mapToLong(OutboxLoads.Load::messages)
+                                        .sum(),
+                                loads.stream()
+                                        .mapToLong(OutboxLoads.Load::bytes)
+                                        .sum()));
+    }
+
     private Future<TenantContents> addQueues(TenantContents before, GroupRecord group, List<QueueId> ids) {
         if (ids.isEmpty()) {
             return Future.succeededFuture(before);
@@ -48,8 +66,11 @@ public final class ContentCounter {
         return shards.stats(group.shard(), ids.subList(0, end)).compose(reports -> {
             TenantContents sum = before;
             for (Report report : reports.values()) {
+                long forwarding = state.has(FormatFeature.KEPT_RESULTS)
+                        ? 0
+                        : report.details().figures().getOrDefault("forwarding", 0L);
                 sum = sum.plus(
-                        messages(report.details()) + report.details().figures().getOrDefault("forwarding", 0L),
+                        messages(report.details()) + forwarding,
                         report.details().stats().bytes());
             }
             return addQueues(sum, group, ids.subList(end, ids.size()));

@@ -58,10 +58,30 @@ record DeletionQuestions(Surveys surveys) {
             return erase.ids().stream()
                     .map(surveys.state().offboarding().items().of(tenant.id())::get)
                     .filter(Objects::nonNull)
+                    .flatMap(item -> Stream.concat(
+                            Stream.of(item), item.isGroup() ? keptQueues(tenant, item.home()) : Stream.empty()))
+                    .distinct()
                     .map(DeletionQuestions::erased)
                     .toList();
+        } else if (command instanceof ControlCommand.DeleteGroup delete) {
+            return Stream.ofNullable(tenant.groups().get(delete.group()))
+                    .flatMap(group -> keptQueues(tenant, group))
+                    .map(DeletionQuestions::erased)
+                    .toList();
+        } else if (command instanceof ControlCommand.DeleteTenant) {
+            return kept(tenant).map(DeletionQuestions::erased).toList();
         }
         return List.of();
+    }
+
+    private Stream<DeletedItem> kept(TenantRecord tenant) {
+        return surveys.state().offboarding().items().of(tenant.id()).values().stream()
+                .filter(DeletedItem::mayHaveMessages);
+    }
+
+    /** They are erased with their group. */
+    private Stream<DeletedItem> keptQueues(TenantRecord tenant, GroupRecord group) {
+        return kept(tenant).filter(item -> !item.isGroup() && item.home().id() == group.id());
     }
 
     static Consequence purgedTenant(OffboardingCommand.PurgeTenant purge) {
@@ -188,13 +208,24 @@ record DeletionQuestions(Surveys surveys) {
     }
 
     private Future<List<Consequence>> ofSubscription(List<QueuePart> parts, ControlCommand.DropSubscription drop) {
-        return ofSubscription(
-                drop.tenant(),
-                parts,
-                drop.subscription(),
-                found -> drop.delete()
-                        ? deleted(found.subject, found.sum.lag() + found.sum.unacked())
-                        : purged(found.subject, found.sum.lag()).undoneBy(found.seekBack));
+        if (!drop.delete()) {
+            return ofSubscription(
+                    drop.tenant(),
+                    parts,
+                    drop.subscription(),
+                    found -> purged(found.subject, found.sum.lag()).undoneBy(found.seekBack));
+        }
+        // Any message that is still on its way may be one for this subscription.
+        return PartitionCalls.each(
+                        parts,
+                        part -> surveys.arrivals(part.group())
+                                .map(all -> all.at(part.queue().id()).messages()))
+                .map(counts -> counts.stream().mapToLong(Long::longValue).sum())
+                .compose(arriving -> ofSubscription(
+                        drop.tenant(),
+                        parts,
+                        drop.subscription(),
+                        found -> deleted(found.subject, found.sum.lag() + found.sum.unacked() + arriving)));
     }
 
     ShardQuestion ofSeek(String tenant, List<QueuePart> parts, String name, StartPosition to) {

@@ -26,8 +26,10 @@ final class FormConsequences {
     private final QueueStats stats;
     private final long held;
 
-    /** The part of {@code held} that an earlier change has yet to publish again. */
-    private final long refilling;
+    private final long heldBytes;
+
+    /** The part of {@code held} that waits in outboxes. Any subscription may get it. */
+    private final long waiting;
 
     private final List<SubscriptionStats> subscriptions;
     private final List<Consequence> found = new ArrayList<>();
@@ -38,7 +40,8 @@ final class FormConsequences {
             QueueOptions before,
             QueueOptions after,
             QueueDetails details,
-            List<SubscriptionStats> subscriptions) {
+            List<SubscriptionStats> subscriptions,
+            QueueSurvey.Arriving arriving) {
         this.address = address;
         this.before = before;
         this.after = after;
@@ -47,9 +50,10 @@ final class FormConsequences {
         // The depth of a stream or a state queue includes what its consumers have.
         boolean retains =
                 before.get(QueueOption.FORM) == GroupForm.STREAM || before.get(QueueOption.FORM) == GroupForm.STATE;
-        this.refilling = details.figures().getOrDefault("refilling", 0L);
+        this.waiting = Math.max(arriving.messages(), details.figures().getOrDefault("refilling", 0L));
+        this.heldBytes = stats.bytes() + arriving.bytes();
         long entered = stats.ready() + stats.delayed() + (retains ? 0 : stats.unacked());
-        this.held = entered + refilling;
+        this.held = entered + waiting;
     }
 
     List<Consequence> list() {
@@ -90,15 +94,11 @@ final class FormConsequences {
         others.stream()
                 .limit(MOST_NAMED)
                 .forEach(each -> loss(
-                        each.lag() + each.unacked(),
-                        "subscription '" + each.name() + "' is deleted with "
-                                + several(each.lag() + each.unacked(), "message")));
+                        unsettled(each),
+                        "subscription '" + each.name() + "' is deleted with " + several(unsettled(each), "message")));
         if (others.size() > MOST_NAMED) {
             loss(
-                    others.stream()
-                            .skip(MOST_NAMED)
-                            .mapToLong(each -> each.lag() + each.unacked())
-                            .sum(),
+                    others.stream().skip(MOST_NAMED).mapToLong(this::unsettled).sum(),
                     "further subscriptions are deleted, at least " + (others.size() - MOST_NAMED));
         }
         long unnamed = stats.consumers()
@@ -115,6 +115,10 @@ final class FormConsequences {
         }
     }
 
+    private long unsettled(SubscriptionStats subscription) {
+        return subscription.lag() + subscription.unacked() + waiting;
+    }
+
     private void widenedSubscription() {
         subscriptions.stream()
                 .filter(each -> each.name().equals(standard()))
@@ -128,7 +132,7 @@ final class FormConsequences {
         long kept = subscriptions.stream()
                 .filter(FormConsequences::takesAll)
                 .filter(each -> to != GroupForm.WORK || each.name().equals(standard()))
-                .mapToLong(each -> each.lag() + each.unacked() + refilling)
+                .mapToLong(this::unsettled)
                 .max()
                 .orElse(0);
         if (held > kept) {
@@ -151,7 +155,7 @@ final class FormConsequences {
     private void bounds(GroupForm to) {
         if (after.get(QueueOption.OVERFLOW) == OverflowPolicy.DROP_OLDEST) {
             exceeds(QueueOption.MAX_MESSAGES, held);
-            exceeds(QueueOption.MAX_BYTES, stats.bytes());
+            exceeds(QueueOption.MAX_BYTES, heldBytes);
             if (before.get(QueueOption.OVERFLOW) != OverflowPolicy.DROP_OLDEST) {
                 note("once it is full, it drops its oldest messages, also unread ones");
             }
@@ -162,7 +166,7 @@ final class FormConsequences {
     private void exceeds(QueueOption<Long> bound, long now) {
         if (after.get(bound) > 0 && now > after.get(bound)) {
             boolean byAge = bound == QueueOption.TTL_MS || bound == QueueOption.MAX_AGE_MS;
-            long count = byAge ? held : QueueSurvey.overflowing(after, held, stats.bytes());
+            long count = byAge ? held : QueueSurvey.overflowing(after, held, heldBytes);
             loss(
                     count,
                     "its oldest messages are dropped, since " + now + " is over " + bound + "=" + after.get(bound)

@@ -107,18 +107,25 @@ record OptionQuestions(Surveys surveys) {
     }
 
     private Future<List<Consequence>> ofForm(GroupRecord group, QueueRecord queue, QueueRecord next) {
+        return surveys.arrivals(group)
+                .compose(arrivals -> ofForm(new QueuePart(group, queue), next, arrivals.at(queue.id())))
+                .compose(known -> withPolicyOfForm(known, group, next));
+    }
+
+    private Future<List<Consequence>> ofForm(QueuePart part, QueueRecord next, QueueSurvey.Arriving arriving) {
         DataShards shards = surveys.shards();
-        return shards.stats(group.shard(), group.id(), queue.id())
-                .compose(report -> shards.subscriptions(group.shard(), group.id(), queue.id(), "", MOST_SUBSCRIPTIONS)
+        GroupRecord group = part.group();
+        return shards.stats(group.shard(), group.id(), next.id())
+                .compose(report -> shards.subscriptions(group.shard(), group.id(), next.id(), "", MOST_SUBSCRIPTIONS)
                         .map(named -> new FormConsequences(
-                                        new QueuePart(group, queue).address(),
-                                        queue.options(),
+                                        part.address(),
+                                        part.queue().options(),
                                         next.options(),
                                         report.details(),
-                                        named)
+                                        named,
+                                        arriving)
                                 .list()))
-                .timeout(ChangeRequests.CONFIRM_WAIT_MS, TimeUnit.MILLISECONDS)
-                .compose(known -> withPolicyOfForm(known, group, next));
+                .timeout(ChangeRequests.CONFIRM_WAIT_MS, TimeUnit.MILLISECONDS);
     }
 
     /** Another policy may hold for the new form. */
@@ -135,11 +142,32 @@ record OptionQuestions(Surveys surveys) {
                 .map(each -> QueueSurvey.Proposed.of(LocalQueueIds.of(group.id(), each.getKey()), each.getValue()))
                 .toList();
         return surveys.some(group, namesakes)
-                .map(found -> found.queues().stream()
-                        .flatMap(local ->
-                                replaced(group, local, Objects.requireNonNull(added.get(local.name())), undeletes)
-                                        .stream())
-                        .toList());
+                .compose(found -> found.queues().isEmpty()
+                        ? Future.succeededFuture(List.of())
+                        : surveys.arrivals(group)
+                                .map(arrivals -> found.queues().stream()
+                                        .flatMap(local -> Stream.concat(
+                                                replaced(
+                                                        group,
+                                                        local,
+                                                        Objects.requireNonNull(added.get(local.name())),
+                                                        undeletes)
+                                                        .stream(),
+                                                orphaned(
+                                                        group,
+                                                        local,
+                                                        arrivals.at(local.queueId())
+                                                                .results())))
+                                        .toList()));
+    }
+
+    /** Results name their queue by its id, which a local queue loses to the definition. */
+    private static Stream<Consequence> orphaned(GroupRecord group, QueueSurvey.Surveyed local, long results) {
+        String what = address(group, local) + ": drops " + several(results, "result")
+                + " that wait in other groups for the local queue of that name; consume it first";
+        return results == 0
+                ? Stream.empty()
+                : Stream.of(Consequence.loss(what, results).needingForce());
     }
 
     private List<Consequence> replaced(
@@ -154,6 +182,11 @@ record OptionQuestions(Surveys surveys) {
             String remedy = undeletes
                     ? "--as keeps both"
                     : "a definition keeps them from format 4 on, if it has the same form, keySyntax and orderBy";
+            if (local.messages() > 0 && surveys.state().has(FormatFeature.GUARDED_CHANGES)) {
+                return List.of(Consequence.risk(subject + "renames the local queue of that name, with "
+                        + several(local.messages(), "message") + ", to amq.replaced." + local.name()
+                        + ", where they stay for 7 days; its bindings and consumers end; " + remedy));
+            }
             return List.of(Consequence.loss(subject + "deletes " + held + "; " + remedy, local.messages())
                     .needingForce());
         }
@@ -202,7 +235,11 @@ record OptionQuestions(Surveys surveys) {
         if (count > 0) {
             String cause = address(group, queue) + ": "
                     + (count == excess.expiring() ? "a time to live of " + excess.lifeMs() + " ms" : "its new bound");
-            String part = (excess.counted() ? "" : "up to ") + count + " of " + several(queue.messages(), "message");
+            // The count may include messages that another queue or partition holds so far.
+            String part = (excess.counted() ? "" : "up to ")
+                    + (count > queue.messages()
+                            ? several(count, "message")
+                            : count + " of " + several(queue.messages(), "message"));
             found.add(
                     excess.deadLettered()
                             ? Consequence.loss(

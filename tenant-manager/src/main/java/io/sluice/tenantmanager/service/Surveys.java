@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Gathers the pages of a {@link QueueSurvey}. Before format version 4 it estimates them from the figures of the queues,
+ * Gathers the pages of a {@link QueueSurvey}, with the {@link Arrivals} of its queues. Before format version 4 it estimates them from the figures of the queues,
  * and errs towards a loss. Safe for any thread.
  */
 public record Surveys(ControlState state, DataShards shards) {
@@ -39,6 +39,10 @@ public record Surveys(ControlState state, DataShards shards) {
 
     boolean isExact() {
         return state.has(FormatFeature.KEPT_QUEUES);
+    }
+
+    Future<Arrivals> arrivals(GroupRecord group) {
+        return Arrivals.at(group, state, shards);
     }
 
     /** All queues of the group, also local and hidden ones. */
@@ -100,12 +104,15 @@ public record Surveys(ControlState state, DataShards shards) {
 
     private Future<QueueSurvey> pages(
             GroupRecord group, List<QueueSurvey.Proposed> queues, byte[] change, long presenceId) {
-        return Future.future(done -> nextPage(
-                afterId -> shards.survey(
-                        group.shard(),
-                        new QueueSurvey.Query(group.id(), afterId, queues, ByteBuffer.wrap(change), presenceId)),
-                QueueSurvey.EMPTY,
-                done));
+        return arrivals(group)
+                .map(Arrivals::all)
+                .compose(arriving -> Future.future(done -> nextPage(
+                        afterId -> shards.survey(
+                                group.shard(),
+                                new QueueSurvey.Query(
+                                        group.id(), afterId, queues, ByteBuffer.wrap(change), presenceId, arriving)),
+                        QueueSurvey.EMPTY,
+                        done)));
     }
 
     private static void nextPage(

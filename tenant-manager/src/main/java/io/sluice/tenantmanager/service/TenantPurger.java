@@ -113,7 +113,7 @@ final class TenantPurger implements AutoCloseable {
         TenantRecord tenant = choice.tenant().record();
         LOG.atLevel(choice.isEarly() ? Level.WARN : Level.INFO)
                 .log("purging deleted tenant {} (account {}): {}", tenant.name(), tenant.account(), choice.reason());
-        return new ContentCounter(parts.shards())
+        return new ContentCounter(control.state(), parts.shards())
                 .count(tenant)
                 .map(contents -> new OffboardingCommand.PurgeTenant(
                         tenant.name(),

@@ -10,6 +10,7 @@ import io.sluice.queuegroups.api.ForeignImage;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
+import io.sluice.queuegroups.api.OutboxLoads;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.PolicyQuery;
@@ -109,6 +110,9 @@ public interface DataShards {
 
     /** What queues hold, and what a change would drop. Only from format version 4 on. */
     Future<QueueSurvey> survey(int shard, QueueSurvey.Query query);
+
+    /** What waits in a tenant's outboxes. Only from format version 5 on. */
+    Future<OutboxLoads> outboxes(int shard, OutboxLoads.Query query);
 
     /** Presences or local queues of a group. */
     Future<LocalsPage> locals(int shard, LocalsPage.Query query);

@@ -22,6 +22,7 @@ import io.sluice.queuegroups.api.InspectedMessage;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
+import io.sluice.queuegroups.api.OutboxLoads;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.PolicyQuery;
@@ -337,6 +338,11 @@ public final class RecordingShards implements DataShards {
     @Override
     public Future<ExpiryPage> expiry(int shard, ExpiryPage.Query query) {
         return Future.succeededFuture(ExpiryPage.EMPTY);
+    }
+
+    @Override
+    public Future<OutboxLoads> outboxes(int shard, OutboxLoads.Query query) {
+        return failing ? Future.failedFuture("shard has no leader") : Future.succeededFuture(OutboxLoads.EMPTY);
     }
 
     @Override

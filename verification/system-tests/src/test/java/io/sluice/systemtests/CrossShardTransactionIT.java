@@ -131,7 +131,7 @@ class CrossShardTransactionIT {
     }
 
     @Test
-    void resultsForADeletedGroupAreDroppedAndCounted() throws Exception {
+    void resultsForAnErasedGroupAreDroppedAndCounted() throws Exception {
         node.define(
                 billing.tenant(), BILLS, new JsonObject().put("maxBytes", 2_000).put("overflow", "reject"));
         client.publisher("orders")
@@ -139,7 +139,7 @@ class CrossShardTransactionIT {
                 .publish(BILLS, Message.of(new byte[3_000]))
                 .commit()
                 .join();
-        node.local().admin("DELETE", billing.path("groups/bills"), "");
+        node.local().admin("DELETE", billing.path("groups/bills") + "?purge=true", "");
         String dropped = "sluice_dropped_total{reason=\"deleted\",tenant=\"" + billing.tenant() + "\"} 1";
         Eventually.holds(() -> node.local().admin("GET", "/metrics", "").contains(dropped), () -> "no " + dropped);
     }

@@ -192,6 +192,14 @@ public final class Groups {
         return ids;
     }
 
+    /** The tenant's groups that have outboxes. Those of a group that has left count in its new shard. */
+    public List<GroupMachine> withOutboxes(long tenantId) {
+        List<GroupMachine> found = new ArrayList<>();
+        forwarding.forEach(groupId -> found.add(groups.get(groupId)));
+        found.removeIf(group -> group.tenantId() != tenantId);
+        return found;
+    }
+
     public long nextDueMs() {
         return due.nextMs();
     }

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.group;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.OutboxId;
@@ -204,7 +205,9 @@ final class QueueCommands {
         } else if (OutboxId.isForExchange(forward.queueId())) {
             answer(command, new DeadLetterForward(context, queues, scanner, command).apply(forward));
         } else if (queue == null || queues.kept().isWholeGroup()) {
-            answer(command, ForwardedCommand.TARGET_DELETED);
+            boolean mayReturn = context.shard().has(FormatFeature.KEPT_RESULTS)
+                    && queues.findStored(forward.queueId() & ~OutboxId.WILLS) != null;
+            answer(command, mayReturn ? 0 : ForwardedCommand.TARGET_DELETED);
         } else if (forward.fromGroupId() == context.groupId() && (forward.queueId() & OutboxId.WILLS) == 0) {
             answer(command, queues.inboxes().refill(queue, forward, scanner, command.entry(), command.isLossless()));
         } else {

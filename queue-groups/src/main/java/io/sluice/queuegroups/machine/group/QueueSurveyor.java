@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.group;
 
+import io.sluice.protocol.DelayHeader;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.PolicyTarget;
@@ -14,13 +15,14 @@ import io.sluice.queuegroups.machine.queue.QueuePolicies;
 import io.sluice.queuegroups.machine.queue.QueueSums;
 import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.queue.messages.MessageLoad;
-import io.sluice.queuegroups.machine.queue.work.WorkBacklog;
 import io.sluice.queuegroups.machine.store.Ttl;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,8 @@ public final class QueueSurveyor {
     private final Queues queues;
     private final long nowMs;
     private final BiFunction<String, PolicyTarget, @Nullable PolicySpec> policies;
+    private final Overflows overflows;
+    private final Map<Long, QueueSurvey.Arriving> arrivals = new TreeMap<>();
     private int chunksLeft = MOST_CHUNKS;
     private int stepsLeft = MOST_POLICY_STEPS;
 
@@ -43,6 +47,8 @@ public final class QueueSurveyor {
         this.queues = group.queues();
         this.nowMs = nowMs;
         this.policies = queues.exchanges().policies().choiceAfter(query.decodedChange());
+        this.overflows = new Overflows(queues);
+        query.arrivals().forEach(each -> arrivals.put(each.queueId(), each));
     }
 
     public static QueueSurvey survey(@Nullable GroupMachine group, QueueSurvey.Query query, long nowMs) {
@@ -70,42 +76,53 @@ public final class QueueSurveyor {
         long lastId = 0;
         for (int i = 0; i < MOST_QUEUES && chunksLeft > 0 && stepsLeft > 0 && wanted.hasNext(); i++) {
             QueueSurvey.Proposed next = wanted.next();
-            Queue queue = queues.find(next.queueId());
+            Queue queue = query.queues().isEmpty() ? queues.find(next.queueId()) : queues.findStored(next.queueId());
             lastId = next.queueId();
             if (queue != null) {
-                rows.add(row(queue, next, query.policyChange().hasRemaining()));
+                rows.add(row(queue, next, query));
             }
         }
         return new QueueSurvey(
                 rows, wanted.hasNext() ? lastId : 0, group.heap().totalBytes(), 0, group.quarantinedIndex() != 0);
     }
 
-    private QueueSurvey.Surveyed row(Queue queue, QueueSurvey.Proposed proposed, boolean policiesChange) {
+    private QueueSurvey.Surveyed row(Queue queue, QueueSurvey.Proposed proposed, QueueSurvey.Query query) {
         QueueDefinition now = queue.definition();
         QueueOptions own = queues.policies().own(now).options();
         QueueStats stats = queue.stats();
         boolean retains = now.isStream() || now.isState();
-        long held =
-                now.isStream() ? lines(queue).mapToLong(MessageLoad::messages).sum() : queue.heldMessages();
+        long held = now.isStream()
+                ? Overflows.lines(queue).mapToLong(MessageLoad::messages).sum()
+                : queue.heldMessages();
         long outside = queues.partitions().waitingCount(now)
                 + queues.outboxes().waitingCount(now.queueId())
                 + queues.outboxes().waitingCount(now.queueId() | OutboxId.WILLS);
+        QueueSurvey.Arriving arriving = arrivals.getOrDefault(now.queueId(), QueueSurvey.Arriving.none(now.queueId()));
+        long deadLetters = queues.outboxes().deadLetterCount(now);
+        // Dead letters outlive their queue, but not their group or their delayed exchange.
+        boolean losesDeadLetters = query.queues().isEmpty() || DelayHeader.isDelayQueue(now.name());
         return new QueueSurvey.Surveyed(
                 now.queueId(),
                 now.name(),
                 ByteBuffer.wrap(own.toBytes()),
-                held + outside,
-                outside + (retains ? held : Math.max(held - stats.unacked(), stats.ready() + stats.delayed())),
+                held + outside + arriving.results() + (losesDeadLetters ? deadLetters : 0),
+                outside
+                        + deadLetters
+                        + (retains ? held : Math.max(held - stats.unacked(), stats.ready() + stats.delayed())),
                 queues.partitions().waitingCount(now),
                 QueueSums.storedBytes(queue),
                 queue.heap().totalBytes() + queues.exchanges().heapBytesOf(now.queueId()),
-                held > 0 && (proposed.changes() || policiesChange)
-                        ? excess(queue, proposed.changes() ? proposed.decoded() : own, held)
+                proposed.changes() || query.policyChange().hasRemaining()
+                        ? excess(queue, proposed.changes() ? proposed.decoded() : own, held, arriving)
                         : QueueSurvey.Excess.NONE);
     }
 
-    private QueueSurvey.Excess excess(Queue queue, QueueOptions own, long held) {
+    private QueueSurvey.Excess excess(Queue queue, QueueOptions own, long held, QueueSurvey.Arriving arriving) {
         QueueDefinition now = queue.definition();
+        MessageLoad coming = new MessageLoad(arriving.messages(), arriving.bytes()).plus(overflows.deadLettersFor(now));
+        if (held + coming.messages() == 0) {
+            return QueueSurvey.Excess.NONE;
+        }
         PolicySpec policy = QueuePolicies.choose(new QueueDefinition(0, 0, 0, now.name(), own), (name, target) -> {
             stepsLeft -= queues.exchanges().policies().steps(name) + Policies.MAX_STATES;
             return policies.apply(name, target);
@@ -113,12 +130,17 @@ public final class QueueSurveyor {
         QueueDefinition next = new QueueDefinition(0, 0, 0, now.name(), policy == null ? own : policy.over(own))
                 .after(now, group.context().shard())
                 .withRecent(now.recent());
-        long expiring = QueueSurvey.shortensLife(now.options(), next.options()) ? expiring(queue, next.ttl()) : 0;
+        long expiring = 0;
+        if (QueueSurvey.shortensLife(now.options(), next.options())) {
+            // The time of a forwarded message begins when it arrives.
+            expiring = Math.min(held, expiring(queue, next.ttl()))
+                    + (next.ttl().ms() <= QueueSurvey.SOON_MS ? arriving.messages() : 0);
+        }
         long idleMs = policy == null || !LocalQueueIds.isLocal(now.queueId()) ? 0 : policy.idleMs();
         long formerIdleMs = queues.policies().idleMs(now.queueId());
         return new QueueSurvey.Excess(
-                Math.max(0, overflowing(queue, next) - overflowing(queue, now)),
-                Math.min(held, expiring),
+                Math.max(0, overflows.dropped(queue, next, coming) - overflows.dropped(queue, now, coming)),
+                expiring,
                 next.ttl().ms(),
                 chunksLeft >= 0,
                 queue.stats().consumers() == 0 && (formerIdleMs == 0 || idleMs < formerIdleMs) ? idleMs : 0,
@@ -143,18 +165,5 @@ public final class QueueSurveyor {
                 run -> count[0] +=
                         after.expiryMs(run) <= byMs && after.expiryMs(run) < before.expiryMs(run) ? run.count() : 0);
         return count[0];
-    }
-
-    private static long overflowing(Queue queue, QueueDefinition bounds) {
-        WorkBacklog backlog = queue.backlog();
-        return backlog != null
-                ? backlog.bounds().overflowingUnder(bounds)
-                : lines(queue)
-                        .mapToLong(line -> QueueSurvey.overflowing(bounds.options(), line.messages(), line.bytes()))
-                        .sum();
-    }
-
-    private static Stream<MessageLoad> lines(Queue topic) {
-        return Objects.requireNonNull(topic.named()).all().lineLoads();
     }
 }

@@ -97,7 +97,15 @@ public final class Outboxes {
 
     /** Gives up the dead letters that wait for the exchange of a queue, and returns their number. */
     public long dropDeadLetters(QueueDefinition from, PendingReleases releases) {
-        return drop(OutboxId.forExchange(from.queueId(), DeadLetterRoute.of(from.name(), from.options())), releases);
+        return drop(deadLettersOf(from), releases);
+    }
+
+    public long deadLetterCount(QueueDefinition from) {
+        return boxes.isEmpty() ? 0 : waitingCount(deadLettersOf(from));
+    }
+
+    private static long deadLettersOf(QueueDefinition from) {
+        return OutboxId.forExchange(from.queueId(), DeadLetterRoute.of(from.name(), from.options()));
     }
 
     /** Keeps dead letters until a full queue of this group has room. They share the outbox of its wills. */
@@ -164,7 +172,7 @@ public final class Outboxes {
         return box == null ? 0 : box.runs.messages();
     }
 
-    long waitingBytes(long queueId) {
+    public long waitingBytes(long queueId) {
         Box box = boxes.find(queueId);
         return box == null ? 0 : box.runs.bytes();
     }

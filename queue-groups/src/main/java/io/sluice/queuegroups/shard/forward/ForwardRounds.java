@@ -61,6 +61,11 @@ public final class ForwardRounds {
         if (leader.pausesOutboxes(id.tenantId())) {
             return Future.succeededFuture(0L);
         }
+        if (env.tenants().isKept(id.toGroupId(), id.toQueueId())) {
+            // The target's shard would log each refused attempt, for as long as the grace period.
+            figures.note(head, false);
+            return Future.succeededFuture(0L);
+        }
         QueueId target = target(id);
         int shard = shardOf(id, target);
         Future<Long> answer = target == null || shard < 0

@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
 public final class ControlState {
     private final ConcurrentSkipListMap<String, TenantRecord> tenants = new ConcurrentSkipListMap<>();
     private final Set<Long> accounts = ConcurrentHashMap.newKeySet();
+    /** The names of tenants, by the ids of their groups. */
+    private final Map<Long, String> owners = new ConcurrentHashMap<>();
+
     private final ConcurrentSkipListMap<String, Plan> plans = new ConcurrentSkipListMap<>();
     private final ConcurrentSkipListMap<Long, ShardTask> tasks = new ConcurrentSkipListMap<>();
     private final AuditLog audit = new AuditLog();
@@ -70,6 +73,12 @@ public final class ControlState {
 
     public @Nullable TenantRecord tenant(String name) {
         return tenants.get(name);
+    }
+
+    /** The tenant that has this group now. */
+    public @Nullable TenantRecord ownerOf(long groupId) {
+        String name = owners.get(groupId);
+        return name == null ? null : tenants.get(name);
     }
 
     public NavigableMap<String, TenantRecord> tenants() {
@@ -202,7 +211,16 @@ public final class ControlState {
     }
 
     public void put(TenantRecord tenant) {
-        tenants.put(tenant.name(), tenant);
+        TenantRecord before = tenants.put(tenant.name(), tenant);
+        Set<Long> groupIds = new HashSet<>();
+        tenant.groups().values().forEach(group -> groupIds.add(group.id()));
+        groupIds.forEach(id -> owners.put(id, tenant.name()));
+        if (before != null) {
+            before.groups().values().stream()
+                    .map(GroupRecord::id)
+                    .filter(id -> !groupIds.contains(id))
+                    .forEach(owners::remove);
+        }
         accounts.add(tenant.account());
     }
 
@@ -210,6 +228,7 @@ public final class ControlState {
         TenantRecord removed = tenants.remove(name);
         if (removed != null) {
             accounts.remove(removed.account());
+            removed.groups().values().forEach(group -> owners.remove(group.id(), name));
         }
     }
 
@@ -289,8 +308,11 @@ public final class ControlState {
     }
 
     public void load(Image image) {
+        // First, as for an entry: other threads tell by the index that the state is changing.
+        counters = image.counters();
         usage.load(image.usage());
         tenants.clear();
+        owners.clear();
         accounts.clear();
         plans.clear();
         tasks.clear();
@@ -299,7 +321,6 @@ public final class ControlState {
         image.tasks().forEach(this::put);
         audit.load(image.audit());
         offboarding.load(image.offboarding());
-        counters = image.counters();
         cluster = image.cluster();
         imports = Objects.requireNonNullElse(image.imports(), List.of());
         lastBackup = image.lastBackup();

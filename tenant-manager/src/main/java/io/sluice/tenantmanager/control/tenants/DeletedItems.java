@@ -4,8 +4,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DeletedItems {
     private final Map<Long, NavigableMap<Long, DeletedItem>> byTenant = new ConcurrentSkipListMap<>();
+    private final Set<Long> keptIds = ConcurrentHashMap.newKeySet();
     private final AtomicLong heapBytes = new AtomicLong();
 
     /** By id. */
@@ -27,6 +31,16 @@ public final class DeletedItems {
         return byTenant.values().stream()
                 .flatMap(items -> items.values().stream())
                 .toList();
+    }
+
+    /** Whether the group or the queue with this id is a deleted item, or a partition of one. */
+    public boolean keeps(long id) {
+        return keptIds.contains(id);
+    }
+
+    private static Stream<Long> idsOf(DeletedItem item) {
+        return item.parts().stream()
+                .map(part -> item.isGroup() ? part.id() : item.queueIn(part).id());
     }
 
     public boolean isEmpty() {
@@ -42,12 +56,15 @@ public final class DeletedItems {
         remove(item);
         byTenant.computeIfAbsent(item.tenantId(), any -> new ConcurrentSkipListMap<>())
                 .put(item.id(), item);
+        idsOf(item).forEach(keptIds::add);
         heapBytes.addAndGet(DefinitionSizes.inControl(item.parts()));
     }
 
     public void remove(DeletedItem item) {
         Map<Long, DeletedItem> items = byTenant.get(item.tenantId());
-        if (items != null && items.remove(item.id()) != null) {
+        DeletedItem removed = items == null ? null : items.remove(item.id());
+        if (items != null && removed != null) {
+            idsOf(removed).forEach(keptIds::remove);
             heapBytes.addAndGet(-DefinitionSizes.inControl(item.parts()));
             if (items.isEmpty()) {
                 byTenant.remove(item.tenantId());

@@ -44,7 +44,7 @@ public final class OffboardingHandlers {
         this.state = control.state();
         this.changes = changes;
         this.expiry = new ExpiryHandlers(state, changes, shards);
-        this.counter = new ContentCounter(shards);
+        this.counter = new ContentCounter(control.state(), shards);
     }
 
     public void addTo(Map<String, Consumer<Request>> handlers) {

@@ -203,12 +203,12 @@ public final class WorkQueueBounds {
         return roomBytes() + (definition().boundsBodies() ? loose.overheadBytes() : 0);
     }
 
-    /** How many messages it would drop to get within the bounds of that definition. */
-    public long overflowingUnder(QueueDefinition other) {
-        long messages = other.boundsReady() ? loose.messages() : totals.messages();
-        long bytes = other.boundsReady() ? loose.bytes() : totals.bytes();
+    /** How many messages it would drop to get within the bounds of that definition, once more have arrived. */
+    public long overflowingUnder(QueueDefinition other, MessageLoad arriving) {
+        long messages = arriving.messages() + (other.boundsReady() ? loose.messages() : totals.messages());
+        long bytes = arriving.bytes() + (other.boundsReady() ? loose.bytes() : totals.bytes());
         return Math.min(
-                loose.messages(),
+                loose.messages() + arriving.messages(),
                 QueueSurvey.overflowing(
                         other.options(), messages, bytes - (other.boundsBodies() ? loose.overheadBytes() : 0)));
     }
