@@ -213,7 +213,7 @@ class UndeleteIT {
             assertThatThrownBy(() -> admin("PUT", mail, "{}"))
                     .hasMessageContaining("loses deadLetterExchange=amq.fanout");
             assertThatThrownBy(() -> admin("PUT", mail, "{'form':'topic'}"))
-                    .hasMessageContaining("deletes the local queue");
+                    .hasMessageContaining("renames the local queue");
 
             admin("PUT", mail + "?keepMessages=true", "{'deadLetterExchange':'amq.fanout'}");
             assertThat(publish(channel)).isEqualTo(2);
