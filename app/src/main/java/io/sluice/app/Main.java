@@ -18,6 +18,7 @@ import io.sluice.config.LoadedConfig;
 import io.sluice.config.MisspeltVariables;
 import io.sluice.config.Resources;
 import io.sluice.log.api.NameResolution;
+import io.sluice.protocol.ReleaseVersion;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -120,6 +121,11 @@ public final class Main {
     private int dispatch(List<String> args) throws ConfigException, StartRefused {
         if (starts(args, "help") || args.contains("--help")) {
             out.print(Manual.text());
+            return DONE;
+        }
+        if (args.contains("--version")) {
+            out.println(ReleaseVersion.LINE);
+            out.flush();
             return DONE;
         }
         if (starts(args, "up")) {

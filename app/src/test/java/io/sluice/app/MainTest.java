@@ -3,6 +3,7 @@ package io.sluice.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.app.folder.DataFolder;
+import io.sluice.protocol.ReleaseVersion;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -63,6 +64,12 @@ class MainTest {
         assertThat(run("up", "--help")).isZero();
         assertThat(out.toString(StandardCharsets.UTF_8))
                 .contains("SYNOPSIS", "--gateway-tcp-port (default: 7610)", "EXIT STATUS");
+    }
+
+    @Test
+    void printsTheVersionAndStartsNoNode() {
+        assertThat(run("up", "--version")).isZero();
+        assertThat(out.toString(StandardCharsets.UTF_8)).isEqualToIgnoringNewLines(ReleaseVersion.LINE);
     }
 
     @Test

@@ -1,12 +1,16 @@
 package io.sluice.cli;
 
+import io.sluice.protocol.ReleaseVersion;
 import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.IHelpSectionRenderer;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** Lays the help of every command out as a manual page. Examples are in {@code examples.properties}. */
+/**
+ * Lays the help of every command out as a manual page, and gives each the version. Examples are in
+ * {@code examples.properties}.
+ */
 final class ManualStyle {
     private static final Map<String, String> EXIT_STATUS = UsageMessageSpec.keyValuesMap(
             "0:done", "1:refused or failed; the last line on stderr says why", "2:the command line is wrong");
@@ -20,7 +24,7 @@ final class ManualStyle {
                 help -> "NAME%n  %s - %s%n".formatted(help.commandSpec().qualifiedName(), summary(help)));
         sections.put(UsageMessageSpec.SECTION_KEY_DESCRIPTION, ManualStyle::description);
         line.setHelpSectionMap(sections);
-        nameSections(line);
+        describe(line);
     }
 
     private static String text(Help help) {
@@ -40,7 +44,7 @@ final class ManualStyle {
                         + rest.replaceAll("(.{1,110})(?: +|$)", "  $1" + System.lineSeparator());
     }
 
-    private static void nameSections(CommandLine line) {
+    private static void describe(CommandLine line) {
         UsageMessageSpec usage = line.getCommandSpec().usageMessage();
         usage.synopsisHeading("%nSYNOPSIS%n  ");
         usage.parameterListHeading("%nARGUMENTS%n");
@@ -50,6 +54,7 @@ final class ManualStyle {
         usage.exitCodeListHeading("%nEXIT STATUS%n");
         usage.exitCodeList(EXIT_STATUS);
         usage.width(120);
-        line.getSubcommands().values().forEach(ManualStyle::nameSections);
+        line.getCommandSpec().version(ReleaseVersion.LINE);
+        line.getSubcommands().values().forEach(ManualStyle::describe);
     }
 }

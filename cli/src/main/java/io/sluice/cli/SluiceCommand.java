@@ -50,7 +50,6 @@ import picocli.CommandLine.Spec;
         name = "sluice",
         mixinStandardHelpOptions = true,
         resourceBundle = "io.sluice.cli.examples",
-        version = "sluice 0.1.0",
         description = "A multi-tenant message queue: tenants, queues and messages from the command line.")
 final class SluiceCommand implements Runnable {
     private static final List<Class<?>> COMMANDS = List.of(

@@ -92,6 +92,12 @@ public final class ClusterOverview implements ClusterView {
         return report == null ? null : report.zone();
     }
 
+    @Override
+    public @Nullable String version(String node) {
+        NodeReport report = reports.last().of(node);
+        return report == null ? null : report.release();
+    }
+
     /** A node that never reported is taken to be like this one. */
     @Override
     public int mostShards(String node) {

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param tcp where clients reach it, as the other addresses empty while it takes none
  * @param format0 where binary clients of format 0 reach it; also empty if it serves none
  * @param zone empty if it names none
+ * @param version of its release; empty from releases before format 5
  */
 public record NodeReport(
         String node,
@@ -39,7 +40,11 @@ public record NodeReport(
         List<Replica> replicas,
         @Nullable Vitals vitals,
         String zone,
-        KafkaAddresses kafka) {
+        KafkaAddresses kafka,
+        String version) {
+    /** What all releases that report no version call themselves. */
+    private static final String UNREPORTED_VERSION = "0.1.0";
+
     public NodeReport {
         replicas = List.copyOf(replicas);
     }
@@ -108,6 +113,11 @@ public record NodeReport(
         }
     }
 
+    /** What {@code --version} prints on that node. */
+    public String release() {
+        return version.isEmpty() ? UNREPORTED_VERSION : version;
+    }
+
     /** Why the node is unhealthy; empty if it is not, or does not tell. */
     public List<String> ailments() {
         return vitals == null ? List.of() : vitals.reasons();
@@ -146,7 +156,10 @@ public record NodeReport(
         if (!kafka.equals(KafkaAddresses.NONE)) {
             json.put("kafka", kafka.plain()).put("kafkas", kafka.tls());
         }
-        // Without vitals, a zone and optional ports, the report is exactly that of format 1.
+        if (!version.isEmpty()) {
+            json.put("version", version);
+        }
+        // Without vitals, a zone, a version and optional ports, the report is exactly that of format 1.
         return format0.isEmpty() ? json : json.put("format0", format0);
     }
 
@@ -167,7 +180,8 @@ public record NodeReport(
                 array.stream().map(JsonObject.class::cast).map(Replica::of).toList(),
                 json.containsKey("vitals") ? Vitals.of(json.getJsonObject("vitals")) : null,
                 json.getString("zone", ""),
-                new KafkaAddresses(json.getString("kafka", ""), json.getString("kafkas", "")));
+                new KafkaAddresses(json.getString("kafka", ""), json.getString("kafkas", "")),
+                json.getString("version", ""));
     }
 
     private static JsonObject loadToJson(Load load) {

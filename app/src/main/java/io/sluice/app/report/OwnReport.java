@@ -7,6 +7,7 @@ import io.sluice.log.api.LogMember;
 import io.sluice.log.api.LogMembership;
 import io.sluice.log.api.LogNode;
 import io.sluice.log.api.health.Vitals;
+import io.sluice.protocol.ReleaseVersion;
 import io.sluice.queuegroups.api.ClusterClock;
 import io.sluice.queuegroups.api.QueueGroups.ShardStatus;
 import java.util.ArrayList;
@@ -106,7 +107,8 @@ public final class OwnReport {
                 all,
                 vitals,
                 zone,
-                bound == null ? KafkaAddresses.NONE : bound.kafka());
+                bound == null ? KafkaAddresses.NONE : bound.kafka(),
+                ReleaseVersion.NUMBER);
     }
 
     private NodeReport.Replica replica(ShardStatus status) {

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Nodes of different releases read each other's reports. */
 class GoldenReportTest {
     @ParameterizedTest
-    @CsvSource({"1, ''", "2, f"})
-    void aReportKeepsTheFieldsOfItsFormat(int format, String format0) throws Exception {
+    @CsvSource({"1, '', '', 0.1.0", "2, f, '', 0.1.0", "5, f, 0.5.0, 0.5.0"})
+    void aReportKeepsTheFieldsOfItsFormat(int format, String format0, String version, String release) throws Exception {
         JsonObject golden =
                 new JsonObject(Files.readString(Path.of("src/test/resources/golden/report-" + format + ".json")));
         var replica = new NodeReport.Replica("shard-0", "m", "n2", true, 8, 9, 10, List.of("v"), List.of("l"));
@@ -37,9 +37,11 @@ class GoldenReportTest {
                 List.of(replica),
                 null,
                 "",
-                KafkaAddresses.NONE);
+                KafkaAddresses.NONE,
+                version);
 
         assertThat(new JsonObject(report.toJson().encode())).isEqualTo(golden);
         assertThat(NodeReport.of(golden)).isEqualTo(report);
+        assertThat(report.release()).isEqualTo(release);
     }
 }

@@ -17,7 +17,22 @@ class LastReportsTest {
                 new NodeReport.Replica("shard-0", node, "", leads, lastIndex, lastIndex, 0, List.of(), List.of());
         NodeReport.Clock clock = new NodeReport.Clock(1, 1);
         return new NodeReport(
-                node, clock, "", "", "", "", -1, false, true, 2, null, List.of(replica), null, "", KafkaAddresses.NONE);
+                node,
+                clock,
+                "",
+                "",
+                "",
+                "",
+                -1,
+                false,
+                true,
+                2,
+                null,
+                List.of(replica),
+                null,
+                "",
+                KafkaAddresses.NONE,
+                "");
     }
 
     @Test

@@ -60,7 +60,8 @@ class LoadMeterTest {
                 List.of(),
                 null,
                 "",
-                new KafkaAddresses("h:2", "h:3"));
+                new KafkaAddresses("h:2", "h:3"),
+                "0.5.0");
         assertThat(NodeReport.of(new JsonObject(report.toJson().encode()))).isEqualTo(report);
         assertThat(NodeReport.of(new JsonObject().putNull("load")).load()).isNull();
     }

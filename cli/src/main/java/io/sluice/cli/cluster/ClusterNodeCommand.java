@@ -22,7 +22,7 @@ public final class ClusterNodeCommand extends CommandGroup {
     private static final int POLLS = 120;
     private static final long POLL_MS = 500;
 
-    @Command(description = "Nodes, shards, leaders, replicas.", mixinStandardHelpOptions = true)
+    @Command(description = "Nodes and their versions, shards, leaders, replicas.", mixinStandardHelpOptions = true)
     void status(@Mixin AdminOptions admin) {
         admin.printer().print(admin.api().get("/v1/cluster"));
     }

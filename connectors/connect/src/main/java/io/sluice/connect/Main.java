@@ -4,6 +4,7 @@ import io.sluice.client.SluiceUrl;
 import io.sluice.config.TextFiles;
 import io.sluice.connect.run.ConnectorStatus;
 import io.sluice.connect.settings.ConnectorProblem;
+import io.sluice.protocol.ReleaseVersion;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "sluice connect",
         mixinStandardHelpOptions = true,
-        version = "sluice 0.1.0",
+        version = ReleaseVersion.LINE,
         description = "Copy rows of databases to queues, and messages to tables (docs/start/connectors.md).")
 public final class Main implements Callable<Integer> {
     private static final long REPORT_MS = 2_000;

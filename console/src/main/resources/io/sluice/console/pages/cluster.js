@@ -29,6 +29,7 @@ function nodes({ nodes: all, leaving }) {
   const columns = [
     ["Node", (node) => node.id],
     ["State", (node) => state(node, leaving)],
+    ["Version", (node) => node.version ?? "–"],
     ["Free disk", (node) => bytes(node.freeDiskBytes), "number"],
     ["Heap", (node) => (node.heapBytes ? `${bytes(node.heapBytes)} of ${bytes(node.maxHeapBytes)}` : "–"),
       "number wide"],

@@ -31,6 +31,11 @@ public interface ClusterView {
         return null;
     }
 
+    /** The version of the release that a node ran when it was last heard; null if it never was. */
+    default @Nullable String version(String node) {
+        return null;
+    }
+
     /** How many data shards fit the heap of a node. */
     default int mostShards(String node) {
         return LogSettings.MAX_SHARDS;

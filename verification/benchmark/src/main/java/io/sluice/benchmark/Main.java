@@ -1,6 +1,7 @@
 package io.sluice.benchmark;
 
 import io.sluice.benchmark.isolation.IsolationBench;
+import io.sluice.protocol.ReleaseVersion;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -11,6 +12,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "bench",
         mixinStandardHelpOptions = true,
+        version = ReleaseVersion.LINE,
         description = "Measures a node in a JVM of its own, or a cluster of them; prints medians, and the machine's own"
                 + " limits beside them.",
         subcommands = {
@@ -48,8 +50,11 @@ public final class Main implements Runnable {
 
     public static void main(String[] args) {
         System.getProperties().putIfAbsent("logback.configurationFile", "io/sluice/benchmark/chaos/logback.xml");
-        System.exit(new CommandLine(new Main())
-                .setExecutionExceptionHandler((failure, line, parsed) -> {
+        CommandLine commands = new CommandLine(new Main());
+        commands.getSubcommands()
+                .values()
+                .forEach(bench -> bench.getCommandSpec().version(ReleaseVersion.LINE));
+        System.exit(commands.setExecutionExceptionHandler((failure, line, parsed) -> {
                     line.getErr().println("bench: " + failure);
                     failure.printStackTrace(line.getErr());
                     return 1;

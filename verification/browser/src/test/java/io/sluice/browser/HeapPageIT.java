@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
+import io.sluice.protocol.ReleaseVersion;
 import io.sluice.testkit.SluiceExtension;
 import io.sluice.testkit.Tenant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The console shows the heap account. */
+/** The console shows the heap account, and the version of each node. */
 @ExtendWith(SluiceExtension.class)
 class HeapPageIT {
     @RegisterExtension
@@ -25,6 +26,8 @@ class HeapPageIT {
 
         browser.go("cluster");
         browser.sees("On node");
+        assertThat(browser.text()).containsPattern("n1\\s+up\\s+" + ReleaseVersion.NUMBER);
+        browser.fitsAPhone("cluster");
         assertThat(browser.text()).containsPattern("queues [\\d.]+ [kM]B");
         assertThat(browser.barriers()).isEmpty();
         browser.go("tenant/" + shop.name() + "/limits");

@@ -10,6 +10,7 @@ import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.Message;
+import io.sluice.protocol.ReleaseVersion;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -134,6 +135,7 @@ class UpgradeIT {
         upgraded.add(0);
         restartFromASnapshotOfTheOthers(0);
         load.passes(JOBS);
+        checkVersionsAfterTheFirstUpgrade();
 
         int leader = cluster.leader(0, "shard-" + shard);
         cluster.local().kill(leader);
@@ -155,6 +157,21 @@ class UpgradeIT {
         awaitNewestVersion(cluster.node(0));
         awaitSnapshotOfVersion(FormatVersion.NEWEST);
         load.passes(JOBS);
+    }
+
+    private void checkVersionsAfterTheFirstUpgrade() {
+        String old = "0." + (oldFormat >= 5 ? oldFormat : 1) + ".0";
+        Eventually.succeeds(() -> assertThat(nodes(0))
+                .map(node -> node.getString("version"))
+                .containsExactly(ReleaseVersion.NUMBER, old, old));
+        // The release reads the upgraded node's report.
+        Eventually.succeeds(() -> assertThat(nodes(1)).hasSize(3).allMatch(node -> node.getBoolean("alive")));
+    }
+
+    private List<JsonObject> nodes(int asked) {
+        return Answers.get(cluster.node(asked), "/v1/cluster").getJsonArray("nodes").stream()
+                .map(JsonObject.class::cast)
+                .toList();
     }
 
     private void upgrade(int node) throws IOException {

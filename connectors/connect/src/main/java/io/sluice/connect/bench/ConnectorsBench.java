@@ -9,6 +9,7 @@ import io.sluice.connect.jdbc.SqlTable;
 import io.sluice.connect.run.ConnectorStatus;
 import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
+import io.sluice.protocol.ReleaseVersion;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "sluice bench connectors",
         mixinStandardHelpOptions = true,
+        version = ReleaseVersion.LINE,
         description = "Measures the outbox source and the sink in turn with plain JDBC, on a node of its own.")
 public final class ConnectorsBench implements Callable<Integer> {
     private static final long POLL_MS = 5;

@@ -92,7 +92,9 @@ public final class OperatorHandlers {
                                 "nodes",
                                 Views.array(
                                         cluster.nodes(),
-                                        node -> nodeWithLoad(node).put("zone", zones.of(node.id()))))
+                                        node -> nodeWithLoad(node)
+                                                .put("zone", zones.of(node.id()))
+                                                .put("version", cluster.version(node.id()))))
                         .put("shards", Views.array(cluster.shards(), this::shardWithLoad))
                         .put("changing", new JsonArray(state.cluster().changing()))
                         .put(

@@ -1,5 +1,6 @@
 package io.sluice.benchmark.chaos;
 
+import io.sluice.protocol.ReleaseVersion;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "chaos",
         mixinStandardHelpOptions = true,
+        version = ReleaseVersion.LINE,
         description =
                 "Faults at random on a cluster of this machine while clients publish and consume; judges what they"
                         + " saw. Exit code 1 on any violation.")
