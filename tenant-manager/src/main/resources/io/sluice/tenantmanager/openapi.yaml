@@ -6465,6 +6465,11 @@ components:
         zone:
           description: Its `node.zone`, or empty. Only in `/v1/cluster`.
           type: string
+        version:
+          description: >-
+            Of the release that it ran when it was last heard, such as `0.5.0`; null if it never was. All releases up to
+            format 4 are `0.1.0`. Only in `/v1/cluster`.
+          type: [string, "null"]
         ailments:
           description: Why the node judges itself unhealthy, the worst first. Empty if it is healthy or does not answer.
           type: array
