@@ -2,6 +2,7 @@ package io.sluice.gatewayamqp;
 
 import io.netty.buffer.ByteBuf;
 import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewayamqp.wire.AmqpFault;
 import io.vertx.core.Future;
 import it.unimi.dsi.fastutil.ints.Int2ObjectLinkedOpenHashMap;
@@ -30,7 +31,7 @@ final class AmqpSession {
     private static final int WINDOW = Integer.MAX_VALUE;
 
     /** A delivery that the client's window has cut. */
-    private record Unfinished(LinkEnd link, int id, boolean settled, ByteBuf rest) {}
+    private record Unfinished(LinkEnd link, int id, boolean settled, ByteBuf rest, Reservation room) {}
 
     final Container container;
     final HeapCharge heap;
@@ -214,13 +215,13 @@ final class AmqpSession {
     }
 
     /** @param delivery null to send the message settled */
-    void send(LinkEnd link, ByteBuf message, @Nullable SentDelivery delivery) {
+    void send(LinkEnd link, ByteBuf message, @Nullable SentDelivery delivery, Reservation room) {
         int id = nextDeliveryId++;
         if (delivery != null) {
             delivery.id = id;
             unsettled.put(id, delivery);
         }
-        send(new Unfinished(link, id, delivery == null, message));
+        send(new Unfinished(link, id, delivery == null, message, room));
     }
 
     private void send(Unfinished next) {
@@ -232,6 +233,9 @@ final class AmqpSession {
         if (next.rest.isReadable()) {
             unfinished = next;
             connection.wire.holdUnsent(next.rest.capacity());
+            next.room.handOver();
+        } else {
+            next.room.sent();
         }
     }
 
@@ -242,6 +246,13 @@ final class AmqpSession {
             connection.wire.holdUnsent(-taken.rest.capacity());
         }
         return taken;
+    }
+
+    private void dropUnfinished() {
+        Unfinished dropped = takeUnfinished();
+        if (dropped != null) {
+            dropped.room.sent();
+        }
     }
 
     void pump() {
@@ -263,7 +274,7 @@ final class AmqpSession {
     void forget(LinkEnd link) {
         unsettled.values().removeIf(delivery -> delivery.consumer.link.equals(link));
         if (isSending(link)) {
-            takeUnfinished();
+            dropUnfinished();
         }
     }
 
@@ -281,7 +292,7 @@ final class AmqpSession {
         flushOutcomes();
         ended = true;
         heap.close();
-        takeUnfinished();
+        dropUnfinished();
         links.values().forEach(LinkEnd::abandon);
     }
 }

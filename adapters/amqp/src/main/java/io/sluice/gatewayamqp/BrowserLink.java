@@ -1,5 +1,6 @@
 package io.sluice.gatewayamqp;
 
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewayamqp.message.LeavingMessage;
 import io.sluice.gatewayamqp.wire.AmqpFault;
 import io.sluice.protocol.QueueAddress;
@@ -30,7 +31,11 @@ final class BrowserLink implements LinkRole {
     @Override
     public void pump() {
         while (!page.isEmpty() && link.canSend()) {
-            link.send(take(), null);
+            Reservation room = link.reserve(page.element().grownBytes());
+            if (room == null) {
+                return;
+            }
+            link.send(take(), null, room);
         }
         if (link.credit == 0 || page.isEmpty() && atEnd) {
             link.drained();

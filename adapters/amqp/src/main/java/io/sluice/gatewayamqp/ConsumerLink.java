@@ -4,6 +4,8 @@ import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.spi.session.AdapterConsumer;
 import io.sluice.gateway.spi.session.DeliveryBuffer;
 import io.sluice.gateway.spi.session.DeliveryBuffer.Delivery;
+import io.sluice.gateway.spi.session.PlainBodies;
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gateway.spi.session.TagOutcome;
 import io.sluice.gatewayamqp.message.LeavingMessage;
 import io.sluice.gatewayamqp.wire.AmqpFault;
@@ -120,20 +122,26 @@ final class ConsumerLink implements LinkRole {
             return;
         }
         while (!held.isEmpty() && !current.isWithdrawing() && link.canSend()) {
-            send(held.take());
+            Delivery<AdapterConsumer> next = held.first();
+            Reservation room = link.reserve(PlainBodies.grownBytes(next.messages(), next.at()));
+            if (room == null) {
+                break;
+            }
+            send(held.take(), room);
         }
         current.review();
     }
 
-    private void send(Delivery<AdapterConsumer> next) {
+    private void send(Delivery<AdapterConsumer> next, Reservation room) {
         Deliver run = next.run();
         LeavingMessage message = new LeavingMessage(
                 run.messages(), next.at(), run.timestampMs(), run.deliveryCount() == 1, run.failureCount());
         if (terms.noLocal && message.isFrom(link.container.idHash)
                 || subscription != null && !message.isFor(subscription)) {
+            room.close();
             settle(next.to(), next.tag(), TagOutcome.ACK);
         } else if (terms.presettled) {
-            link.send(message, null);
+            link.send(message, null, room);
             settle(next.to(), next.tag(), TagOutcome.ACK);
         } else {
             SentDelivery delivery = new SentDelivery(this, next.to(), next.tag(), run.partition(), message);
@@ -141,8 +149,10 @@ final class ConsumerLink implements LinkRole {
             unsettledHeap.add(UNSETTLED_BYTES);
             unsettledBytes += delivery.bytes;
             if (returns == null || message.first() || !returns.withhold(delivery)) {
-                link.send(message, delivery);
+                link.send(message, delivery, room);
                 next.to().written(next, unsettledCount);
+            } else {
+                room.close();
             }
         }
     }

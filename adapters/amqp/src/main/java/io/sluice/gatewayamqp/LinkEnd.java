@@ -1,6 +1,7 @@
 package io.sluice.gatewayamqp;
 
 import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewayamqp.message.LeavingMessage;
 import io.sluice.gatewayamqp.wire.AmqpFault;
 import io.sluice.protocol.QueueAddress;
@@ -35,6 +36,7 @@ final class LinkEnd {
     private final boolean sends;
     private @Nullable QueueAddress temporary;
     private boolean detached;
+    private @Nullable Runnable pump;
 
     LinkEnd(AmqpSession session, Attach attach) {
         this.session = session;
@@ -116,12 +118,25 @@ final class LinkEnd {
         return credit > 0 && role != null && session.canSend();
     }
 
+    /** Null without memory for the message to grow in. The link's role is pumped when there is some. */
+    @Nullable
+    Reservation reserve(int grownBytes) {
+        if (grownBytes > 0 && pump == null) {
+            pump = () -> {
+                if (role != null) {
+                    role.pump();
+                }
+            };
+        }
+        return Reservation.forOutput(connection.wire, grownBytes, pump);
+    }
+
     /** @param unsettled null to send it settled */
-    void send(LeavingMessage message, @Nullable SentDelivery unsettled) {
+    void send(LeavingMessage message, @Nullable SentDelivery unsettled, Reservation room) {
         credit--;
         deliveryCount++;
         session.send(
-                this, message.encode(connection.codec, connection.node.nowMs().getAsLong()), unsettled);
+                this, message.encode(connection.codec, connection.node.nowMs().getAsLong(), room), unsettled, room);
     }
 
     /** There is nothing to send: uses up the credit if the client has asked for that. */

@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gateway.testkit.FakeLink;
+import io.sluice.gateway.testkit.Reservations;
 import io.sluice.gateway.testkit.TestSettings;
 import io.sluice.gatewayamqp.wire.TypeCodec;
 import io.sluice.protocol.frame.Replied;
@@ -55,6 +56,24 @@ final class AmqpConnectionTest {
     private final TypeCodec amqp = TypeCodec.amqp();
     private final TypeCodec sasl = TypeCodec.sasl();
     private int sentCount;
+
+    @Test
+    void aCompressedDeliveryWaitsForMemory() {
+        fill();
+        receive(WINDOW, 3);
+        for (int i = 0; i < 3; i++) {
+            accept(next(Transfer.class), Accepted.getInstance());
+        }
+        Runnable relieve = rig.crowd();
+        rig.publish(AdapterRig.JOBS, Reservations.compressed(3_000_000, 'x'));
+        flow(WINDOW, 10);
+        rig.time.pass(100);
+        assertThat(socket.in.readableBytes()).isZero();
+
+        relieve.run();
+        assertThat(socket.in.readableBytes()).isGreaterThan(3_000_000);
+        assertThat(socket.unsentBytes()).isZero();
+    }
 
     @Test
     void refusesAWrongKey() {

@@ -1,5 +1,7 @@
 package io.sluice.gatewayamqp091;
 
+import io.sluice.gateway.spi.session.PlainBodies;
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gateway.spi.session.TagOutcome;
 import io.sluice.gatewayamqp091.UnackedTags.Unacked;
 import io.sluice.gatewayamqp091.codec.MethodId;
@@ -23,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 final class ChannelGets {
     private static final int LEASE_MS = 30_000;
     private static final int EXTEND_EVERY_MS = 10_000;
+
+    /** How long a compressed message waits for memory. Well below its lease. */
+    private static final int ROOM_WAIT_MS = 5_000;
 
     private final RabbitChannel channel;
     private final RabbitSession session;
@@ -81,20 +86,27 @@ final class ChannelGets {
     private Future<MethodAnswer> writeWhenCounted(String queue, Received.Item item, boolean noAck, Future<Long> count) {
         int bytes = item.message().remaining();
         session.connection.wire.holdUnsent(bytes);
-        return count.map(leftCount -> {
-            session.connection.wire.holdUnsent(-bytes);
-            if (channel.isAbandoned() || session.connection.isLeaving()) {
-                settle(SettleReceipts.Action.RELEASE, List.of(item.receipt()));
-            } else {
-                write(queue, item, noAck, leftCount);
-            }
-            return MethodAnswer.NONE;
-        });
+        int grownBytes = PlainBodies.grownBytes(item.message(), item.message().position());
+        return count.compose(counted -> Reservation.awaitOutput(session.connection.wire, grownBytes, ROOM_WAIT_MS))
+                .compose(room -> {
+                    session.connection.wire.holdUnsent(-bytes);
+                    boolean wanted = !channel.isAbandoned() && !session.connection.isLeaving();
+                    if (wanted && room != null) {
+                        write(queue, item, noAck, count.result(), room);
+                    } else {
+                        settle(SettleReceipts.Action.RELEASE, List.of(item.receipt()));
+                    }
+                    if (room != null) {
+                        room.sent();
+                    }
+                    // The queue is not empty, and AMQP has no answer "try again".
+                    return wanted && room == null ? get(queue, noAck) : MethodAnswer.NONE.now();
+                });
     }
 
-    private void write(String queue, Received.Item item, boolean noAck, long leftCount) {
+    private void write(String queue, Received.Item item, boolean noAck, long leftCount, Reservation room) {
         RabbitMessage message = session.queues.counted(
-                session.decoder.decode(item.message(), item.message().position(), queue, item.publishedMs()),
+                session.decoder.decode(item.message(), item.message().position(), queue, item.publishedMs(), room),
                 queue,
                 item.deliveryCount());
         long tag = noAck ? channel.tags.next() : channel.tags.add(null, 0);
@@ -106,7 +118,8 @@ final class ChannelGets {
                         .shortText(message.exchange())
                         .shortText(message.routingKey())
                         .u32(leftCount),
-                message);
+                message,
+                !room.equals(Reservation.NONE));
         if (noAck) {
             lastAutoAck = send(SettleReceipts.Action.ACK, 0, List.of(item.receipt()));
         } else {

@@ -3,6 +3,7 @@ package io.sluice.gatewayamqp091;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.session.AdapterPublisher;
 import io.sluice.gateway.spi.session.GatewayRefusal;
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewayamqp091.codec.ContentProperties.Field;
 import io.sluice.gatewayamqp091.codec.MethodId;
 import io.sluice.gatewayamqp091.codec.ReplyCode;
@@ -193,7 +194,7 @@ final class ChannelPublishes {
 
     /** Returns a mandatory message that has reached no queue. */
     void giveBack(ByteBuffer stored) {
-        RabbitMessage message = session.decoder.decode(stored);
+        RabbitMessage message = session.decoder.decode(stored, Reservation.NONE);
         session.writer.message(
                 channel.number,
                 MethodId.BASIC_RETURN,

@@ -1,6 +1,9 @@
 package io.sluice.gatewayamqp091;
 
+import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.session.GatewayRequests;
+import io.sluice.gateway.spi.session.PlainBodies;
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewayamqp091.message.RabbitDecoder;
 import io.sluice.gatewayamqp091.message.RabbitMessage;
 import io.sluice.gatewayamqp091.message.ReplyNames;
@@ -8,19 +11,30 @@ import io.sluice.protocol.frame.OpenReplies;
 import io.sluice.protocol.frame.Replied;
 import io.sluice.protocol.frame.RepliesOpened;
 import io.vertx.core.Future;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
 /** Direct reply-to for one connection. Its consumers share the connection's reply address, each with a number. */
 final class DirectReplies {
+    private static final int WAITING_BYTES = 120;
+
     private final GatewayRequests requests;
     private final RabbitDecoder decoder;
     private final Map<String, Consumer<RabbitMessage>> consumers = new HashMap<>();
+    private final Peer peer;
+    private final Runnable deliver = this::deliver;
+
+    /** In their order, from the first one that has no memory to grow in. */
+    private final ArrayDeque<Replied> waiting = new ArrayDeque<>(1);
+
     private String prefix = "";
     private long lastNumber;
 
-    DirectReplies(GatewayRequests requests, RabbitDecoder decoder) {
+    DirectReplies(GatewayRequests requests, RabbitDecoder decoder, Peer peer) {
+        this.peer = peer;
         this.requests = requests;
         this.decoder = decoder;
     }
@@ -50,9 +64,32 @@ final class DirectReplies {
     }
 
     void received(Replied reply) {
-        Consumer<RabbitMessage> consumer = consumers.get(prefix + reply.number());
-        if (consumer != null) {
-            consumer.accept(decoder.decode(reply.messages()));
+        if (!waiting.isEmpty() || !deliver(reply)) {
+            // A view would keep all that came with it on the heap.
+            ByteBuffer copy = ByteBuffer.allocate(reply.messages().remaining());
+            waiting.add(new Replied(
+                    reply.number(), copy.put(reply.messages().duplicate()).flip()));
+            peer.holdUnsent(WAITING_BYTES + copy.capacity());
         }
+    }
+
+    private void deliver() {
+        while (!waiting.isEmpty() && deliver(waiting.element())) {
+            peer.holdUnsent(-WAITING_BYTES - waiting.remove().messages().capacity());
+        }
+    }
+
+    private boolean deliver(Replied reply) {
+        Consumer<RabbitMessage> consumer = consumers.get(prefix + reply.number());
+        if (consumer == null) {
+            return true;
+        }
+        ByteBuffer stored = reply.messages();
+        Reservation room = Reservation.forOutput(peer, PlainBodies.grownBytes(stored, stored.position()), deliver);
+        if (room != null) {
+            consumer.accept(decoder.decode(stored, room));
+            room.sent();
+        }
+        return room != null;
     }
 }

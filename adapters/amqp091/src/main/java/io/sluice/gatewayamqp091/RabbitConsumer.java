@@ -4,6 +4,8 @@ import io.sluice.gateway.spi.session.AdapterConsumer;
 import io.sluice.gateway.spi.session.AdapterTransaction;
 import io.sluice.gateway.spi.session.DeliveryBuffer;
 import io.sluice.gateway.spi.session.DeliveryBuffer.Delivery;
+import io.sluice.gateway.spi.session.PlainBodies;
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gateway.spi.session.TagOutcome;
 import io.sluice.gatewayamqp091.codec.ReplyCode;
 import io.sluice.gatewayamqp091.message.RabbitMessage;
@@ -29,6 +31,7 @@ final class RabbitConsumer {
     private final Promise<Void> closed = Promise.promise();
     private final DeliveryBuffer<AdapterConsumer> held;
 
+    private final Runnable deliver = this::deliver;
     private int prefetchCount;
     private long unackedCount;
     /** By partition. */
@@ -55,7 +58,7 @@ final class RabbitConsumer {
         if (session.host.countsReturns(request.queue())) {
             source.failUnsettledAtEnd();
         }
-        source.listen(run -> held.add(source, run, this::deliver), end -> ended(end.code()));
+        source.listen(run -> held.add(source, run, deliver), end -> ended(end.code()));
     }
 
     ConsumeRequest request() {
@@ -83,7 +86,14 @@ final class RabbitConsumer {
 
     void deliver() {
         while (!held.isEmpty() && mayDeliver()) {
-            write(held.take());
+            Delivery<?> next = held.first();
+            Reservation room = Reservation.forOutput(
+                    session.connection.wire, PlainBodies.grownBytes(next.messages(), next.at()), deliver);
+            if (room == null) {
+                break;
+            }
+            write(held.take(), room);
+            room.sent();
         }
         channel.consumers.due(this, !held.isEmpty());
     }
@@ -92,7 +102,7 @@ final class RabbitConsumer {
         return !muted && channel.consumers.mayDeliver(request.noAck());
     }
 
-    private void write(Delivery<?> next) {
+    private void write(Delivery<?> next, Reservation room) {
         Deliver run = next.run();
         long offset = run.offsetOf(next.tag());
         if (offset > 0 && offset < request.firstOffset(run.partition())) {
@@ -100,7 +110,7 @@ final class RabbitConsumer {
             return;
         }
         RabbitMessage message = session.queues.counted(
-                session.decoder.decode(run.messages(), next.at(), request.queue(), run.timestampMs()),
+                session.decoder.decode(run.messages(), next.at(), request.queue(), run.timestampMs(), room),
                 request.queue(),
                 run.deliveryCount());
 

@@ -47,7 +47,7 @@ final class RabbitSession {
         this.decoder = new RabbitDecoder(host.caller().key().tenant(), connection.node.nowMs());
         this.contents = new PartialContents(maxMessageBytes, connection.core::maxMessageBytes);
         this.blocking = new BlockedNotice(connection);
-        this.replies = new DirectReplies(requests, decoder);
+        this.replies = new DirectReplies(requests, decoder, connection.wire);
         this.queues = new QueueMethods(host, requests, connection.node.admin(), replies);
     }
 

@@ -39,12 +39,16 @@ final class RabbitWriter {
     }
 
     void message(int channel, MethodId method, Consumer<FieldWriter> fields, RabbitMessage message) {
+        message(channel, method, fields, message, method == MethodId.BASIC_DELIVER);
+    }
+
+    /** @param bounded by a prefetch or a reservation. Other messages count as answers, which the client must read. */
+    void message(int channel, MethodId method, Consumer<FieldWriter> fields, RabbitMessage message, boolean bounded) {
         if (!closing) {
             ByteBuf out = output.begin();
             FrameLayout.method(out, channel, method, fields);
             FrameLayout.content(out, channel, message.properties(), message.body(), maxFrameBytes);
-            // No prefetch bounds what gets and returns write, so they count as answers.
-            output.end(method == MethodId.BASIC_DELIVER);
+            output.end(bounded);
         }
     }
 

@@ -9,6 +9,7 @@ import com.rabbitmq.client.impl.AMQImpl;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewayamqp091.codec.ContentProperties;
 import io.sluice.gatewayamqp091.codec.ContentProperties.Field;
 import io.sluice.gatewayamqp091.codec.FieldReader;
@@ -107,7 +108,8 @@ final class RabbitCodecTest {
         for (int i = 0; i < 300; i++) {
             Map<String, Object> table = table(0);
             byte[] header = header(table);
-            ContentProperties read = decoder.decode(stored(header)).properties();
+            ContentProperties read =
+                    decoder.decode(stored(header), Reservation.NONE).properties();
             assertThat(read.headers()).hasToString(table.toString());
             assertThat(read.text(Field.APP_ID)).isEqualTo("app");
             assertThat(written(read)).isEqualTo(header);
@@ -149,7 +151,7 @@ final class RabbitCodecTest {
             try {
                 ByteBuffer stored = stored(damaged(header(table(0)), HEADER_PREFIX_BYTES));
                 assertThat(validator.checkOne(stored, 0, stored.limit())).isNull();
-                assertThat(decoder.decode(stored).exchange()).isEqualTo("x");
+                assertThat(decoder.decode(stored, Reservation.NONE).exchange()).isEqualTo("x");
             } catch (ReplyException refused) {
                 refusedCount++;
             }
@@ -162,8 +164,10 @@ final class RabbitCodecTest {
         for (int i = 0; i < 5_000; i++) {
             byte[] origin = Objects.requireNonNull(MessageReader.origin(stored(header(table(0))), 0))
                     .metadata();
-            RabbitMessage read = decoder.decode(MessageWriter.toBuffer(
-                    Message.of("body").withOrigin(new OriginSection(OriginSection.AMQP_091, damaged(origin, 0)))));
+            RabbitMessage read = decoder.decode(
+                    MessageWriter.toBuffer(Message.of("body")
+                            .withOrigin(new OriginSection(OriginSection.AMQP_091, damaged(origin, 0)))),
+                    Reservation.NONE);
             assertThat(read.body()).isEqualTo(UTF_8.encode("body"));
             assertThat(Objects.toString(read.properties().text(Field.USER_ID), "acme"))
                     .isEqualTo("acme");

@@ -20,6 +20,7 @@ import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gateway.testkit.FakeLink;
+import io.sluice.gateway.testkit.Reservations;
 import io.sluice.gateway.testkit.TestSettings;
 import io.sluice.gatewayamqp091.message.ReplyNames;
 import io.sluice.protocol.FormatFeature;
@@ -44,6 +45,37 @@ final class RabbitConnectionTest {
 
     private Map<String, Object> lastHeaders = Map.of();
     private int heartbeatSeconds;
+
+    @Test
+    void aCompressedDeliveryWaitsForMemoryAndIsNotOvertaken() throws IOException {
+        openChannel();
+        rig.publish(AdapterRig.JOBS, Reservations.compressed(3_000_000, 'x'));
+        publish("jobs", 1);
+        Runnable relieve = rig.crowd();
+        consume("all", true);
+        assertThat(socket.in.readableBytes()).isZero();
+
+        relieve.run();
+        int allBytes = socket.in.readableBytes();
+        next(Basic.Deliver.class);
+        assertThat(allBytes - socket.in.readableBytes()).isGreaterThan(3_000_000);
+        next(Basic.Deliver.class);
+        assertThat(socket.unsentBytes()).isZero();
+    }
+
+    @Test
+    void aGetOfACompressedMessageWaitsForMemoryAsLongAsItTakes() throws IOException {
+        openChannel();
+        rig.publish(AdapterRig.JOBS, Reservations.compressed(3_000_000, 'x'));
+        Runnable relieve = rig.crowd();
+        send(1, new Basic.Get(0, "jobs", true));
+        rig.time.pass(12_000);
+        assertThat(socket.in.readableBytes()).isZero();
+
+        relieve.run();
+        next(Basic.GetOk.class);
+        assertThat(socket.unsentBytes()).isZero();
+    }
 
     @Test
     void refusesAWrongKey() throws IOException {

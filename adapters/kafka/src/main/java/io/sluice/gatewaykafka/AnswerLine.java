@@ -121,6 +121,7 @@ final class AnswerLine {
         int bytes = buffer.writerIndex() - start;
         buffer.setInt(start, bytes - Integer.BYTES);
         output.end(delivery);
+        answer.written();
         listener.answered(place, bytes);
     }
 

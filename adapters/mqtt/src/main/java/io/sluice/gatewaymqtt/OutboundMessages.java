@@ -11,6 +11,7 @@ import io.netty.handler.codec.mqtt.MqttQoS;
 import io.sluice.gateway.spi.session.DeliveryBuffer;
 import io.sluice.gateway.spi.session.DeliveryBuffer.Delivery;
 import io.sluice.gateway.spi.session.PlainBodies;
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gateway.spi.session.TagOutcome;
 import io.sluice.gatewaymqtt.wire.MqttMessages;
 import io.sluice.gatewaymqtt.wire.PacketProperties;
@@ -50,6 +51,7 @@ final class OutboundMessages {
 
     private final FilterTable filters;
     private final RemovedFilters removed;
+    private final Runnable pump = this::pump;
 
     /** The first waiting message, once it was looked at. */
     private @Nullable Outgoing first;
@@ -101,7 +103,7 @@ final class OutboundMessages {
     }
 
     void add(DeliverySource source, Deliver run) {
-        waiting.add(source, run, this::pump);
+        waiting.add(source, run, pump);
     }
 
     /** PUBACK. */
@@ -164,7 +166,14 @@ final class OutboundMessages {
             if (mustWait(copy.qos()) || !hasRoomToExpand(next) || context.link().isEnding()) {
                 return false;
             }
-            write(next, message, copy, sentCopies == message.copies.size() - 1 ? next.tag() : 0);
+            // The gateway has charged the first copy as it is stored.
+            long grownBytes =
+                    PlainBodies.grownBytes(next.messages(), next.at()) + (sentCopies == 0 ? 0L : next.sizeBytes());
+            Reservation room = Reservation.forOutput(context.link().peer(), grownBytes, pump);
+            if (room == null) {
+                return false;
+            }
+            write(next, message, copy, sentCopies == message.copies.size() - 1 ? next.tag() : 0, room);
         }
         return true;
     }
@@ -211,12 +220,14 @@ final class OutboundMessages {
     }
 
     /** @param tag 0 unless this copy settles the message */
-    private void write(Delivery<DeliverySource> next, Outgoing message, MessageCopy copy, long tag) {
+    private void write(Delivery<DeliverySource> next, Outgoing message, MessageCopy copy, long tag, Reservation room) {
         DeliverySource source = next.to();
         int qos = copy.qos();
         int packetId = qos == 0 || message.knownId != 0 ? message.knownId : nextPacketId();
-        ByteBuf packet = qos == 0 && message.repeated && source.isOwn() ? null : encode(next, message, copy, packetId);
+        ByteBuf packet =
+                qos == 0 && message.repeated && source.isOwn() ? null : encode(next, message, copy, packetId, room);
         if (packet == null) {
+            room.close();
             skip(source, tag);
             return;
         }
@@ -230,13 +241,19 @@ final class OutboundMessages {
                     source,
                     tag,
                     packet,
-                    this::pump);
+                    () -> {
+                        room.sent();
+                        pump();
+                    });
+            room.handOver();
         } else if (qos == 1) {
             inFlight.put(packetId, new Sent(source, tag));
             context.link().connection.unackedHeap().add(SENT_BYTES);
             context.writer().deliver(packet);
+            room.sent();
         } else {
             context.writer().deliver(packet);
+            room.sent();
             source.ack(tag);
         }
     }
@@ -263,7 +280,8 @@ final class OutboundMessages {
     }
 
     /** Returns null if the packet is too large for the client. */
-    private @Nullable ByteBuf encode(Delivery<DeliverySource> next, Outgoing message, MessageCopy copy, int packetId) {
+    private @Nullable ByteBuf encode(
+            Delivery<DeliverySource> next, Outgoing message, MessageCopy copy, int packetId, Reservation room) {
         boolean retain = (message.offset & Retain.OFFSET_BIT) != 0 || message.retainFlag && copy.retainsAsPublished();
         boolean duplicate = message.knownId != 0 || copy.qos() == 1 && message.repeated;
         MqttFixedHeader header =
@@ -274,7 +292,7 @@ final class OutboundMessages {
                 .encode(new MqttPublishMessage(
                         header,
                         new MqttPublishVariableHeader(message.topic, packetId, properties),
-                        Unpooled.wrappedBuffer(PlainBodies.body(next.messages(), next.at()))));
+                        Unpooled.wrappedBuffer(PlainBodies.body(next.messages(), next.at(), room))));
     }
 
     private MqttProperties properties(Delivery<DeliverySource> next, MessageCopy copy) {

@@ -16,6 +16,7 @@ import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttVersion;
 import io.sluice.gateway.testkit.AdapterRig;
+import io.sluice.gateway.testkit.Reservations;
 import io.sluice.gatewaymqtt.wire.PacketCodec;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.api.Verdict;
@@ -33,6 +34,21 @@ final class MqttLinkTest {
     private final AdapterRig.Socket socket =
             rig.connect(new MqttProtocol(List.of(), rig.tenants, rig.admin, () -> AdapterRig.NOW_MS));
     private final PacketCodec codec = new PacketCodec(MqttVersion.MQTT_5);
+
+    @Test
+    void aCompressedDeliveryWaitsForMemory() {
+        logIn();
+        rig.publish(AdapterRig.JOBS, Reservations.compressed(3_000_000, 'x'));
+        Runnable relieve = rig.crowd();
+        subscribe(JOBS);
+        rig.time.pass(100);
+        assertThat(socket.in.readableBytes()).isZero();
+
+        relieve.run();
+        MqttPublishMessage message = (MqttPublishMessage) next(MqttMessageType.PUBLISH);
+        assertThat(message.payload().readableBytes()).isEqualTo(3_000_000);
+        assertThat(socket.unsentBytes()).isZero();
+    }
 
     @Test
     void refusesAWrongKey() {

@@ -1,5 +1,7 @@
 package io.sluice.gatewaysqs;
 
+import io.sluice.gateway.spi.session.EscapedText;
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewaysqs.message.AttributeFilter;
 import io.sluice.gatewaysqs.message.ReceivedView;
 import io.sluice.gatewaysqs.message.SqsMessage;
@@ -21,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.IntFunction;
+import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 
 /** ReceiveMessage. Stateless: what waits is with its session. */
@@ -29,6 +32,12 @@ final class Receiving {
     private static final int MAX_BYTES = 1 << 20;
     static final int MAX_WAIT_SECONDS = 20;
     static final int MAX_VISIBILITY_SECONDS = 43_200;
+    /** How long received messages wait for memory to grow in. */
+    private static final int ROOM_WAIT_MS = 2_000;
+
+    private static final Fault NO_ROOM = new Fault(
+            Fault.Code.REQUEST_THROTTLED, "The node is short of memory for this tenant's answers. Receive again.");
+
     /** For messages that return before their receiver has its answer. */
     private static final int SHORT_LEASE_MS = 10_000;
 
@@ -122,29 +131,72 @@ final class Receiving {
         }
 
         private void received(Frame frame) {
-            List<Received.Item> items = ((Received) frame).items();
+            List<Received.Item> all = ((Received) frame).items();
+            List<Received.Item> items = all.subList(0, fittingCount(all));
+            giveBack(receipts(all.subList(items.size(), all.size())));
+            long storedBytes =
+                    all.stream().mapToLong(item -> item.message().remaining()).sum();
+            long textBytes = items.stream().mapToLong(Poll::textBytes).sum();
+            session.peer().holdUnsent(storedBytes);
+            Reservation.awaitOutput(session.peer(), textBytes, ROOM_WAIT_MS).onSuccess(room -> {
+                session.peer().holdUnsent(-storedBytes);
+                if (room == null) {
+                    giveBack(receipts(items));
+                    reply.refuse(NO_ROOM);
+                } else {
+                    answer(items, room);
+                }
+            });
+        }
+
+        /** The bound of an answer also holds for what its bodies are decompressed to. */
+        private static int fittingCount(List<Received.Item> items) {
+            long bytes = 0;
+            for (int i = 0; i < items.size(); i++) {
+                bytes += StoredForm.plainBytes(items.get(i).message());
+                if (i > 0 && bytes > MAX_BYTES) {
+                    return i;
+                }
+            }
+            return items.size();
+        }
+
+        private static long textBytes(Received.Item item) {
+            return EscapedText.mostBytes(item.message(), 1)
+                    + (long) EscapedText.MOST_GROWTH * StoredForm.plainBytes(item.message());
+        }
+
+        private static List<byte[]> receipts(List<Received.Item> items) {
+            return items.stream().map(Received.Item::receipt).toList();
+        }
+
+        private void answer(List<Received.Item> items, Reservation room) {
+            room.whenOverdue(reply::abort);
             JsonArray messages = new JsonArray();
-            items.forEach(item -> messages.add(show(item)));
+            items.forEach(item -> messages.add(show(item, room)));
             JsonObject result = messages.isEmpty() ? new JsonObject() : new JsonObject().put("Messages", messages);
-            List<byte[]> receipts = items.stream().map(Received.Item::receipt).toList();
-            Runnable answer = () ->
-                    reply.answer(Action.RECEIVE_MESSAGE, result, session.peer()::holdUnsent, () -> giveBack(receipts));
-            if (returns && !items.isEmpty()) {
-                long bytes = items.stream()
-                        .mapToLong(item -> item.message().remaining())
-                        .sum();
+            List<byte[]> receipts = receipts(items);
+            LongConsumer unsent = bytes -> {
                 session.peer().holdUnsent(bytes);
-                settle(SettleReceipts.Action.REQUEUE, receipts, () -> {
-                    session.peer().holdUnsent(-bytes);
-                    answer.run();
-                });
+                if (bytes > 0) {
+                    room.handOver();
+                } else {
+                    room.close();
+                }
+            };
+            Runnable answer = () -> reply.answer(Action.RECEIVE_MESSAGE, result, unsent, () -> {
+                room.close();
+                giveBack(receipts);
+            });
+            if (returns && !items.isEmpty()) {
+                settle(SettleReceipts.Action.REQUEUE, receipts, answer);
             } else {
                 answer.run();
             }
         }
 
-        private JsonObject show(Received.Item item) {
-            SqsMessage message = StoredForm.read(item.message(), UUID.nameUUIDFromBytes(item.receipt()));
+        private JsonObject show(Received.Item item, Reservation room) {
+            SqsMessage message = StoredForm.read(item.message(), UUID.nameUUIDFromBytes(item.receipt()), room);
             DeadLetter letter = item.deadLetter();
             ReceivedView.Delivery delivery = new ReceivedView.Delivery(
                     item.receipt(),

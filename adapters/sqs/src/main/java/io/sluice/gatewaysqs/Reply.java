@@ -116,6 +116,11 @@ final class Reply {
         }
     }
 
+    /** Ends the connection of a client that does not read its answer. */
+    void abort() {
+        response.reset();
+    }
+
     boolean isOpen() {
         return !response.ended() && !response.closed();
     }

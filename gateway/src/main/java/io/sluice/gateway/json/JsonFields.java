@@ -19,12 +19,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the fields of one request; the first that is wrong is remembered, and later reads answer their default. */
 final class JsonFields {
     /** An id is kept until its request has an answer. */
     private static final int MAX_ID_CHARS = 256;
+
+    /** Each takes 50 bytes and more on the heap, and as few as three in the text. */
+    static final int MAX_NODES = 262_144;
+
+    static final String TOO_MANY_NODES =
+            "the message has more than " + MAX_NODES + " objects, arrays, names and strings: send less at once";
 
     private final JsonObject object;
     private @Nullable String problem;
@@ -37,6 +44,26 @@ final class JsonFields {
         return bytes.length() <= StreamReadConstraints.DEFAULT_MAX_STRING_LEN
                 ? new JsonObject(bytes)
                 : parse(bytes.toString());
+    }
+
+    /** Whether the parsed form would be far larger than the text. @param charAt of the text, or its bytes */
+    static boolean hasTooManyNodes(int length, IntUnaryOperator charAt) {
+        if (length <= MAX_NODES) {
+            return false;
+        }
+        int count = 0;
+        boolean quoted = false;
+        for (int at = 0; at < length && count <= MAX_NODES; at++) {
+            int each = charAt.applyAsInt(at);
+            if (quoted) {
+                at += each == '\\' ? 1 : 0;
+                quoted = each != '"';
+            } else if (each == '"' || each == '{' || each == '[') {
+                quoted = each == '"';
+                count++;
+            }
+        }
+        return count > MAX_NODES;
     }
 
     /** @throws DecodeException unless the text is a JSON object */

@@ -10,6 +10,7 @@ import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.RequestReceiver;
+import io.sluice.gateway.spi.session.EscapedText;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.Connected;
 import io.sluice.protocol.frame.Failure;
@@ -123,6 +124,10 @@ final class JsonHttpCall implements ClientLink, HeldPublishers.Answers, RequestR
         if (answered) {
             return;
         }
+        if (JsonFields.hasTooManyNodes(body.length(), body::getByte)) {
+            fail(ErrorCode.TOO_LARGE, JsonFields.TOO_MANY_NODES, 0);
+            return;
+        }
         JsonFields fields;
         try {
             fields = new JsonFields(JsonFields.parse(body).put("id", 1));
@@ -186,7 +191,7 @@ final class JsonHttpCall implements ClientLink, HeldPublishers.Answers, RequestR
         JsonFrames.message(reply.messages(), reply.messages().position(), json);
         replies.add(json);
         replyBytes += reply.messages().remaining();
-        peer.holdUnsent(reply.messages().remaining());
+        peer.holdUnsent(EscapedText.mostBytes(reply.messages(), 1));
         if (replies.size() >= wantedReplies || replyBytes >= MOST_REPLY_BYTES) {
             answerReplies();
         }
@@ -289,6 +294,11 @@ final class JsonHttpCall implements ClientLink, HeldPublishers.Answers, RequestR
     @Override
     public boolean onlySettles() {
         return op(request).equals("settle");
+    }
+
+    @Override
+    public boolean escapesMessages() {
+        return true;
     }
 
     @Override

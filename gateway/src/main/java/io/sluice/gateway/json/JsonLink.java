@@ -1,5 +1,6 @@
 package io.sluice.gateway.json;
 
+import io.netty.buffer.ByteBufUtil;
 import io.sluice.gateway.spi.ClientLink;
 import io.sluice.gateway.spi.Footprint;
 import io.sluice.gateway.spi.HeldPublish;
@@ -68,6 +69,11 @@ final class JsonLink implements ClientLink, HeldPublishers.Answers {
     }
 
     @Override
+    public boolean escapesMessages() {
+        return true;
+    }
+
+    @Override
     public String protocol() {
         return meters.link();
     }
@@ -130,7 +136,7 @@ final class JsonLink implements ClientLink, HeldPublishers.Answers {
     private void received(Received received) {
         JsonRequestIds.Request request = ids.answered(received.requestId());
         if (request != null) {
-            write(JsonFrames.received(request.id(), request.queue(), received));
+            write(JsonFrames.received(request.id(), request.queue(), received), outflow::deliver);
         }
     }
 
@@ -190,7 +196,7 @@ final class JsonLink implements ClientLink, HeldPublishers.Answers {
             String text = json.encode();
             meters.framesOut().add(1);
             meters.bytesOut().add(text.length());
-            charge.accept(text.length());
+            charge.accept(ByteBufUtil.utf8Bytes(text));
             outflow.wrote(wire.write(text));
         }
     }

@@ -76,6 +76,10 @@ final class JsonRequests implements WireReceiver {
      * known.
      */
     private void serve(String text) {
+        if (JsonFields.hasTooManyNodes(text.length(), text::charAt)) {
+            connection.broken(JsonFields.TOO_MANY_NODES);
+            return;
+        }
         JsonFields fields;
         try {
             fields = new JsonFields(JsonFields.parse(text));

@@ -3,6 +3,7 @@ package io.sluice.gateway.link;
 import io.sluice.gateway.memory.MemoryAccount;
 import io.sluice.gateway.spi.Outflow;
 import io.vertx.core.Future;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +30,8 @@ public final class ChargedOutflow implements Outflow {
     private long gatheredBytes;
     private long waitingAnswerBytes;
     private long waitingBytes;
+    private @Nullable Runnable whenTaken;
+    private long untilTakenBytes;
     private boolean full;
     private boolean aborted;
 
@@ -45,6 +48,16 @@ public final class ChargedOutflow implements Outflow {
     @Override
     public void flushBy(Runnable task) {
         flush = task;
+    }
+
+    @Override
+    public void whenTaken(Runnable task) {
+        untilTakenBytes = waitingBytes + gatheredBytes;
+        if (untilTakenBytes == 0) {
+            task.run();
+        } else {
+            whenTaken = task;
+        }
     }
 
     @Override
@@ -112,6 +125,14 @@ public final class ChargedOutflow implements Outflow {
         waitingAnswerBytes -= answerBytes;
         waitingBytes -= bytes;
         memory.give(bytes);
+        Runnable task = whenTaken;
+        if (task != null) {
+            untilTakenBytes -= bytes;
+            if (untilTakenBytes <= 0) {
+                whenTaken = null;
+                task.run();
+            }
+        }
         if (full && !aborted && waitingBytes <= HIGH_BYTES / 2) {
             full = false;
             whenWritable.run();

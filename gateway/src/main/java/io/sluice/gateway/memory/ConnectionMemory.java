@@ -1,5 +1,7 @@
 package io.sluice.gateway.memory;
 
+import org.jspecify.annotations.Nullable;
+
 /** The accounts of one connection. <em>Confined to:</em> its event loop. */
 public final class ConnectionMemory {
     /** Connections without a session share one account holder. */
@@ -9,6 +11,8 @@ public final class ConnectionMemory {
     private final MemoryAccount unsent;
     private final MemoryWaiters waiters;
     private long tenantId = NO_TENANT;
+    private @Nullable GrowthAccount inputGrowth;
+    private @Nullable GrowthAccount outputGrowth;
 
     public ConnectionMemory(ClientMemory node, MemoryWaiters waiters) {
         this.received = MemoryAccount.open(node.received(), NO_TENANT, 1);
@@ -24,6 +28,26 @@ public final class ConnectionMemory {
     /** See {@link ClientMemory#unsent}. */
     public MemoryAccount unsent() {
         return unsent;
+    }
+
+    /** For what grows out of received bytes. Only after the login. */
+    public GrowthAccount inputGrowth() {
+        inputGrowth = inputGrowth == null ? growthOf(received) : inputGrowth;
+        return inputGrowth;
+    }
+
+    /** For what grows on its way to the client. Only after the login. */
+    public GrowthAccount outputGrowth() {
+        outputGrowth = outputGrowth == null ? growthOf(unsent) : outputGrowth;
+        return outputGrowth;
+    }
+
+    private GrowthAccount growthOf(MemoryAccount account) {
+        GrowthAccount growth = new GrowthAccount(account, waiters);
+        if (account.isClosed()) {
+            growth.close();
+        }
+        return growth;
     }
 
     public MemoryWaiters waiters() {
@@ -51,5 +75,11 @@ public final class ConnectionMemory {
     public void close() {
         received.close();
         unsent.close();
+        if (inputGrowth != null) {
+            inputGrowth.close();
+        }
+        if (outputGrowth != null) {
+            outputGrowth.close();
+        }
     }
 }

@@ -33,6 +33,14 @@ public final class MemoryAccount {
         return new MemoryAccount(budget, budget.enter(tenantId, weight));
     }
 
+    MemoryBudget budget() {
+        return budget;
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
     Tenant tenant() {
         return tenant;
     }

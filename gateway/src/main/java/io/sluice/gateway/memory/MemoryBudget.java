@@ -28,6 +28,11 @@ public final class MemoryBudget {
     /** The heap account hears of a tenant's bytes in such steps, so that small messages do not touch it. */
     private static final long STEP_BYTES = 16 * 1024;
 
+    /** Growth up to this size may double a share: the messages that wait to grow must not hold each other up. */
+    private static final long SMALL_GROWTH_BYTES = 128 * 1024;
+
+    final GrowthLoan loan = new GrowthLoan();
+
     private final HeapAccount heap;
     private final long maxBytes;
     private final AtomicLong usedBytes = new AtomicLong();
@@ -119,10 +124,30 @@ public final class MemoryBudget {
         return bytes <= FreeShare.limit(freeBytes, account.tenant().weight, 0) - tenantBytes;
     }
 
+    /** Stricter than {@link #admits}: the share counts after the growth, and at least as much stays free. */
+    boolean admitsGrowth(MemoryAccount account, long bytes) {
+        Tenant tenant = account.tenant();
+        long tenantBytes = tenant.usedBytes.get();
+        if (Math.max(tenantBytes, bytes) <= maxBytes / LITTLE_SHARE) {
+            return true;
+        }
+        long leftBytes = freeBytesFor(account) - bytes;
+        long shareBytes = FreeShare.limit(leftBytes, tenant.weight, 0);
+        if (bytes <= SMALL_GROWTH_BYTES) {
+            return bytes <= leftBytes && tenantBytes + bytes <= 2 * shareBytes;
+        }
+        return bytes <= leftBytes && tenantBytes + bytes <= shareBytes && bytes <= heapRoomBytes(tenant);
+    }
+
+    /** Negative if the bound is exceeded. */
+    private long freeBytes() {
+        return maxBytes + loan.lentBytes() - usedBytes.get();
+    }
+
     private long freeBytesFor(MemoryAccount account) {
         Turn next = turn.get();
         long kept = next == null || next.account == account ? 0 : next.bytes;
-        return Math.max(0, maxBytes - kept - usedBytes.get());
+        return Math.max(0, freeBytes() - kept);
     }
 
     /**
@@ -145,7 +170,7 @@ public final class MemoryBudget {
 
     /** Whether all is used, a large part of it by this tenant. */
     boolean isExhaustedBy(Tenant tenant) {
-        return usedBytes.get() > maxBytes && tenant.usedBytes.get() > maxBytes / MUCH_SHARE;
+        return freeBytes() < 0 && tenant.usedBytes.get() > maxBytes / MUCH_SHARE;
     }
 
     /**
@@ -153,8 +178,7 @@ public final class MemoryBudget {
      * granted does not count: it had room for that before the others came.
      */
     boolean isExceededBy(Tenant tenant) {
-        return maxBytes - usedBytes.get() < maxBytes / LEAST_FREE_SHARE
-                && tenant.ungrantedBytes.get() > maxBytes / MUCH_SHARE;
+        return freeBytes() < maxBytes / LEAST_FREE_SHARE && tenant.ungrantedBytes.get() > maxBytes / MUCH_SHARE;
     }
 
     void countUngranted(Tenant tenant, long bytes) {

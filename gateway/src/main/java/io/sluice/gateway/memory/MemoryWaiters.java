@@ -51,6 +51,10 @@ public final class MemoryWaiters {
         return waiters.size();
     }
 
+    void after(long delayMs, Runnable task) {
+        timer.after(delayMs, task);
+    }
+
     private void arm() {
         if (!armed && !waiters.isEmpty()) {
             armed = true;
@@ -71,7 +75,7 @@ public final class MemoryWaiters {
     }
 
     /** A bug in the service of one connection must not reach the others. */
-    private static boolean tryAgain(Waiter waiter) {
+    static boolean tryAgain(Waiter waiter) {
         try {
             return waiter.tryAgain();
         } catch (RuntimeException e) {

@@ -7,6 +7,7 @@ import io.sluice.gateway.spi.Backlog;
 import io.sluice.gateway.spi.StreamReader.From;
 import io.sluice.gateway.spi.StreamReader.Polled;
 import io.sluice.gateway.spi.StreamReader.Sink;
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.queuegroups.api.StreamPage;
 import io.sluice.queuegroups.api.StreamPage.Part;
@@ -32,6 +33,9 @@ final class StreamPoll {
     /** An empty poll that ends sooner costs an operation. */
     private static final int FREE_AFTER_MS = 50;
 
+    /** How long messages that were read wait for memory to grow in. */
+    private static final int ROOM_WAIT_MS = 2_000;
+
     private static final int MOST_THROTTLE_MS = 1_000;
     private static final int SCARCE_BYTES = 16 << 10;
     /** The messages, and what the sink makes of them. */
@@ -46,6 +50,7 @@ final class StreamPoll {
     private final MemoryAccount memory;
     private final Backlog.Share share;
     private final Runnable turn = this::takeTurn;
+    private final Runnable resume = this::handOver;
     private final MemoryWaiters.Waiter waiter = () -> {
         awaitTurn();
         return false;
@@ -58,6 +63,7 @@ final class StreamPoll {
     private int openCount;
     private int nextPiece;
     private boolean delivered;
+    private boolean awaitedRoom;
 
     record Demand(int minBytes, int maxBytes, long deadlineMs) {}
 
@@ -165,12 +171,19 @@ final class StreamPoll {
 
     private void handOver() {
         while (!toHandOver.isEmpty()) {
-            if (!share.admits()) {
-                share.goOnLater(this::handOver);
-                return;
-            }
             PolledStream stream = toHandOver.getFirst();
             List<StreamPage.Piece> pieces = stream.part.pieces();
+            // Memory comes first: the turn at the node's loan would pass while this waits for the event loop.
+            if (!delivered
+                    && nextPiece < pieces.size()
+                    && !sink.hasRoomFor(pieces.get(nextPiece).messages(), resume)) {
+                awaitRoom();
+                return;
+            }
+            if (!share.admits()) {
+                share.goOnLater(resume);
+                return;
+            }
             try {
                 if (nextPiece == pieces.size() || !handOver(stream, pieces.get(nextPiece++))) {
                     stream.part = stream.part.with(List.of());
@@ -188,6 +201,20 @@ final class StreamPoll {
             // Clients ask again at once, also if the messages still cannot be read.
             release();
             scope.loop().timers().after(ReadScope.RETRY_MS, () -> finish(0));
+        }
+    }
+
+    /** The tenant's other reads go on meanwhile. Without room in time the answer is empty, and the client asks again. */
+    private void awaitRoom() {
+        endTurn();
+        if (!awaitedRoom) {
+            awaitedRoom = true;
+            scope.loop().timers().after(ROOM_WAIT_MS, () -> {
+                if (!delivered && !toHandOver.isEmpty()) {
+                    release();
+                    finish(0);
+                }
+            });
         }
     }
 
@@ -237,6 +264,14 @@ final class StreamPoll {
         memory.waitNoMore();
         memory.give(heldBytes);
         heldBytes = 0;
+        if (awaitedRoom) {
+            Reservation.cancelOutput(scope.peer(), resume);
+            streams.forEach(stream -> stream.part = stream.part.with(List.of()));
+        }
+        endTurn();
+    }
+
+    private void endTurn() {
         if (openCount == 0 && weight > 0) {
             int ended = weight;
             weight = 0;

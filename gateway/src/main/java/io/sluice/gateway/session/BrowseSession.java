@@ -63,6 +63,7 @@ final class BrowseSession {
             scope.link.send(new Failure(id, ErrorCode.THROTTLED, reason, RETRY_MS));
         } else if (scope.takeOperations(id, 1)) {
             busy = true;
+            scope.peer.memory().unsent().add(PAGE_BYTES);
             int most = Math.max(1, Math.min(request.maxMessages(), Receive.MAX_MESSAGES));
             Peek peek = new Peek(
                     scope.principal.tenantId(),
@@ -83,7 +84,12 @@ final class BrowseSession {
     /** @param base the first place of the partition, and {@code following} that of the next one, or 0 */
     private void answer(Browse request, AsyncResult<PeekedMessages> result, long base, long following) {
         busy = false;
-        if (result.succeeded()) {
+        scope.peer.memory().unsent().give(PAGE_BYTES);
+        long bytes = result.succeeded() ? bytesOf(result.result().messages()) : 0;
+        if (bytes > PAGE_BYTES && scope.peer.memory().unsent().mustWaitFor(bytes)) {
+            String reason = "the node is short of memory, and this tenant's clients hold much of it; ask again";
+            scope.link.send(new Failure(request.requestId(), ErrorCode.THROTTLED, reason, RETRY_MS));
+        } else if (result.succeeded()) {
             charge(result.result().messages());
             Browsed page = select(request, result.result());
             scope.link.send(
@@ -96,10 +102,12 @@ final class BrowseSession {
         }
     }
 
+    private static long bytesOf(List<InspectedMessage> read) {
+        return read.stream().mapToLong(message -> message.content().remaining()).sum();
+    }
+
     private void charge(List<InspectedMessage> read) {
-        long bytes = read.stream()
-                .mapToLong(message -> message.content().remaining())
-                .sum();
+        long bytes = bytesOf(read);
         if (bytes > 0 && scope.flow.gate.takeDeliver(read.size(), bytes) instanceof Verdict.Paced paced) {
             scope.flow.deliverPace.pause(paced);
         }

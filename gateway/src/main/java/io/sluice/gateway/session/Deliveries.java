@@ -6,6 +6,8 @@ import io.sluice.gateway.memory.MemoryAccount;
 import io.sluice.gateway.memory.MemoryWaiters;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.session.EscapedText;
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gateway.trace.ConsumerTrace;
 import io.sluice.protocol.frame.Deliver;
 import io.sluice.protocol.frame.Frame;
@@ -25,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Invariants:</em> tags leave in ascending order, each once. <em>Confined to:</em> one event loop.
  */
 final class Deliveries {
+    private static final int TEXT_STEP_COUNT = 64;
+
     private final SessionScope scope;
     private final ConsumerTrace trace;
     private final QueueRef queue;
@@ -195,7 +199,17 @@ final class Deliveries {
             if (scope.rules.holds(rules, pump)) {
                 return;
             }
+            Reservation text = Reservation.NONE;
+            if (scope.link.escapesMessages()) {
+                Delivered step = textStep(held.getFirst(), room);
+                room = step.count();
+                text = Reservation.forOutput(scope.peer, scope.textBytes(step.messages(), room), pump);
+            }
+            if (text == null) {
+                return;
+            }
             overQuota = !sendNext(rules, room);
+            text.sent();
             if (overQuota) {
                 scope.flow.unackedWaiters.add(pump);
                 scope.tellUnackedFull();
@@ -205,6 +219,15 @@ final class Deliveries {
         if (isDrained()) {
             drained.run();
         }
+    }
+
+    /** Text is made a little at a time, so a client that does not read holds little of it. */
+    private static Delivered textStep(Delivered run, int room) {
+        long byBytes = (long) EscapedText.UNSCANNED_BYTES
+                * run.count()
+                / Math.max(1, run.messages().remaining());
+        long count = Math.max(1, Math.min(byBytes, Math.min(room, TEXT_STEP_COUNT)));
+        return count < run.count() ? Runs.until(run, run.firstTag() + count) : run;
     }
 
     private boolean pumpAgain() {
@@ -284,6 +307,9 @@ final class Deliveries {
 
     void close() {
         scope.rules.forget(pump);
+        if (scope.link.escapesMessages()) {
+            Reservation.cancelOutput(scope.peer, pump);
+        }
         scope.peer.memory().waiters().remove(awaitAcks);
         held.forEach(delivered -> memory.give(delivered.messages().remaining()));
         held.clear();

@@ -5,6 +5,7 @@ import io.sluice.gateway.shards.PullReceive;
 import io.sluice.gateway.shards.PullReceives;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.MessageFormat;
@@ -150,15 +151,19 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
     public boolean received(QueueRef from, List<Delivered> runs, ShardEvent.Received answer) {
         int count = 0;
         long bytes = 0;
+        long textBytes = 0;
         for (Delivered run : runs) {
             count += run.count();
             bytes += run.messages().remaining();
+            textBytes += scope.textBytes(run.messages(), run.count());
         }
         if (count == 0) {
             // It was written to the log all the same: a client that asks an empty queue in a loop is held to its rate.
             scope.flow.operations.charge(1);
         }
-        if (bytes > 0 && scope.peer.memory().unsent().mustWaitFor(bytes)) {
+        boolean isShort = bytes > 0 && scope.peer.memory().unsent().mustWaitFor(bytes);
+        Reservation text = isShort ? null : scope.reserveAnswer(textBytes);
+        if (text == null) {
             refused(ErrorCode.THROTTLED, "the node is short of memory, and this tenant's clients hold much of it");
             return false;
         }
@@ -168,6 +173,7 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
             scope.tellDeliverThrottled();
         }
         answer(items(from, runs, answer), from.partition());
+        text.sent();
         return true;
     }
 

@@ -1,6 +1,7 @@
 package io.sluice.gateway.session;
 
 import io.sluice.gateway.flow.Refusal;
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.OpenReplies;
@@ -117,8 +118,12 @@ final class ReplySession {
 
     /** What the client does not read waits in its socket's buffers, which are charged to its tenant. */
     private boolean received(ShardEvent.Delivered reply) {
-        if (!scope.peer.writable()
-                && scope.peer.memory().unsent().mustWaitFor(reply.messages().remaining())) {
+        boolean isBehind =
+                !scope.peer.writable() || scope.peer.memory().outputGrowth().isWaiting();
+        boolean isShort = isBehind
+                && scope.peer.memory().unsent().mustWaitFor(reply.messages().remaining());
+        Reservation text = isShort ? null : scope.reserveAnswer(scope.textBytes(reply.messages(), 1));
+        if (text == null) {
             scope.flow.figures.rejected(ErrorCode.QUEUE_FULL).add(1);
             scope.loop.meters().refused(scope.principal.tenant(), "replies", "A reply was refused: " + NO_ROOM + ".");
             return false;
@@ -126,6 +131,7 @@ final class ReplySession {
         scope.delivered.add(1);
         scope.loop.meters().deliveredReplies.add(1);
         scope.link.send(new Replied(reply.firstTag(), reply.messages()));
+        text.sent();
         return true;
     }
 

@@ -8,6 +8,8 @@ import io.sluice.gateway.read.ReadScope;
 import io.sluice.gateway.shards.ShardLink;
 import io.sluice.gateway.spi.ClientLink;
 import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.session.EscapedText;
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gateway.trace.ClientTrace;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.Failure;
@@ -16,7 +18,9 @@ import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.Throttled;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.Verdict;
+import java.nio.ByteBuffer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** What the producers and consumers of one session share. <em>Confined to:</em> the connection's event loop. */
 final class SessionScope {
@@ -173,5 +177,20 @@ final class SessionScope {
             int waitMs = (int) Math.min(Integer.MAX_VALUE, pace.turnMs());
             link.send(new Throttled(reason.limit(), "tenant", waitMs, reason.tokensLeft(), reason.perSecond()));
         }
+    }
+
+    /** What the link makes of these messages beyond copying them. */
+    long textBytes(ByteBuffer messages, int count) {
+        return link.escapesMessages() ? EscapedText.mostBytes(messages, count) : 0;
+    }
+
+    /** For an answer that cannot wait. Null without room. */
+    @Nullable
+    Reservation reserveAnswer(long textBytes) {
+        Reservation room = Reservation.forOutput(peer, textBytes, null);
+        if (room != null && textBytes > 0) {
+            room.whenOverdue(link::abort);
+        }
+        return room;
     }
 }

@@ -48,6 +48,11 @@ public interface ClientLink {
         return false;
     }
 
+    /** Whether {@link #send} writes messages as text. The gateway then reserves their memory before it calls. */
+    default boolean escapesMessages() {
+        return false;
+    }
+
     /**
      * Queues a frame; what gathered in a turn of the loop is written in one piece at its end. Messages in it are copied
      * before this returns.

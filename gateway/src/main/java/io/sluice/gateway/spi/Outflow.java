@@ -14,6 +14,9 @@ public interface Outflow {
     /** @param task hands writes that the wire holds back to the socket, so that they do not count as unread */
     void flushBy(Runnable task);
 
+    /** Runs the task once the socket has taken all that was announced so far. Only one task may wait. */
+    void whenTaken(Runnable task);
+
     /** Whether the socket has not taken all that was written. */
     boolean isBehind();
 

@@ -39,6 +39,16 @@ public interface Peer {
         memory().unsent().add(bytes);
     }
 
+    /** For a {@code Reservation} of what grows out of the client's bytes. */
+    default GrowthCharge inputGrowth() {
+        return new GrowthCharge(memory().inputGrowth());
+    }
+
+    /** For a {@code Reservation} of what grows on its way to the client. */
+    default GrowthCharge outputGrowth() {
+        return new GrowthCharge(memory().outputGrowth());
+    }
+
     /** Charges what the protocol holds of what the client sent. */
     Inflow inflow();
 

@@ -65,6 +65,14 @@ public interface StreamReader {
         void expect(int bytes);
 
         /**
+         * Asked, perhaps more than once, before the first message of a poll, which is at position 0. After false, {@code retry} runs when the
+         * sink has memory for it.
+         */
+        default boolean hasRoomFor(ByteBuffer messages, Runnable retry) {
+            return true;
+        }
+
+        /**
          * Returns how many of the messages it took. After fewer than all, it gets no more of that stream.
          *
          * @param stream its position in the request

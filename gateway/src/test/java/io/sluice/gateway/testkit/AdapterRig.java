@@ -14,20 +14,28 @@ import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.GatewayProtocol;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.LoopProtocol;
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gateway.trace.MessageTracer;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.frame.Confirm;
 import io.sluice.protocol.frame.GoAway;
+import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.OpenReplies;
+import io.sluice.protocol.frame.ProducerOpened;
+import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.RepliesOpened;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.tenantmanager.admission.AdmissionControl;
 import io.sluice.tenantmanager.admission.LocalTokenSource;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.GroupView;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 
 /**
@@ -116,6 +124,35 @@ public final class AdapterRig {
         connection.accept(new OpenReplies(1));
         settle();
         return asker.last(RepliesOpened.class).address();
+    }
+
+    /** Stores one message through the binary protocol. */
+    public void publish(String address, ByteBuffer message) {
+        QueueAddress queue = QueueAddress.of(address);
+        FakeLink link = new FakeLink("10.0.0.3");
+        ClientConnection producer = loop.connect(link);
+        producer.open(Login.of(new Credential.Key("acme", KEY), 0));
+        producer.accept(new OpenProducer(1, false, queue.group(), ""));
+        settle();
+        List<Publish.Section> sections = List.of(new Publish.Section(queue.queue(), 1, message.remaining()));
+        producer.accept(new Publish(link.last(ProducerOpened.class).handle(), 0, 1, sections, message));
+        settle();
+        link.last(Confirm.class);
+        producer.closed();
+    }
+
+    /** Another tenant takes the loans, and all but 4 MB for output and 1 MB for input. Returns what gives them back. */
+    public Runnable crowd() {
+        FakeWire greedy = new FakeWire(loop.openMemory(), time::nowNs);
+        greedy.memory().join(ACME + 1_000, 1);
+        greedy.memory().unsent().add(20 << 20);
+        greedy.memory().received().add(31 << 20);
+        Objects.requireNonNull(Reservation.forOutput(greedy, 64 << 20, null));
+        Objects.requireNonNull(Reservation.forInput(greedy, 64 << 20, () -> {}));
+        return () -> {
+            greedy.memory().close();
+            time.pass(50);
+        };
     }
 
     /** Lets the answers through that {@link FakeShards#hold} has held back. */

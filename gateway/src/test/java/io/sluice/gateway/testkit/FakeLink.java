@@ -24,6 +24,7 @@ public final class FakeLink implements ClientLink, Peer {
     public boolean room = true;
     public boolean read = true;
     public boolean resumable = true;
+    public boolean escapes;
     public ConnectionMemory memory =
             new ConnectionMemory(ClientMemory.of(64 << 20), new MemoryWaiters((delayMs, task) -> {}));
     private boolean closed;
@@ -60,6 +61,11 @@ public final class FakeLink implements ClientLink, Peer {
     @Override
     public boolean isRead() {
         return read;
+    }
+
+    @Override
+    public boolean escapesMessages() {
+        return escapes;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.sluice.gatewayamqp.message;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sluice.gateway.spi.session.PlainBodies;
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewayamqp.wire.AmqpWriter;
 import io.sluice.gatewayamqp.wire.TypeCodec;
 import io.sluice.protocol.Interchange;
@@ -72,9 +73,14 @@ public record LeavingMessage(ByteBuffer buffer, int at, long publishedMs, boolea
                 : null;
     }
 
+    /** What {@link #encode} needs reserved. */
+    public int grownBytes() {
+        return PlainBodies.grownBytes(buffer, at);
+    }
+
     /** The sections as the sender encoded them, or converted from another protocol, in unpooled memory. */
-    public ByteBuf encode(TypeCodec codec, long nowMs) {
-        ByteBuffer body = PlainBodies.body(buffer, at);
+    public ByteBuf encode(TypeCodec codec, long nowMs, Reservation room) {
+        ByteBuffer body = PlainBodies.body(buffer, at, room);
         ByteBuffer origin = origin();
         ByteBuf restored = origin == null ? null : restore(origin, body.duplicate(), nowMs);
         return restored == null ? convert(codec, body, nowMs) : restored;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewayamqp.wire.AmqpFault;
 import io.sluice.gatewayamqp.wire.TypeCodec;
 import io.sluice.protocol.Message;
@@ -52,7 +53,8 @@ class ArrivedMessageTest {
     }
 
     private byte[] deliver(ByteBuffer stored) {
-        return ByteBufUtil.getBytes(new LeavingMessage(stored, 0, NOW_MS, true, 0).encode(codec, NOW_MS + 1_000));
+        return ByteBufUtil.getBytes(
+                new LeavingMessage(stored, 0, NOW_MS, true, 0).encode(codec, NOW_MS + 1_000, Reservation.NONE));
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.sluice.gateway.spi.session.PlainBodies;
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewayamqp091.codec.ContentProperties;
 import io.sluice.gatewayamqp091.codec.ContentProperties.Field;
 import io.sluice.gatewayamqp091.codec.FieldWriter;
@@ -44,14 +45,14 @@ public final class RabbitDecoder {
     }
 
     /** For a message that has not waited in a queue. */
-    public RabbitMessage decode(ByteBuffer stored) {
-        return decode(stored, stored.position(), "", nowMs.getAsLong());
+    public RabbitMessage decode(ByteBuffer stored, Reservation room) {
+        return decode(stored, stored.position(), "", nowMs.getAsLong(), room);
     }
 
     /** @param queue is the routing key of a message of another protocol that has no key */
-    public RabbitMessage decode(ByteBuffer stored, int at, String queue, long publishedMs) {
+    public RabbitMessage decode(ByteBuffer stored, int at, String queue, long publishedMs, Reservation room) {
         String key = MessageFormat.key(stored, at);
-        ByteBuffer body = PlainBodies.body(stored, at);
+        ByteBuffer body = PlainBodies.body(stored, at, room);
         RabbitMessage message = asSent(MessageReader.origin(stored, at), key, body);
         if (message == null) {
             message = new RabbitMessage("", key.isEmpty() ? queue : key, converted(stored, at, publishedMs), body);

@@ -63,12 +63,13 @@ public final class FetchCall {
             partitions.values().forEach(partition -> resolve(found, partition));
         });
         int waitMs = minBytes > 1 ? maxWaitMs : history.waitMs(maxWaitMs);
-        FetchedRecords records = new FetchedRecords(polled, maxBytes);
+        FetchedRecords records = new FetchedRecords(client.peer(), polled, maxBytes);
         return client.gateway()
                 .core
                 .streams()
                 .poll(streams, Math.min(minBytes, Math.max(1, maxBytes)), maxBytes, anyRefused ? 0 : waitMs, records)
-                .map(result -> answer(result, records));
+                .map(result -> answer(result, records))
+                .onFailure(cause -> records.release(false));
     }
 
     private static boolean continuesSession(KafkaReader in) {
@@ -127,7 +128,22 @@ public final class FetchCall {
             }
         }
         records.end();
-        return out -> write(out, result.throttleMs(), records.buffer);
+        return new KafkaAnswer() {
+            @Override
+            public void write(KafkaWriter out) {
+                FetchCall.this.write(out, result.throttleMs(), records.buffer);
+            }
+
+            @Override
+            public void written() {
+                records.release(true);
+            }
+
+            @Override
+            public void dropped() {
+                records.release(false);
+            }
+        };
     }
 
     private void write(KafkaWriter out, int throttleMs, ByteBuf records) {

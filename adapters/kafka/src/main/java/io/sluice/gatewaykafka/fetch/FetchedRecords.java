@@ -3,7 +3,10 @@ package io.sluice.gatewaykafka.fetch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.buffer.UnpooledHeapByteBuf;
+import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.StreamReader;
+import io.sluice.gateway.spi.session.PlainBodies;
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewaykafka.records.RecordEncoder;
 import io.sluice.protocol.MessageFormat;
 import java.nio.ByteBuffer;
@@ -24,10 +27,18 @@ final class FetchedRecords implements StreamReader.Sink {
     private final RecordEncoder encoder = new RecordEncoder();
     private final List<FetchedPartition> partitions;
     private final int maxBytes;
+    private final Peer peer;
     private @Nullable FetchedPartition current;
 
+    /** Covers what the compressed messages in the buffer have grown to. */
+    private Reservation room = Reservation.NONE;
+
+    /** Whether the next message is covered already. */
+    private boolean reservedAhead;
+
     /** @param partitions in the order of the poll */
-    FetchedRecords(List<FetchedPartition> partitions, int maxBytes) {
+    FetchedRecords(Peer peer, List<FetchedPartition> partitions, int maxBytes) {
+        this.peer = peer;
         this.partitions = partitions;
         this.maxBytes = Math.min(maxBytes, MOST_BYTES);
     }
@@ -35,6 +46,34 @@ final class FetchedRecords implements StreamReader.Sink {
     @Override
     public void expect(int bytes) {
         buffer.capacity(bytes + partitions.size() * RecordEncoder.BATCH_HEADER_BYTES);
+    }
+
+    @Override
+    public boolean hasRoomFor(ByteBuffer messages, Runnable retry) {
+        reservedAhead = reservedAhead || reserve(PlainBodies.grownBytes(messages, 0), retry);
+        return reservedAhead;
+    }
+
+    private boolean reserve(int bytes, @Nullable Runnable retry) {
+        if (bytes == 0) {
+            return true;
+        }
+        if (!room.equals(Reservation.NONE)) {
+            return room.extend(bytes);
+        }
+        Reservation first = Reservation.forOutput(peer, bytes, retry);
+        room = first == null ? room : first;
+        return first != null;
+    }
+
+    /** Frees the buffer, which a timer may still refer to. @param written whether the client's output has it now */
+    void release(boolean written) {
+        buffer.clear().capacity(0);
+        if (written) {
+            room.sent();
+        } else {
+            room.close();
+        }
     }
 
     @Override
@@ -48,7 +87,11 @@ final class FetchedRecords implements StreamReader.Sink {
             if (buffer.isReadable() && buffer.writerIndex() + RecordEncoder.maxBytes(messages, at) > limit) {
                 break;
             }
-            encoder.add(messages, at, offset - 1 + count, publishedMs);
+            if (!reservedAhead && !reserve(PlainBodies.grownBytes(messages, at), null)) {
+                break;
+            }
+            reservedAhead = false;
+            encoder.add(messages, at, offset - 1 + count, publishedMs, room);
             partition.nextOffset = offset + count++;
         }
         return count;

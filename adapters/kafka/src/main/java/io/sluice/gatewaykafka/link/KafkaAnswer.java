@@ -2,7 +2,7 @@ package io.sluice.gatewaykafka.link;
 
 import io.sluice.gatewaykafka.wire.KafkaWriter;
 
-/** The body of an answer. Either of its methods is called once, on the client's event loop. */
+/** The body of an answer. It is written or dropped once, on the client's event loop. */
 @FunctionalInterface
 public interface KafkaAnswer {
     /** Nothing is sent, as for a Produce with {@code acks=0}. */
@@ -10,6 +10,9 @@ public interface KafkaAnswer {
 
     /** Called as soon as all earlier requests of the connection are answered. */
     void write(KafkaWriter out);
+
+    /** The client's output is charged for it now. */
+    default void written() {}
 
     /** The connection has ended before that. */
     default void dropped() {}

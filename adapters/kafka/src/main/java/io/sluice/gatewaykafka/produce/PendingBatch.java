@@ -1,5 +1,7 @@
 package io.sluice.gatewaykafka.produce;
 
+import io.sluice.gateway.spi.session.Reservation;
+import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.records.BadBatch;
 import io.sluice.gatewaykafka.records.BatchIdentity;
 import io.sluice.gatewaykafka.records.ProducedBatch;
@@ -66,6 +68,14 @@ final class PendingBatch {
     private int count;
     private int inflatedBytes;
 
+    /** For the messages, from before they are decoded until the batch has its outcome. */
+    private Reservation room = Reservation.NONE;
+
+    private int roomBytes;
+
+    /** Whether it has turned out larger than {@link RecordDecoder#likelyBytes}. */
+    private boolean outgrown;
+
     PendingBatch(ProduceCall call, ProduceLane.Key key, ByteBuffer records) {
         this.call = call;
         this.key = key;
@@ -99,7 +109,21 @@ final class PendingBatch {
         return Math.max(0, inflatedBytes);
     }
 
-    /** Returns why a topic with these configs does not take it, or null. */
+    /** Returns false without memory for {@link #decode}. {@code retry} runs when there is some. */
+    boolean reserve(KafkaClient client, int maxBytes, Runnable retry) {
+        roomBytes = outgrown ? maxBytes : (int) Math.min(maxBytes, RecordDecoder.likelyBytes(content));
+        Reservation granted = Reservation.forInput(client.peer(), Math.max(0, roomBytes), retry);
+        if (granted != null) {
+            room = granted;
+            room.whenOverdue(() -> client.disconnect("a batch waited for 30 s in memory that other clients need"));
+        }
+        return granted != null;
+    }
+
+    /**
+     * Only after {@link #reserve}. Returns why a topic with these configs does not take it, or null. If it is not
+     * decoded then, it needs a larger reservation.
+     */
     @Nullable
     BatchRefusal decode(RecordDecoder decoder, TopicConfigs configs, int maxBytes, long nowMs) {
         if (bytes() > configs.maxMessageBytes()) {
@@ -113,14 +137,18 @@ final class PendingBatch {
         }
         appendTimeMs = configs.appendsTime() ? nowMs : RecordDecoder.CREATE_TIME;
         try {
-            ProducedBatch decoded = decoder.decode(content, maxBytes, appendTimeMs);
+            room.spend(roomBytes);
+            ProducedBatch decoded = decoder.decode(content, roomBytes, appendTimeMs);
+            room.handOver();
             inflatedBytes = decoded.messages().remaining() - bytes();
             content = decoded.messages();
             count = decoded.count();
             return checkRecords(decoded, configs, nowMs);
         } catch (BadBatch e) {
             inflatedBytes = e.inflatedBytes();
-            return new BatchRefusal(e.error(), e.getMessage());
+            room.close();
+            outgrown = e.error() == KafkaError.MESSAGE_TOO_LARGE && roomBytes < maxBytes;
+            return outgrown ? null : new BatchRefusal(e.error(), e.getMessage());
         }
     }
 
@@ -202,6 +230,7 @@ final class PendingBatch {
 
     private void end() {
         content = NOTHING;
+        room.close();
         call.batchEnded();
     }
 }

@@ -32,6 +32,7 @@ final class ProduceLane {
     private final Key key;
     private final ArrayDeque<PendingBatch> waiting = new ArrayDeque<>(2);
     private final List<PendingBatch> returned = new ArrayList<>(0);
+    private final Runnable retry;
     private int sentCount;
     private int failureCount;
     private boolean backsOff;
@@ -63,6 +64,7 @@ final class ProduceLane {
     ProduceLane(ProducingClient owner, Key key) {
         this.owner = owner;
         this.key = key;
+        this.retry = owner::send;
     }
 
     void add(PendingBatch batch) {
@@ -140,15 +142,18 @@ final class ProduceLane {
         }
         QueueAddress to = address == null ? topic.address(key.partition) : address;
         address = to;
-        if (!owner.appender.isReady(to)) {
+        if (!owner.appender.isReady(to) || !next().isDecoded() && !owner.reserve(next(), retry)) {
             return false;
         }
         PendingBatch batch = take();
         BatchRefusal refusal = batch.isDecoded() ? null : owner.decode(batch, topic.configs());
-        if (refusal == null) {
+        if (refusal != null) {
+            refuse(batch, refusal);
+        } else if (batch.isDecoded()) {
             send(batch, to);
         } else {
-            refuse(batch, refusal);
+            waiting.addFirst(batch);
+            owner.hold(batch.bytes());
         }
         return true;
     }

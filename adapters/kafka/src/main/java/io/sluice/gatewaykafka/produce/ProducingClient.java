@@ -194,7 +194,7 @@ final class ProducingClient implements AdapterAppender.Listener {
         send();
     }
 
-    private void send() {
+    void send() {
         if (client.gateway().hasEnded()) {
             return;
         }
@@ -228,6 +228,10 @@ final class ProducingClient implements AdapterAppender.Listener {
         return underWayBytes < BatchSender.HELD_BYTES
                 || underWayBytes < MOST_UNDER_WAY_BYTES
                         && client.peer().inflow().hasRoomFor(BatchSender.HELD_BYTES);
+    }
+
+    boolean reserve(PendingBatch batch, Runnable retry) {
+        return batch.reserve(client, client.gateway().maxPublishBytes(), retry);
     }
 
     @Nullable

@@ -14,6 +14,9 @@ public final class RecordDecoder {
     /** In place of an append time: the records keep their producer's timestamps. */
     public static final long CREATE_TIME = -1;
 
+    private static final int LIKELY_RATIO = 16;
+    private static final int LIKELY_RECORD_BYTES = 64;
+
     private final CRC32C crc = new CRC32C();
     private final ArrivedRecord record = new ArrivedRecord();
     private final ScratchBytes arrived = new ScratchBytes();
@@ -33,6 +36,16 @@ public final class RecordDecoder {
     /** Whether the batch says that it is compressed with zstd. */
     public static boolean isZstd(ByteBuffer records) {
         return records.remaining() >= BatchLayout.HEADER_BYTES && codec(records) == BatchLayout.ZSTD;
+    }
+
+    /** A size that the messages of an ordinary batch stay below. Only decoding tells the real one. */
+    public static long likelyBytes(ByteBuffer records) {
+        long bytes = records.remaining();
+        if (bytes < BatchLayout.HEADER_BYTES) {
+            return BatchLayout.HEADER_BYTES;
+        }
+        long count = Math.max(0, records.getInt(records.position() + BatchLayout.COUNT_AT));
+        return (codec(records) == BatchLayout.PLAIN ? 2 : LIKELY_RATIO) * bytes + LIKELY_RECORD_BYTES * count;
     }
 
     private static int codec(ByteBuffer batch) {

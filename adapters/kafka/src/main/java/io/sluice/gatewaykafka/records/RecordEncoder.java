@@ -3,6 +3,7 @@ package io.sluice.gatewaykafka.records;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sluice.gateway.spi.session.PlainBodies;
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.protocol.KafkaOrigin;
 import io.sluice.protocol.MessageFormat;
 import java.nio.ByteBuffer;
@@ -33,8 +34,7 @@ public final class RecordEncoder {
     /** An upper bound of the message's size as a record. Any record may also begin a batch. */
     public static int maxBytes(ByteBuffer messages, int position) {
         int bytes = FRAMING_BYTES + MessageFormat.sizeBytes(messages, position) - MessageFormat.FIXED_BYTES;
-        int plainBytes = isCompressed(messages, position) ? MessageFormat.uncompressedBytes(messages, position) : 0;
-        return plainBytes > PlainBodies.MAX_UNCOMPRESSED_BYTES ? bytes : bytes + plainBytes;
+        return bytes + PlainBodies.grownBytes(messages, position);
     }
 
     private static boolean isCompressed(ByteBuffer messages, int position) {
@@ -52,8 +52,9 @@ public final class RecordEncoder {
      *
      * @param offset Kafka's; greater than that of the message before
      * @param publishedMs becomes the timestamp of a message of another protocol
+     * @param room covers {@link PlainBodies#grownBytes}
      */
-    public void add(ByteBuffer messages, int position, long offset, long publishedMs) {
+    public void add(ByteBuffer messages, int position, long offset, long publishedMs, Reservation room) {
         int metadata = KafkaOrigin.metadataPosition(messages, position);
         long timestampMs = KafkaOrigin.timestampMs(messages, position, publishedMs);
         boolean appended = KafkaOrigin.has(messages, metadata, KafkaOrigin.APPEND_TIME);
@@ -64,7 +65,7 @@ public final class RecordEncoder {
         count++;
         lastOffset = offset;
         maxMs = Math.max(maxMs, timestampMs);
-        writeRecord(messages, position, metadata, timestampMs - baseMs);
+        writeRecord(messages, position, metadata, timestampMs - baseMs, room);
     }
 
     /** Tells the consumer that no further record lies before that offset. Only {@link #end} may follow. */
@@ -119,14 +120,14 @@ public final class RecordEncoder {
         out.setInt(batchAt + BatchLayout.CRC_AT, (int) crc.getValue());
     }
 
-    private void writeRecord(ByteBuffer messages, int position, int metadata, long deltaMs) {
+    private void writeRecord(ByteBuffer messages, int position, int metadata, long deltaMs, Reservation room) {
         ByteBuffer value = messages;
         int valueAt = MessageFormat.bodyPosition(messages, position);
         int valueBytes = position + MessageFormat.sizeBytes(messages, position) - valueAt;
         if (KafkaOrigin.has(messages, metadata, KafkaOrigin.TOMBSTONE)) {
             valueBytes = NONE;
         } else if (isCompressed(messages, position)) {
-            value = PlainBodies.body(messages, position);
+            value = PlainBodies.body(messages, position, room);
             valueAt = 0;
             valueBytes = value.limit();
         }

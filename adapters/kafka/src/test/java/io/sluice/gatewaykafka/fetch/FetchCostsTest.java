@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gateway.testkit.FakeGate;
+import io.sluice.gateway.testkit.Reservations;
 import io.sluice.gatewaykafka.KafkaRig;
 import io.sluice.queuegroups.api.UsagePage;
 import io.sluice.tenantmanager.api.Limits;
@@ -102,6 +103,28 @@ class FetchCostsTest {
         assertThat(rig.consumer.socket.unsentBytes()).isBetween(1_000_000L, 1_100_000L);
         assertThat(offsets(rig.kafka.logIn().ask(from(299), FetchResponseData.class), 0))
                 .containsExactly(299L);
+    }
+
+    @Test
+    void aCompressedRecordGrowsForOneConsumerAfterTheOther() {
+        FetchRig rig = new FetchRig(Map.of());
+        rig.publish(0, 1, Reservations.compressed(16_000_000, 'x'));
+        rig.consumer.socket.stopReading();
+        rig.consumer.send(from(0));
+        KafkaRig.Client second = rig.kafka.logIn();
+        second.send(from(0));
+        assertThat(rig.consumer.socket.unsentBytes()).isGreaterThan(16_000_000);
+        assertThat(second.socket.unsentBytes()).isLessThan(200_000);
+        assertThat(second.hasAnswer()).isFalse();
+
+        rig.node.time.pass(2_000);
+        assertThat(offsets(second.answer(FetchResponseData.class), 0)).isEmpty();
+        assertThat(second.socket.unsentBytes()).isZero();
+
+        second.send(from(0));
+        rig.consumer.socket.read(true);
+        assertThat(offsets(rig.await(second, FetchResponseData.class), 0)).containsExactly(0L);
+        assertThat(second.socket.unsentBytes()).isZero();
     }
 
     @Test

@@ -349,6 +349,20 @@ class ProduceHandlerTest {
     }
 
     @Test
+    void aFirstBatchIsNotInflatedWithoutMemoryAndIsNotOvertaken() {
+        Runnable relieve = rig.node.crowd();
+        SimpleRecord zeros = new SimpleRecord(AdapterRig.NOW_MS, new byte[900_000]);
+        client.send(request(MemoryRecords.withRecords(Compression.gzip().build(), zeros)));
+        send(PLAIN, 1, 0);
+        rig.node.time.pass(1_000);
+        assertThat(outcomes()).isEmpty();
+
+        relieve.run();
+        assertThat(outcomes()).containsExactly(0, 1);
+        assertThat(client.socket.receivedBytes()).isZero();
+    }
+
+    @Test
     void aForgottenProducerGoesOnAfterOneRetry() {
         send(7, 2, 50, 52, 50, 52);
         assertThat(outcomes()).containsExactly(RETRY, RETRY, 0, 2);

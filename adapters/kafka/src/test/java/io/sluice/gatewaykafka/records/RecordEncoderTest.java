@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.sluice.gateway.testkit.Reservations;
 import io.sluice.protocol.KafkaOrigin;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
@@ -48,9 +49,9 @@ class RecordEncoderTest {
     void offsetsMayHaveGapsOfAnySize() {
         ByteBuffer message = MessageWriter.toBuffer(Message.of(BODY));
         encoder.begin(out);
-        encoder.add(message, 0, 3, 20);
-        encoder.add(message, 0, 900, 10);
-        encoder.add(message, 0, 5_000_000_000L, 30);
+        encoder.add(message, 0, 3, 20, Reservations.ample());
+        encoder.add(message, 0, 900, 10, Reservations.ample());
+        encoder.add(message, 0, 5_000_000_000L, 30, Reservations.ample());
         encoder.skipTo(5_000_000_009L);
         assertThat(written())
                 .containsExactly("CreateTime [3@20, 900@10] next 901", "CreateTime [5000000000@30] next 5000000009");
@@ -71,7 +72,12 @@ class RecordEncoderTest {
         long[] times = {70, 70, 71, RecordDecoder.CREATE_TIME};
         encoder.begin(out);
         for (int i = 0; i < times.length; i++) {
-            encoder.add(new RecordDecoder().decode(sent, MAX_BYTES, times[i]).messages(), 0, i, PUBLISHED_MS);
+            encoder.add(
+                    new RecordDecoder().decode(sent, MAX_BYTES, times[i]).messages(),
+                    0,
+                    i,
+                    PUBLISHED_MS,
+                    Reservations.ample());
         }
         assertThat(written())
                 .containsExactly(

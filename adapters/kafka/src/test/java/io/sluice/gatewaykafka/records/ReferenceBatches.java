@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.sluice.gateway.testkit.Reservations;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageValidator;
 import java.nio.ByteBuffer;
@@ -58,7 +59,7 @@ final class ReferenceBatches {
         encoder.begin(out);
         for (int at = 0; at < messages.limit(); at += MessageFormat.sizeBytes(messages, at)) {
             int before = out.writerIndex() + (at == 0 ? RecordEncoder.BATCH_HEADER_BYTES : 0);
-            encoder.add(messages, at, at, PUBLISHED_MS);
+            encoder.add(messages, at, at, PUBLISHED_MS, Reservations.ample());
             assertThat(out.writerIndex() - before).isLessThanOrEqualTo(RecordEncoder.maxBytes(messages, at));
         }
         encoder.end();

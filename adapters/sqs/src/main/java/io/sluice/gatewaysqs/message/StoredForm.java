@@ -1,5 +1,6 @@
 package io.sluice.gatewaysqs.message;
 
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewaysqs.message.Metadata.Typed;
 import io.sluice.gatewaysqs.wire.Text;
 import io.sluice.protocol.Message;
@@ -71,13 +72,13 @@ public final class StoredForm {
      *
      * @param otherwiseId for messages that have no id of SQS
      */
-    public static SqsMessage read(ByteBuffer message, UUID otherwiseId) {
+    public static SqsMessage read(ByteBuffer message, UUID otherwiseId, Reservation room) {
         int at = message.position();
         OriginSection origin = MessageReader.origin(message, at);
         Metadata metadata =
                 origin != null && origin.protocol() == OriginSection.SQS ? Metadata.decode(origin.metadata()) : null;
         List<Attribute> attributes = attributes(MessageReader.headers(message, at), metadata);
-        TextBody body = TextBody.read(message, at);
+        TextBody body = TextBody.read(message, at, room);
         if (!body.encoding().isEmpty()) {
             attributes.add(Attribute.ofText(ENCODING, Attribute.STRING, body.encoding()));
         }
@@ -122,5 +123,10 @@ public final class StoredForm {
                 && (attribute.isBinary() || Text.isAllowed(attribute.text()))) {
             attributes.put(attribute.name(), attribute);
         }
+    }
+
+    /** What {@link #read} decompresses. */
+    public static int plainBytes(ByteBuffer message) {
+        return TextBody.plainBytes(message, message.position());
     }
 }

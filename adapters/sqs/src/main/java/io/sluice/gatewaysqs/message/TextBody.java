@@ -1,6 +1,7 @@
 package io.sluice.gatewaysqs.message;
 
 import io.sluice.gateway.spi.session.PlainBodies;
+import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewaysqs.wire.Text;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageReader;
@@ -20,14 +21,18 @@ record TextBody(byte[] text, String encoding) {
     /** Larger ones stay compressed: a small message could fill the memory. SQS has no larger ones either. */
     private static final int MAX_UNCOMPRESSED_BYTES = 1 << 20;
 
-    static TextBody read(ByteBuffer message, int at) {
+    static int plainBytes(ByteBuffer message, int at) {
+        return PlainBodies.grownBytes(message, at, MAX_UNCOMPRESSED_BYTES);
+    }
+
+    static TextBody read(ByteBuffer message, int at, Reservation room) {
         byte[] stored = MessageReader.body(message, at);
         if ((MessageFormat.flags(message, at) & MessageFormat.COMPRESSED_LZ4) == 0) {
             return isText(stored)
                     ? new TextBody(stored, "")
                     : new TextBody(Base64.getEncoder().encode(stored), "base64");
         }
-        byte[] plain = PlainBodies.decompress(message, at, MAX_UNCOMPRESSED_BYTES);
+        byte[] plain = PlainBodies.decompress(message, at, MAX_UNCOMPRESSED_BYTES, room);
         if (plain == null) {
             return new TextBody(Base64.getEncoder().encode(stored), "lz4,base64");
         }

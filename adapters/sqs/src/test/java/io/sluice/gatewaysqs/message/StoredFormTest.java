@@ -2,6 +2,7 @@ package io.sluice.gatewaysqs.message;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.gateway.testkit.Reservations;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageReader;
 import io.sluice.protocol.MessageWriter;
@@ -25,7 +26,7 @@ final class StoredFormTest {
 
     private static SqsMessage read(Message message) {
         assertThat(MessageWriter.problem(message)).isNull();
-        return StoredForm.read(MessageWriter.toBuffer(message), OTHER_ID);
+        return StoredForm.read(MessageWriter.toBuffer(message), OTHER_ID, Reservations.ample());
     }
 
     private static SqsMessage message(Attribute... attributes) {
@@ -113,7 +114,8 @@ final class StoredFormTest {
         ByteBuffer message = MessageWriter.toBuffer(Message.of("text"));
         ByteBuffer larger = ByteBuffer.allocate(100 + message.remaining()).position(100);
         larger.put(message).position(100);
-        assertThat(StoredForm.read(larger, OTHER_ID).body()).isEqualTo(bytes("text"));
+        assertThat(StoredForm.read(larger, OTHER_ID, Reservations.ample()).body())
+                .isEqualTo(bytes("text"));
         assertThat(MessageReader.body(larger, 100)).isEqualTo(bytes("text"));
     }
 }

@@ -16,13 +16,27 @@ public final class PlainBodies {
 
     private PlainBodies() {}
 
+    /** What {@link #body} needs reserved: 0 unless it decompresses. */
+    public static int grownBytes(ByteBuffer buffer, int position) {
+        return grownBytes(buffer, position, MAX_UNCOMPRESSED_BYTES);
+    }
+
+    /** What {@link #decompress} needs reserved. */
+    public static int grownBytes(ByteBuffer buffer, int position, int mostBytes) {
+        if ((MessageFormat.flags(buffer, position) & MessageFormat.COMPRESSED_LZ4) == 0) {
+            return 0;
+        }
+        int bytes = MessageFormat.uncompressedBytes(buffer, position);
+        return bytes > mostBytes ? 0 : bytes;
+    }
+
     /**
      * The body for a client that knows no LZ4: a view of the buffer, or a decompressed copy. A compressed body that is
      * damaged or exceeds {@link #MAX_UNCOMPRESSED_BYTES} is returned as it is stored.
      */
-    public static ByteBuffer body(ByteBuffer buffer, int position) {
+    public static ByteBuffer body(ByteBuffer buffer, int position, Reservation room) {
         if ((MessageFormat.flags(buffer, position) & MessageFormat.COMPRESSED_LZ4) != 0) {
-            byte[] plain = decompress(buffer, position, MAX_UNCOMPRESSED_BYTES);
+            byte[] plain = decompress(buffer, position, MAX_UNCOMPRESSED_BYTES, room);
             if (plain != null) {
                 return ByteBuffer.wrap(plain);
             }
@@ -32,11 +46,12 @@ public final class PlainBodies {
     }
 
     /** The plain body of a compressed message; null if it is damaged or longer than {@code mostBytes}. */
-    public static byte @Nullable [] decompress(ByteBuffer buffer, int position, int mostBytes) {
+    public static byte @Nullable [] decompress(ByteBuffer buffer, int position, int mostBytes, Reservation room) {
         int bytes = MessageFormat.uncompressedBytes(buffer, position);
         if (bytes > mostBytes) {
             return null;
         }
+        room.spend(bytes);
         try {
             byte[] plain = new byte[bytes];
             int written = LZ4.safeDecompressor().decompress(MessageReader.body(buffer, position), plain);

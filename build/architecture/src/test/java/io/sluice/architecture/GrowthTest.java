@@ -1,0 +1,61 @@
+package io.sluice.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/** Lists the places in a node that may decompress. A new one needs a reservation, or a stated bound. */
+final class GrowthTest {
+    private static final String[] NODE = {
+        "io.sluice.app..",
+        "io.sluice.format0.wire..",
+        "io.sluice.gateway..",
+        "io.sluice.gatewayamqp..",
+        "io.sluice.gatewayamqp091..",
+        "io.sluice.gatewaykafka..",
+        "io.sluice.gatewaymqtt..",
+        "io.sluice.gatewaysqs..",
+        "io.sluice.log..",
+        "io.sluice.protocol..",
+        "io.sluice.queuegroups..",
+        "io.sluice.tenantmanager.."
+    };
+
+    private static final String DECOMPRESSORS = "net\\.jpountz\\.lz4\\..*|com\\.github\\.luben\\.zstd\\.Zstd.*"
+            + "|java\\.util\\.zip\\.(Inflater.*|GZIPInputStream|ZipInputStream|ZipFile)"
+            + "|io\\.netty\\.handler\\.codec\\.compression\\..*|org\\.xerial\\.snappy\\..*";
+
+    private static Set<String> usersOf(String targetPattern) {
+        Set<String> users = new TreeSet<>();
+        for (JavaClass type : Ours.classes().that(JavaClass.Predicates.resideInAnyPackage(NODE))) {
+            if (type.getAccessesFromSelf().stream()
+                    .anyMatch(access -> !access.getTargetOwner().equals(type)
+                            && (access.getTargetOwner().getName() + "#" + access.getName()).matches(targetPattern))) {
+                users.add(type.getName().substring(type.getPackageName().length() + 1));
+            }
+        }
+        return users;
+    }
+
+    @Test
+    void onlyListedClassesDecompress() {
+        assertThat(usersOf("(" + DECOMPRESSORS + ")#.*"))
+                .containsExactlyInAnyOrder(
+                        // Takes a Reservation.
+                        "PlainBodies",
+                        // Behind RecordDecoder, see below.
+                        "BatchInflation",
+                        // One bounded body at a time on each thread, dropped before the next.
+                        "Examination",
+                        "MessageSearch");
+    }
+
+    @Test
+    void kafkasBatchesAreDecodedOnlyWhereTheirMemoryIsReserved() {
+        assertThat(usersOf(".*\\.BatchInflation#inflate")).containsExactly("RecordDecoder");
+        assertThat(usersOf(".*\\.RecordDecoder#decode")).containsExactly("PendingBatch");
+    }
+}

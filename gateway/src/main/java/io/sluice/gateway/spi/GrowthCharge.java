@@ -1,0 +1,43 @@
+package io.sluice.gateway.spi;
+
+import io.sluice.gateway.memory.GrowthAccount;
+import org.jspecify.annotations.Nullable;
+
+/** What a {@code Reservation} needs of a {@link GrowthAccount}. <em>Confined to:</em> the connection's event loop. */
+public record GrowthCharge(GrowthAccount account) {
+    public boolean take(long bytes, @Nullable Runnable retry) {
+        return account.take(bytes, retry);
+    }
+
+    public boolean takeShare(long bytes) {
+        return account.takeShare(bytes);
+    }
+
+    public void give(long bytes) {
+        account.give(bytes);
+    }
+
+    public void forget(Runnable retry) {
+        account.forget(retry);
+    }
+
+    public boolean hasLoan() {
+        return account.hasLoan();
+    }
+
+    public void repay() {
+        account.repay();
+    }
+
+    public boolean isLoanAwaited() {
+        return account.isLoanAwaited();
+    }
+
+    public boolean isClosed() {
+        return account.isClosed();
+    }
+
+    public void after(long delayMs, Runnable task) {
+        account.after(delayMs, task);
+    }
+}

@@ -1,0 +1,41 @@
+package io.sluice.gateway.spi.session;
+
+import java.nio.ByteBuffer;
+
+/** Bounds the size of stored messages as JSON or XML, before that text is made. Stateless. */
+public final class EscapedText {
+    /** The longest escape for one byte. */
+    public static final int MOST_GROWTH = 6;
+
+    /** Up to this size the worst case is assumed, which costs no pass over the bytes. */
+    public static final int UNSCANNED_BYTES = 16 * 1024;
+
+    /** The names and numbers around one message. */
+    private static final int ENVELOPE_BYTES = 400;
+
+    /** A character of four bytes may become two escapes. */
+    private static final int PAIR_GROWTH_BYTES = 8;
+
+    private static final int FIRST_OF_FOUR = 0xF0;
+
+    private EscapedText() {}
+
+    /** Holds whether bodies are escaped or become base64. @param messages from its position to its limit */
+    public static long mostBytes(ByteBuffer messages, int count) {
+        long bytes = messages.remaining();
+        long envelopes = (long) ENVELOPE_BYTES * count;
+        if (bytes <= UNSCANNED_BYTES) {
+            return envelopes + MOST_GROWTH * bytes;
+        }
+        long escapes = 0;
+        for (int at = messages.position(); at < messages.limit(); at++) {
+            int each = messages.get(at) & 0xFF;
+            if (each < ' ' || each == '"' || each == '\\' || each == '&' || each == '<' || each == '>') {
+                escapes += MOST_GROWTH - 1;
+            } else if (each >= FIRST_OF_FOUR) {
+                escapes += PAIR_GROWTH_BYTES;
+            }
+        }
+        return envelopes + Math.min(MOST_GROWTH * bytes, bytes + bytes / 3 + escapes);
+    }
+}

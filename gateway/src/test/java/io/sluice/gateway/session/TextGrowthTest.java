@@ -1,0 +1,61 @@
+package io.sluice.gateway.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.Login;
+import io.sluice.gateway.testkit.AdapterRig;
+import io.sluice.gateway.testkit.FakeLink;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Message;
+import io.sluice.protocol.MessageWriter;
+import io.sluice.protocol.frame.Deliver;
+import io.sluice.protocol.frame.Failure;
+import io.sluice.protocol.frame.Receive;
+import io.sluice.protocol.frame.Received;
+import io.sluice.protocol.frame.Subscribe;
+import io.sluice.tenantmanager.api.Credential;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A link that writes messages as text, as the JSON protocol does. */
+final class TextGrowthTest {
+    private final AdapterRig rig = new AdapterRig();
+    private final FakeLink link = new FakeLink("10.0.0.1");
+    private ClientConnection connection;
+    private Runnable relieve;
+
+    @BeforeEach
+    void storeZerosAndCrowdTheNode() {
+        link.escapes = true;
+        link.memory = rig.loop.openMemory();
+        connection = rig.loop.connect(link);
+        connection.open(Login.of(new Credential.Key("acme", AdapterRig.KEY), 0));
+        rig.publish(AdapterRig.JOBS, MessageWriter.toBuffer(Message.of(new byte[600_000])));
+        rig.publish(AdapterRig.JOBS, MessageWriter.toBuffer(Message.of(new byte[1])));
+        relieve = rig.crowd();
+    }
+
+    @Test
+    void deliveriesWaitInOrderForTheMemoryOfTheirEscapes() {
+        connection.accept(new Subscribe(1, 10, 0, AdapterRig.JOBS));
+        rig.time.pass(100);
+        assertThat(link.all(Deliver.class)).isEmpty();
+
+        relieve.run();
+        assertThat(link.all(Deliver.class)).extracting(Deliver::firstTag).containsExactly(1L, 2L);
+        assertThat(link.memory.unsent().usedBytes()).isZero();
+    }
+
+    @Test
+    void aReceiveIsThrottledAndItsMessagesReturn() {
+        connection.accept(new Receive(1, 10, 0, 0, 30_000, AdapterRig.JOBS));
+        rig.time.pass(100);
+        assertThat(link.last(Failure.class).code()).isEqualTo(ErrorCode.THROTTLED);
+
+        relieve.run();
+        connection.accept(new Receive(2, 10, 0, 0, 30_000, AdapterRig.JOBS));
+        rig.time.pass(100);
+        assertThat(link.last(Received.class).items()).hasSize(2);
+    }
+}
