@@ -17,6 +17,8 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -25,9 +27,9 @@ import javax.crypto.spec.SecretKeySpec;
  * Sends signed JSON requests as SDKs of Amazon SQS do, with less work for each: the server is to be measured. Safe for
  * any thread.
  */
-final class SqsCaller {
+public final class SqsCaller {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'");
-    private static final String SIGNED = "host;x-amz-date;x-amz-target";
+
     private static final int OK = 200;
 
     private final HttpClient client;
@@ -35,7 +37,7 @@ final class SqsCaller {
     private final String host;
 
     /** @param endpoint without a path */
-    record Access(URI endpoint, String accessKeyId, String secret) {}
+    public record Access(URI endpoint, String accessKeyId, String secret) {}
 
     /** @param connections that it may open, each for one request at a time */
     SqsCaller(Vertx vertx, Access access, int connections) {
@@ -50,7 +52,7 @@ final class SqsCaller {
     Future<JsonObject> ask(String action, JsonObject parameters) {
         Buffer body = parameters.toBuffer();
         String target = "AmazonSQS." + action;
-        String time = TIME.format(Instant.now().atOffset(ZoneOffset.UTC));
+        String time = now();
         RequestOptions options = new RequestOptions()
                 .setMethod(HttpMethod.POST)
                 .setHost(access.endpoint.getHost())
@@ -60,7 +62,8 @@ final class SqsCaller {
                 .putHeader("Content-Type", "application/x-amz-json-1.0")
                 .putHeader("X-Amz-Date", time)
                 .putHeader("X-Amz-Target", target)
-                .putHeader("Authorization", authorization(time, target, body));
+                .putHeader(
+                        "Authorization", authorization(access, time, Map.of("x-amz-target", target), body.getBytes()));
         return send(action, options, body);
     }
 
@@ -83,17 +86,23 @@ final class SqsCaller {
                                 : Future.failedFuture(action + ": " + response.statusCode() + " " + answer)));
     }
 
-    private String authorization(String time, String target, Buffer body) {
+    /** Signs a POST to the root. @param more headers to sign beside the host and the date, in lower case */
+    public static String authorization(Access access, String time, Map<String, String> more, byte[] body) {
+        Map<String, String> headers = new TreeMap<>(more);
+        headers.put("host", access.endpoint.getAuthority());
+        headers.put("x-amz-date", time);
+        String signed = String.join(";", headers.keySet());
+        StringBuilder lines = new StringBuilder();
+        headers.forEach((name, value) -> lines.append(name + ":" + value + "\n"));
         String scope = time.substring(0, 8) + "/eu-west-1/sqs/aws4_request";
-        String request = "POST\n/\n\nhost:" + host + "\nx-amz-date:" + time + "\nx-amz-target:" + target + "\n\n"
-                + SIGNED + "\n" + hash(body.getBytes());
+        String request = "POST\n/\n\n" + lines + "\n" + signed + "\n" + hash(body);
         String text =
                 "AWS4-HMAC-SHA256\n" + time + "\n" + scope + "\n" + hash(request.getBytes(StandardCharsets.UTF_8));
         byte[] key = ("AWS4" + access.secret).getBytes(StandardCharsets.UTF_8);
         for (String part : scope.split("/", -1)) {
             key = hmac(key, part);
         }
-        return "AWS4-HMAC-SHA256 Credential=" + access.accessKeyId + "/" + scope + ", SignedHeaders=" + SIGNED
+        return "AWS4-HMAC-SHA256 Credential=" + access.accessKeyId + "/" + scope + ", SignedHeaders=" + signed
                 + ", Signature=" + HexFormat.of().formatHex(hmac(key, text));
     }
 
@@ -123,5 +132,10 @@ final class SqsCaller {
 
     static <T> T await(Future<T> future) throws Exception {
         return future.toCompletionStage().toCompletableFuture().get(10, TimeUnit.MINUTES);
+    }
+
+    /** As the header {@code X-Amz-Date} has it. */
+    public static String now() {
+        return TIME.format(Instant.now().atOffset(ZoneOffset.UTC));
     }
 }

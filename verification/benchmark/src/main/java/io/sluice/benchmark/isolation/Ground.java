@@ -15,7 +15,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -47,6 +49,9 @@ final class Ground implements AutoCloseable {
         LocalCluster.Spec spec = LocalCluster.Spec.of(folder, server.heap(), options.nodes())
                 .withJvmFlags(List.of("-XX:+ExitOnOutOfMemoryError", "-XX:+DisplayVMOutputToStderr"))
                 .withJvmFlags(server.jvmFlags())
+                .withFlags(Order.SCHEMES.stream()
+                        .map(scheme -> "--" + scheme + "-port=0")
+                        .toList())
                 .withFlags(server.nodeFlags())
                 .withPlaces(Collections.nCopies(
                         options.nodes(), new LocalCluster.Place(LocalCluster.Place.LOOPBACK.host(), prefix)));
@@ -59,6 +64,16 @@ final class Ground implements AutoCloseable {
 
     List<String> http() {
         return cluster.nodes().stream().map(LocalNode::http).toList();
+    }
+
+    Map<String, List<String>> adapters() {
+        Map<String, List<String>> all = new HashMap<>();
+        for (String scheme : Order.SCHEMES) {
+            all.put(
+                    scheme,
+                    cluster.nodes().stream().map(node -> node.address(scheme)).toList());
+        }
+        return all;
     }
 
     String adminToken() throws IOException {
@@ -125,7 +140,9 @@ final class Ground implements AutoCloseable {
                 .put("orderByKey", true)));
         JsonObject key = new JsonObject()
                 .put("name", "bench")
-                .put("permissions", new JsonArray().add("publish:*/*").add("consume:*/*"));
+                .put(
+                        "permissions",
+                        new JsonArray().add("publish:*/*").add("consume:*/*").add("manage:mqtt/*"));
         JsonObject body = new JsonObject()
                 .put("plan", plan)
                 .put(

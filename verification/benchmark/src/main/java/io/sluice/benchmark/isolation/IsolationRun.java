@@ -108,6 +108,7 @@ public final class IsolationRun {
                 labels,
                 ground.tcp(),
                 ground.http(),
+                ground.adapters(),
                 ground.adminToken(),
                 VICTIM,
                 ground.hostile(HOSTILE_TENANTS, labels),

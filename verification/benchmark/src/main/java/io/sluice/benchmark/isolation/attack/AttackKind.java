@@ -91,6 +91,48 @@ public enum AttackKind {
             2,
             target -> new Consumption(target, Consumption.Manner.POISON),
             target -> Flood.fill(target, Load.of(100, 256), 20_000, 5)),
+    KAFKA_FETCHES(
+            "kafka-fetches",
+            "400 consumers of Kafka fetch a message of 63 kB that inflates to 16 MB",
+            1,
+            KafkaInflation::fetches,
+            KafkaInflation::fillTopic),
+    KAFKA_BATCHES(
+            "kafka-batches",
+            "400 producers of Kafka send batches of 4 kB that inflate to 4 MB",
+            1,
+            KafkaInflation::batches,
+            KafkaInflation::makeTopic),
+    RABBIT_INFLATION(
+            "rabbit-inflation",
+            "400 clients of AMQP 0-9-1 consume or get messages of 63 kB that inflate to 16 MB",
+            1,
+            target -> new Inflation(target, new RabbitInflation(target)),
+            Inflation::storeLargest),
+    AMQP_INFLATION(
+            "amqp-inflation",
+            "400 clients of AMQP 1.0 take such messages, a third of them with a shut window",
+            1,
+            target -> new Inflation(target, new AmqpInflation(target)),
+            Inflation::storeLargest),
+    MQTT_INFLATION(
+            "mqtt-inflation",
+            "400 clients of MQTT take such messages",
+            1,
+            target -> new Inflation(target, new MqttInflation(target)),
+            Inflation::storeLargest),
+    SQS_INFLATION(
+            "sqs-inflation",
+            "400 clients of SQS ask for ten messages of 4 kB, each 5 MB as XML",
+            1,
+            target -> new Inflation(target, new SqsInflation(target)),
+            SqsInflation::prepare),
+    JSON_INFLATION(
+            "json-inflation",
+            "400 clients of JSON consume or receive messages of 1 MB, each 6 MB as text",
+            1,
+            target -> new Inflation(target, new JsonInflation(target)),
+            JsonInflation::prepare),
     TENANT_DELETION(
             "tenant-deletion",
             "a tenant with 10,000 queues is deleted and made again",

@@ -6,8 +6,11 @@ import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageWriter;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
+import net.jpountz.lz4.LZ4Factory;
 
 /**
  * The messages of one PUBLISH, made once and sent many times, so that an attacker's CPU is used for sending.
@@ -29,6 +32,23 @@ record Load(int count, ByteBuffer messages, boolean keyed) {
         byte[] body = new byte[bodyBytes];
         new Random(bodyBytes).nextBytes(body);
         return new Load(count, wireForm(count, index -> Message.of(body)), false);
+    }
+
+    /** One message whose body is so many times the byte. @param compressed makes it 255 times smaller */
+    static Load repeated(char filler, int bodyBytes, boolean compressed) {
+        byte[] body = new byte[bodyBytes];
+        Arrays.fill(body, (byte) filler);
+        Message message = compressed
+                ? new Message(
+                        LZ4Factory.safeInstance().fastCompressor().compress(body),
+                        "",
+                        Map.of(),
+                        0,
+                        Message.QUEUE_DELAY,
+                        Message.NO_PRIORITY,
+                        bodyBytes)
+                : Message.of(body);
+        return new Load(1, wireForm(1, index -> message), false);
     }
 
     /** The same of one byte, no two alike. */

@@ -1,5 +1,6 @@
 package io.sluice.benchmark.isolation.attack;
 
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -23,6 +24,19 @@ final class Operator {
 
     /** @return whether the node did it */
     boolean call(String method, String path, String body) throws IOException {
+        return send(method, path, body).statusCode() < 300;
+    }
+
+    /** @throws IOException if the node refuses */
+    JsonObject ask(String method, String path, String body) throws IOException {
+        HttpResponse<String> answer = send(method, path, body);
+        if (answer.statusCode() >= 300) {
+            throw new IOException(method + " " + path + " was refused: " + answer.body());
+        }
+        return new JsonObject(answer.body());
+    }
+
+    private HttpResponse<String> send(String method, String path, String body) throws IOException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(Target.any(order.http()) + path))
                 .timeout(TIMEOUT)
                 .header("Authorization", "Bearer " + order.adminToken())
@@ -30,7 +44,7 @@ final class Operator {
                 .method(method, HttpRequest.BodyPublishers.ofString(body))
                 .build();
         try {
-            return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() < 300;
+            return http.send(request, HttpResponse.BodyHandlers.ofString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);

@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -49,6 +50,11 @@ record Target(Order order, Order.Hostile self, String queue, Tally tally, ByteBu
      */
     RawLink login(int receiveBytes) throws IOException {
         return RawLink.open(tcp(), ownAddress(), scratch, receiveBytes).login(self.name(), self.key());
+    }
+
+    /** A connection to the port of that protocol, at any node. */
+    RawLink open(String scheme) throws IOException {
+        return RawLink.open(address(any(Objects.requireNonNull(order.adapters().get(scheme)))), ownAddress(), scratch);
     }
 
     /** The TCP listener of any node. */

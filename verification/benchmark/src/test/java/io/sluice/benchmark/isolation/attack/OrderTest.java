@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class OrderTest {
@@ -13,6 +14,7 @@ class OrderTest {
                 List.of("half-frames"),
                 List.of("127.0.0.1:1"),
                 List.of("http://127.0.0.1:2"),
+                Map.of("kafka", List.of("127.0.0.1:3")),
                 "token",
                 "victim",
                 List.of(new Order.Hostile("hostile0", "slk_0")),
