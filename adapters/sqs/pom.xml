@@ -50,6 +50,13 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
+      <artifactId>sluice-gateway</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -65,6 +72,7 @@
                 <bannedDependencies>
                   <includes>
                     <include>io.sluice:sluice-gateway</include>
+                    <include>io.sluice:sluice-gateway:*:test-jar:test</include>
                     <include>io.sluice:sluice-protocol</include>
                     <include>io.sluice:sluice-tenant-manager</include>
                   </includes>
