@@ -72,7 +72,9 @@ class OldClientsIT {
 
     private static String clientSources(int format) throws Exception {
         Path sources = OldRelease.sources(format);
-        return sources.resolve("client/src/main/java") + File.pathSeparator + sources.resolve("protocol/src/main/java");
+        return Stream.of("client", "protocol", "vertx-access")
+                .map(module -> sources.resolve(module + "/src/main/java").toString())
+                .collect(joining(File.pathSeparator));
     }
 
     private static void runFormat1Program(Path dir, String tenant, String jars, String sourcePath) throws Exception {
@@ -122,7 +124,7 @@ class OldClientsIT {
     @Test
     @DisabledIfSystemProperty(named = "sluice.old.format", matches = "[123]")
     void aJavaProgramUsesThePartitionsOfFormat4(@TempDir Path dir) throws Exception {
-        String key = node.onboard("java-4", new JsonObject(), "parts/orders", "bills/open");
+        String key = node.onboard("java-4", new JsonObject(), "parts/other", "bills/open");
         node.define("java-4", "parts/orders", JsonObject.of("partitions", 4, "orderByKey", true));
 
         assertThat(runProgram("Format4Program", new Cli(dir, node, "java-4", key), dir, release.clientClassPath(), ""))
