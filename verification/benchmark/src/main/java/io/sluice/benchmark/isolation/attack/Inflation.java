@@ -5,7 +5,8 @@ import java.nio.ByteBuffer;
 
 /**
  * Keeps a hundred connections that make a node turn few bytes into many. Half of them read what they are sent, and are
- * replaced after a few seconds, so that their messages come again. The others never read.
+ * replaced after a few seconds, so that their messages come again. The others never read. All log in first, and then
+ * make their first requests at once.
  */
 final class Inflation implements Attack {
     /** The largest body that a node decompresses. */
@@ -21,13 +22,14 @@ final class Inflation implements Attack {
     private final Client client;
     private final Herd reading = new Herd(KEPT);
     private final Herd silent = new Herd(KEPT);
-    private long roundNs = System.nanoTime();
+    private long roundNs = System.nanoTime() - ROUND_NS;
     private long readBytes;
     private int toReplace;
+    private boolean begun;
 
     /** What one protocol says. */
     interface Client {
-        /** A connection that has logged in, and made its first request. */
+        /** A connection that has logged in, and holds its first request. */
         RawLink open() throws IOException;
 
         /** Called once a second. */
@@ -50,6 +52,10 @@ final class Inflation implements Attack {
 
     @Override
     public boolean strike() throws IOException {
+        if (!begun) {
+            begun = !open() || silent.isFull();
+            return true;
+        }
         long before = readBytes;
         int closed = reading.tend(
                 KEPT, link -> readBytes += link.skim() ? target.scratch().position() : 0);
@@ -62,7 +68,7 @@ final class Inflation implements Attack {
         target.tally().add("closed by the node", closed);
         boolean opens = !reading.isFull() || !silent.isFull() || toReplace > 0;
         if (opens) {
-            open();
+            target.tally().add(open() ? "new connections" : "failed connections");
         }
         return opens || readBytes > before;
     }
@@ -74,26 +80,25 @@ final class Inflation implements Attack {
     }
 
     /** One refused login must not end the connections that are open. */
-    private void open() {
+    private boolean open() {
         Herd herd = reading.isFull() && !silent.isFull() ? silent : reading;
         toReplace -= herd.isFull() ? 1 : 0;
         try {
             herd.add(client.open());
-            target.tally().add("connections");
+            return true;
         } catch (IOException refused) {
-            target.tally().add("failed connections");
+            return false;
         }
     }
 
-    /** Sends each step when the one before has an answer, and does not wait after the last. Closes a failed link. */
+    /** Sends each step when the one before has an answer, and holds the last. Closes a failed link. */
     static RawLink converse(RawLink link, ByteBuffer... steps) throws IOException {
         try {
-            for (int i = 0; i < steps.length; i++) {
-                if (i > 0) {
-                    link.awaitAnswer();
-                }
+            for (int i = 0; i < steps.length - 1; i++) {
                 link.send(steps[i]);
+                link.awaitAnswer();
             }
+            link.hold(steps[steps.length - 1]);
             return link;
         } catch (IOException e) {
             link.close();

@@ -105,6 +105,11 @@ public final class RawLink implements AutoCloseable {
         flush();
     }
 
+    /** Keeps the bytes for the next {@link #flush}. */
+    void hold(ByteBuffer bytes) {
+        unsent.add(bytes);
+    }
+
     /** Sends what waits, and a heartbeat from time to time, so that a connection that does nothing else stays. */
     public void keepAlive() throws IOException {
         if (flush() && System.nanoTime() - heartbeatNs > HEARTBEAT_NS) {

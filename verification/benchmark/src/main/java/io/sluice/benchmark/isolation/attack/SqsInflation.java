@@ -42,6 +42,7 @@ final class SqsInflation implements Inflation.Client {
 
     private String queueUrl() throws IOException {
         try (RawLink link = send("Action=GetQueueUrl&QueueName=" + target.queue())) {
+            link.flush();
             link.awaitAnswer();
             String answer = UTF_8.decode(target.scratch().flip()).toString();
             Matcher url = QUEUE_URL.matcher(answer);
