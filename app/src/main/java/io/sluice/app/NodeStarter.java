@@ -364,6 +364,7 @@ final class NodeStarter {
                                 Grid.eventLoops(config),
                                 tenants.directory(),
                                 tenants.admission(),
+                                tenants.routingDoor(),
                                 tenants.keys(),
                                 groups.router(),
                                 meters,

@@ -42,6 +42,7 @@ import io.sluice.queuegroups.api.command.PurgeQueueCommand;
 import io.sluice.queuegroups.api.command.RedriveCommand;
 import io.sluice.queuegroups.api.command.SeekCommand;
 import io.sluice.queuegroups.api.command.TruncateCommand;
+import io.sluice.tenantmanager.api.RoutingDoor;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.ReplyException;
@@ -193,6 +194,15 @@ final class RoutedShards implements DataShards {
         return ask(router -> router.tell(shard, command))
                 .map(Optional.<ShardEvent.Failed>empty())
                 .recover(failure -> refusal(command.type(), failure));
+    }
+
+    @Override
+    public Future<RoutingDoor.Answer> changeRouting(int shard, ShardCommand command) {
+        return ask(router -> router.redrive(shard, command))
+                .map(count -> RoutingDoor.Answer.applied(count != ShardRouter.UNCHANGED))
+                .recover(failure -> refusal(command.type(), failure)
+                        .map(Optional::orElseThrow)
+                        .map(failed -> RoutingDoor.Answer.refused(failed.code(), failed.message())));
     }
 
     private static Future<Optional<ShardEvent.Failed>> refusal(CommandType type, Throwable failure) {

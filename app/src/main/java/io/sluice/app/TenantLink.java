@@ -188,6 +188,11 @@ final class TenantLink implements TenantLookup, UsageListener {
     }
 
     @Override
+    public boolean isFarOverStorage(long tenantId) {
+        return directory.tenant(tenantId) != null && admission.gate(tenantId).storesTwiceItsQuota();
+    }
+
+    @Override
     public boolean encrypts() {
         return storageKeys.isEnabled();
     }

@@ -29,6 +29,7 @@ import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.tenantmanager.api.Admission;
 import io.sluice.tenantmanager.api.ClusterKeys;
 import io.sluice.tenantmanager.api.Directory;
+import io.sluice.tenantmanager.api.RoutingDoor;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.spi.BodyMemory;
 import io.sluice.tenantmanager.spi.NodeClients;
@@ -71,6 +72,7 @@ public final class Gateway {
                 settings,
                 parts.directory,
                 parts.admission,
+                parts.routing,
                 parts.keys,
                 parts.router,
                 new FailedLogins(),
@@ -107,6 +109,7 @@ public final class Gateway {
             int loopCount,
             Directory directory,
             Admission admission,
+            RoutingDoor routing,
             ClusterKeys keys,
             ShardRouter router,
             Meters meters,

@@ -15,6 +15,7 @@ import io.sluice.tenantmanager.api.ClusterKeys;
 import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.QueueAdmin;
+import io.sluice.tenantmanager.api.RoutingDoor;
 import io.sluice.tenantmanager.api.StorageKeys;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.backup.Backups;
@@ -22,7 +23,6 @@ import io.sluice.tenantmanager.balance.ReplicaUpkeep;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.NodeCommand;
-import io.sluice.tenantmanager.control.state.AuditRecord;
 import io.sluice.tenantmanager.identity.IdentityProviders;
 import io.sluice.tenantmanager.identity.ProviderTrust;
 import io.sluice.tenantmanager.lag.ConsumerLags;
@@ -44,9 +44,8 @@ import io.sluice.tenantmanager.rest.rabbit.ManagementRoutes;
 import io.sluice.tenantmanager.samples.Samples;
 import io.sluice.tenantmanager.service.ChangeRequests;
 import io.sluice.tenantmanager.service.ClientQueues;
-import io.sluice.tenantmanager.service.ClientRedrives;
+import io.sluice.tenantmanager.service.ClientRouting;
 import io.sluice.tenantmanager.service.ControlService;
-import io.sluice.tenantmanager.service.Redrives;
 import io.sluice.tenantmanager.spi.BodyMemory;
 import io.sluice.tenantmanager.spi.ClusterBuckets;
 import io.sluice.tenantmanager.spi.NodeClients;
@@ -80,6 +79,7 @@ public final class TenantManager implements AutoCloseable {
     private final ControlService control;
     private final AdmissionControl admission;
     private final OpenOperations operations;
+    private final ChangeRequests changes;
     private final Samples samples;
     private final UsageRecords usage;
     private final NodeLists lists;
@@ -104,6 +104,11 @@ public final class TenantManager implements AutoCloseable {
         this.settings = settings;
         this.admission = new AdmissionControl(control.directory(), parts.tokens(), parts.meters(), parts.heap());
         this.operations = new OpenOperations(admission);
+        this.changes = new ChangeRequests(
+                parts.vertx(),
+                control,
+                parts.shards(),
+                id -> admission.usage(id).storageBytes());
         this.access = new Access(settings.token(), control);
         this.samples = new Samples(parts.vertx(), parts.meters(), parts.cluster());
         this.usage = new UsageRecords(control, parts.shards());
@@ -115,7 +120,7 @@ public final class TenantManager implements AutoCloseable {
         this.versions = new VersionList(lists);
         this.heap = new HeapList(lists, parts.cluster().self(), parts.heap(), control.directory());
         heap.serve(parts.meters());
-        this.transfers = new TenantTransfers(control, parts, heap);
+        this.transfers = new TenantTransfers(control, changes, parts, heap);
         this.replicas = new ReplicaUpkeep(parts.vertx(), control, parts.cluster());
         this.backups = new Backups(parts, control.state());
         control.directory().onRevokedKey(this::revokedKeyUsed);
@@ -203,7 +208,7 @@ public final class TenantManager implements AutoCloseable {
                 replicaCount,
                 parts.keys().ids(),
                 newSecret);
-        return control.propose(enter, AuditRecord.NODES, "")
+        return control.proposeOwn(enter)
                 .map(result -> result instanceof ControlResult.Refused refused ? refused.message() : "");
     }
 
@@ -212,8 +217,7 @@ public final class TenantManager implements AutoCloseable {
      * could not be put on record: say it again.
      */
     public Future<Void> settle(String log, ClusterMap map) {
-        return control.propose(new NodeCommand.SettleLog(log, map.change()), AuditRecord.NODES, "")
-                .mapEmpty();
+        return control.proposeOwn(new NodeCommand.SettleLog(log, map.change())).mapEmpty();
     }
 
     /**
@@ -297,9 +301,12 @@ public final class TenantManager implements AutoCloseable {
 
     /** For clients of protocols that change queues. */
     public QueueAdmin queueAdmin() {
-        ChangeRequests changes = new ChangeRequests(control, parts.shards());
-        ClientRedrives redrives = new ClientRedrives(control.state(), new Redrives(changes, parts.shards()));
-        return new ClientQueues(changes, control.directory(), parts.shards(), operations, redrives);
+        return new ClientQueues(control, changes, parts.shards(), operations);
+    }
+
+    /** For clients that change exchanges and bindings. */
+    public RoutingDoor routingDoor() {
+        return new ClientRouting(changes);
     }
 
     public StorageKeys storageKeys() {
@@ -326,10 +333,10 @@ public final class TenantManager implements AutoCloseable {
         List<Handler<RoutingContext>> beforeBody = List.of(
                 access, new OperationCharge(operations), new BodyCharge(memory, control.directory(), maxBodyBytes));
         AdminRoutes.Figures figures = new AdminRoutes.Figures(
-                admission, samples, transfers, usage, connections, events, traces, versions, heap, backups);
+                admission, samples, transfers, usage, connections, events, traces, versions, heap, backups, changes);
         SignInRoutes signIn = new SignInRoutes(control.directory().providers(), settings.clientSecret());
         Router router = signIn.addTo(AdminRoutes.create(description, parts, control, figures, beforeBody, settings));
-        return new ManagementRoutes(control, parts, admission).addTo(router, beforeBody, maxBodyBytes);
+        return new ManagementRoutes(control, parts, admission, changes).addTo(router, beforeBody, maxBodyBytes);
     }
 
     /** Bodies of tenants' requests take their memory from here; before this is called, they take none. */

@@ -11,6 +11,7 @@ import io.sluice.protocol.JmsDefaults;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.tenantmanager.api.FlowAccess;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import io.sluice.tenantmanager.api.QueueView;
@@ -86,7 +87,9 @@ final class QueueMaker {
         Map<String, Object> options = queue.equals(dead) ? new HashMap<>() : options(form);
         options.put(QueueOption.FORM.label(), form == GroupForm.TOPIC ? "topic" : "work");
         options.put(QueueOption.ALIAS.label(), address.alias());
-        boolean getsDeadLetters = options.containsKey(QueueOption.MAX_DELIVERIES.label()) && mayManage(dead);
+        boolean getsDeadLetters = options.containsKey(QueueOption.MAX_DELIVERIES.label())
+                && mayManage(dead)
+                && FlowAccess.deniedRoute(caller.key(), queue.group(), queue.queue(), dead.queue(), false) == null;
         QueueView known = defined(dead);
         if (getsDeadLetters && known != null && takesDeadLetters(known.options())) {
             options.put(QueueOption.DEAD_LETTER_QUEUE.label(), JmsDefaults.DEAD_LETTER_QUEUE);

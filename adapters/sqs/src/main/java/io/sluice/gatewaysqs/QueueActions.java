@@ -204,6 +204,9 @@ final class QueueActions {
             // There is no such queue group.
             return Fault.invalid(refused.message());
         }
+        if (refused.code() == ErrorCode.CONFLICT) {
+            return new Fault(Code.QUEUE_NAME_EXISTS, refused.message());
+        }
         return refused.code() == ErrorCode.ALREADY_EXISTS
                 ? new Fault(Code.UNSUPPORTED_OPERATION, refused.message())
                 : Fault.of(refused.code(), refused.message());

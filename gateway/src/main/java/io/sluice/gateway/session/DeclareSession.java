@@ -8,6 +8,7 @@ import io.sluice.protocol.DeclareAction;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.frame.Declare;
 import io.sluice.protocol.frame.Declared;
 import io.sluice.protocol.frame.Failure;
@@ -47,7 +48,11 @@ final class DeclareSession {
         String problem = declare.spec().problem(queue.queue());
         problem = problem == null ? DeadLetterRoute.problem(declare.spec().options()) : problem;
         String denied = RoutingAccess.denied(
-                scope.principal, queue.group(), declare.spec().options().toMap());
+                scope.principal,
+                queue.group(),
+                queue.queue(),
+                QueueOptions.DEFAULT,
+                declare.spec().options().toMap());
         if (!permits(declare.action(), queue)) {
             scope.refuse(
                     id,

@@ -44,6 +44,7 @@ import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueView;
+import io.sluice.tenantmanager.api.RoutingDoor;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.api.TenantView;
 import io.vertx.core.http.HttpServerRequest;
@@ -318,6 +319,10 @@ public final class Loop implements LoopServices {
 
     public GatewaySettings settings() {
         return node.settings();
+    }
+
+    RoutingDoor routing() {
+        return node.routing();
     }
 
     Directory directory() {

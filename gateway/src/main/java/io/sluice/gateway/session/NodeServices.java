@@ -9,6 +9,7 @@ import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.tenantmanager.api.Admission;
 import io.sluice.tenantmanager.api.ClusterKeys;
 import io.sluice.tenantmanager.api.Directory;
+import io.sluice.tenantmanager.api.RoutingDoor;
 
 /**
  * What all loops of the node's gateway share; every part is safe for any thread.
@@ -21,6 +22,7 @@ public record NodeServices(
         GatewaySettings settings,
         Directory directory,
         Admission admission,
+        RoutingDoor routing,
         ClusterKeys keys,
         ShardRouter router,
         FailedLogins failedLogins,

@@ -4,15 +4,17 @@ import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.shards.ShardCall;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
-import io.sluice.protocol.RoutingChange;
 import io.sluice.protocol.frame.ChangeRouting;
 import io.sluice.protocol.frame.Failure;
+import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.RoutingChanged;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.ChangeRoutingCommand;
 import io.sluice.tenantmanager.api.GroupView;
-import io.sluice.tenantmanager.api.RoutingAccess;
-import java.util.function.Consumer;
+import io.sluice.tenantmanager.api.QueueAdmin;
+import io.sluice.tenantmanager.api.RoutingDoor;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import org.jspecify.annotations.Nullable;
 
 /** One client's changes of exchanges and bindings. <em>Confined to:</em> the connection's event loop. */
@@ -41,32 +43,43 @@ final class RoutingSession {
             return;
         }
         String problem = request.change().problem();
-        String denied =
-                problem == null ? RoutingAccess.denied(scope.principal, request.group(), request.change()) : null;
         if (problem != null) {
             scope.refuse(id, ErrorCode.TOO_LARGE, problem);
-        } else if (denied != null) {
-            scope.refuse(id, ErrorCode.FORBIDDEN, denied);
-        } else if (group == null) {
-            scope.refuse(id, ErrorCode.NOT_FOUND, "there is no queue group " + request.group());
-        } else {
-            send(id, group, request.change());
+            return;
+        }
+        long bytes = request.change().toBytes().length;
+        if (requests.open(id, bytes)) {
+            QueueAdmin.Caller caller = new QueueAdmin.Caller(scope.principal, scope.peer.remoteHost());
+            requests.paced(() -> scope.loop
+                    .routing()
+                    .change(caller, request.group(), request.change(), () -> send(request, group))
+                    .onSuccess(answer -> requests.answer(bytes, frame(id, answer))));
         }
     }
 
-    private void send(int id, GroupView group, RoutingChange change) {
+    private Future<RoutingDoor.Answer> send(ChangeRouting request, @Nullable GroupView group) {
+        if (group == null) {
+            return Future.succeededFuture(
+                    RoutingDoor.Answer.refused(ErrorCode.NOT_FOUND, "there is no queue group " + request.group()));
+        }
         Route route =
                 scope.shards.routes().of(scope.principal.tenantId(), group.name(), group.groupId(), group.shard());
-        long bytes = change.toBytes().length;
-        Consumer<ShardEvent> answer = event -> requests.answer(
-                bytes,
-                event instanceof ShardEvent.Failed failed
-                        ? new Failure(id, failed.code(), failed.message())
-                        : new RoutingChanged(id));
-        if (requests.open(id, bytes)) {
-            requests.paced(() -> ShardCall.start(
-                    scope.shards, route, new ChangeRoutingCommand(change), ShardCall.FOR_A_WHILE, answer));
-        }
+        Promise<RoutingDoor.Answer> answer = Promise.promise();
+        ShardCall.start(
+                scope.shards,
+                route,
+                new ChangeRoutingCommand(request.change()),
+                ShardCall.FOR_A_WHILE,
+                event -> answer.complete(
+                        event instanceof ShardEvent.Failed failed
+                                ? RoutingDoor.Answer.refused(failed.code(), failed.message())
+                                : RoutingDoor.Answer.applied(event instanceof ShardEvent.RoutingApplied)));
+        return answer.future();
+    }
+
+    private static Frame frame(int id, RoutingDoor.Answer answer) {
+        ErrorCode refusal = answer.refusal();
+        return refusal == null ? new RoutingChanged(id) : new Failure(id, refusal, answer.message());
     }
 
     void end() {

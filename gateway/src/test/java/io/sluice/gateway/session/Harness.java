@@ -7,6 +7,7 @@ import io.sluice.gateway.api.NodeEndpoints;
 import io.sluice.gateway.memory.ClientMemory;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.testkit.FakeLink;
+import io.sluice.gateway.testkit.FakeRoutingDoor;
 import io.sluice.gateway.testkit.FakeShards;
 import io.sluice.gateway.testkit.FakeTenants;
 import io.sluice.gateway.testkit.ManualLoop;
@@ -112,6 +113,7 @@ final class Harness {
                 settings,
                 tenants,
                 admission,
+                new FakeRoutingDoor(),
                 FakeTenants.KEYS,
                 shards,
                 new FailedLogins(),

@@ -68,6 +68,7 @@ public final class AdapterRig {
                 TestSettings.plain(),
                 tenants,
                 realRates ? realAdmission() : tenants,
+                new FakeRoutingDoor(),
                 FakeTenants.KEYS,
                 shards,
                 new FailedLogins(),

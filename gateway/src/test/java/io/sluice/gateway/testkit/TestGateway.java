@@ -35,6 +35,7 @@ public final class TestGateway implements AutoCloseable {
                         loops,
                         tenants,
                         tenants,
+                        new FakeRoutingDoor(),
                         FakeTenants.KEYS,
                         shards,
                         new NoMeters(),

@@ -46,6 +46,9 @@ public record ShardCommand(
     /** The leader found the tenant over its memory or storage: the command must not make the state grow. */
     public static final int OVER_LIMIT = 0x40;
 
+    /** Of a FORWARD, from layout 5 on: the tenant stores twice its quota, so no dead letter may become several. */
+    public static final int FAR_OVER_LIMIT = 0x4000;
+
     /** The payload follows {@link TenantCounts}: what the tenant has in other shards, which counts for its bounds. */
     public static final int ELSEWHERE = 0x20;
 
@@ -109,6 +112,12 @@ public record ShardCommand(
     /** The same command under another sender's number. */
     public ShardCommand withSender(long number) {
         return new ShardCommand(type, layout, flags, tenantId, groupId, origin, number, head, tail);
+    }
+
+    /** The same command with the flag {@link #FAR_OVER_LIMIT}. */
+    public ShardCommand farOverLimit() {
+        int since = Math.max(layout, FormatFeature.GUARDED_CHANGES.since());
+        return new ShardCommand(type, since, flags | FAR_OVER_LIMIT, tenantId, groupId, origin, sender, head, tail);
     }
 
     /** The same command with the flag {@link #OVER_LIMIT}. */

@@ -223,6 +223,9 @@ public sealed interface ShardEvent extends Effect {
     /** The answer to CHANGE_ROUTING. */
     record RoutingApplied(long sender) implements ShardEvent {}
 
+    /** The answer to a CHANGE_ROUTING that changed nothing, from format version 5 on. */
+    record RoutingUnchanged(long sender) implements ShardEvent {}
+
     /** Mandatory messages of the transaction with this sequence reached no queue. Its confirm follows. */
     record Returned(long sender, long sequence, int firstIndex, int count) implements ShardEvent {}
 

@@ -7,6 +7,9 @@ import java.util.function.Predicate;
 
 /** The way from this node's gateway loops, and its tenant manager, to the shards, wherever they lead. */
 public interface ShardRouter {
+    /** The answer of {@link #redrive} to a change of routing that the group had already. */
+    long UNCHANGED = -1;
+
     /**
      * Opens the port of one gateway loop; call it on that loop's context. Events arrive on that context, batched.
      *

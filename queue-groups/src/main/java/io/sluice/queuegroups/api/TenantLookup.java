@@ -94,6 +94,11 @@ public interface TenantLookup {
         return false;
     }
 
+    /** Whether the tenant stores twice its quota, or more. */
+    default boolean isFarOverStorage(long tenantId) {
+        return false;
+    }
+
     /** Whether new bodies are to be encrypted. */
     default boolean encrypts() {
         return false;

@@ -148,6 +148,8 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
     private static void writeRouting(Buffer out, ShardEvent event) {
         if (event instanceof ShardEvent.RoutingApplied e) {
             start(out, 30, e);
+        } else if (event instanceof ShardEvent.RoutingUnchanged e) {
+            start(out, 32, e);
         } else if (event instanceof ShardEvent.Returned e) {
             start(out, 31, e).appendLong(e.sequence()).appendInt(e.firstIndex()).appendInt(e.count());
         } else {
@@ -191,6 +193,7 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
             case 16 -> new ShardEvent.Declared(sender, in.u8() != 0, in.u8() != 0, in.u64(), in.i32(), spec(in));
             case 30 -> new ShardEvent.RoutingApplied(sender);
             case 31 -> new ShardEvent.Returned(sender, in.u64(), in.i32(), in.i32());
+            case 32 -> new ShardEvent.RoutingUnchanged(sender);
             case 25 -> new ShardEvent.PrefetchApplied(sender, in.i32(), in.i32(), in.u64());
             default -> null;
         };

@@ -3,6 +3,7 @@ package io.sluice.queuegroups.shard;
 import io.sluice.config.HeapUse;
 import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ExpiryPage;
@@ -16,6 +17,7 @@ import io.sluice.queuegroups.api.QueueReports;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.queuegroups.api.SubscriptionList;
 import io.sluice.queuegroups.api.UsagePage;
 import io.sluice.queuegroups.api.command.ForwardCommand;
@@ -187,7 +189,11 @@ final class ShardRequests {
             boolean over = lacksHeap(command)
                     || command.type() == CommandType.FORWARD
                             && node.env().tenants().isOverStorage(command.tenantId());
-            return logOwn(over ? command.overLimit() : command);
+            boolean farOver = command.type() == CommandType.FORWARD
+                    && FormatFeature.GUARDED_CHANGES.isIn(replica.machine().machineVersion())
+                    && node.env().tenants().isFarOverStorage(command.tenantId());
+            ShardCommand marked = over ? command.overLimit() : command;
+            return logOwn(farOver ? marked.farOverLimit() : marked);
         }
         if (command.type() != CommandType.FORWARD || !lacksHeap(command)) {
             return logOwn(command);
@@ -237,6 +243,8 @@ final class ShardRequests {
             logged.fail(refusal(ErrorCode.UNAVAILABLE, "could not be logged now"));
         } else if (answer instanceof ShardEvent.Failed refused) {
             logged.fail(refusal(refused.code(), refused.message()));
+        } else if (answer instanceof ShardEvent.RoutingUnchanged) {
+            logged.complete(ShardRouter.UNCHANGED);
         } else {
             if (command.type() == CommandType.ADOPT_GROUP || command.type() == CommandType.HOLD_GROUP) {
                 leader.groupsCame();

@@ -140,6 +140,12 @@ final class Gate implements TenantGate {
     }
 
     @Override
+    public boolean storesTwiceItsQuota() {
+        long most = buckets.limits().storageBytes();
+        return most >= 0 && quotas.storageBytes() / 2 >= most;
+    }
+
+    @Override
     public boolean nearsPublishRefusal() {
         return publishRates.isHalfOwed();
     }

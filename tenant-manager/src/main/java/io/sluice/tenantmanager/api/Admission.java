@@ -46,6 +46,10 @@ public interface Admission {
          */
         Verdict checkPublish(int messages, long bytes, int largestBytes);
 
+        default boolean storesTwiceItsQuota() {
+            return false;
+        }
+
         /** Whether tombstones fit into the margin that they have beyond the storage quota. */
         default boolean hasRoomForTombstones(long bytes) {
             return false;

@@ -5,29 +5,55 @@ import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.MessageFormat;
+import io.sluice.protocol.OverflowPolicy;
+import io.sluice.protocol.PolicyKey;
+import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.Routing;
 import io.sluice.protocol.RoutingChange;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The permissions that exchanges need. A permission names an exchange as it names a queue, by its mapped name. */
+/** The permissions that exchanges and dead letters need. A permission names an exchange as it names a queue, by its mapped name. */
 public final class RoutingAccess {
+    private static final String ANY = FlowAccess.ANY;
+
+    /** Where dead letters go. */
+    private static final List<QueueOption<?>> ROUTE =
+            List.of(QueueOption.DEAD_LETTER_QUEUE, QueueOption.DEAD_LETTER_EXCHANGE, QueueOption.DEAD_LETTER_KEY);
+
+    /** What can make dead letters of messages that no consumer has failed. */
+    private static final List<QueueOption<?>> PRESSURE =
+            List.of(QueueOption.OVERFLOW, QueueOption.MAX_MESSAGES, QueueOption.MAX_BYTES, QueueOption.TTL_MS);
+
     private RoutingAccess() {}
 
     /** Why the key may not make this change, for people, or null. */
     public static @Nullable String denied(Principal key, String group, RoutingChange change) {
         if (change.feature() == FormatFeature.POLICIES) {
-            return key.permissions().mayManage(group, "*") ? null : needs(key, "manage", group, "*");
+            if (!key.permissions().mayManage(group, ANY)) {
+                return needs(key, "manage", group, ANY);
+            }
+            return change instanceof RoutingChange.PutPolicy put ? ofPolicy(key, group, put.policy()) : null;
         }
         if (change instanceof RoutingChange.DeclareExchange declare) {
             String alternate = declare.exchange().alternate();
             String denied = manage(key, group, declare.exchange().name());
-            return denied != null || alternate.isEmpty() ? denied : passOn(key, group, alternate, "");
+            if (denied != null || alternate.isEmpty()) {
+                return denied;
+            }
+            denied = passOn(key, group, alternate, "");
+            return denied != null
+                    ? denied
+                    : throughExchange(
+                            key, group, MappedNames.queue(declare.exchange().name()), alternate, "");
         }
         if (change instanceof RoutingChange.DeleteExchange delete) {
             return manage(key, group, delete.name());
@@ -40,22 +66,64 @@ public final class RoutingAccess {
         BindingSpec binding =
                 change instanceof RoutingChange.Bind bind ? bind.binding() : ((RoutingChange.Unbind) change).binding();
         String source = MappedNames.queue(binding.source());
-        return key.permissions().mayConsume(group, source)
+        String denied = key.permissions().mayConsume(group, source)
                 ? manage(key, group, binding.destination())
                 : needs(key, "consume", group, source);
+        return denied != null || change instanceof RoutingChange.Unbind
+                ? denied
+                : FlowAccess.deniedRoute(
+                        key, group, source, MappedNames.queue(binding.destination()), binding.toExchange());
+    }
+
+    /** A policy may come to hold for any queue or exchange. A dead-letter key alone may meet the default exchange. */
+    private static @Nullable String ofPolicy(Principal key, String group, PolicySpec policy) {
+        String exchange = policy.definition().get(PolicyKey.DEAD_LETTER_EXCHANGE.label());
+        String routingKey = policy.definition().get(PolicyKey.DEAD_LETTER_ROUTING_KEY.label());
+        String denied = exchange == null && routingKey == null
+                ? null
+                : throughExchange(key, group, ANY, Objects.toString(exchange, ""), Objects.toString(routingKey, ""));
+        return denied != null || policy.alternate().isEmpty()
+                ? denied
+                : throughExchange(key, group, ANY, policy.alternate(), "");
     }
 
     /**
-     * Why the key may not set these options of a queue, or null.
+     * Why the key may not set these options of a queue that it manages, or null.
      *
-     * @param options by label. A dead-letter key alone is judged as if the queue had the default exchange.
+     * @param before the options that the queue has
+     * @param named by label. A dead-letter key alone is judged as if the queue had the default exchange.
      */
-    public static @Nullable String denied(Principal key, String group, Map<String, ?> options) {
-        Object exchange = options.get(QueueOption.DEAD_LETTER_EXCHANGE.label());
-        Object routingKey = options.get(QueueOption.DEAD_LETTER_KEY.label());
-        return "".equals(exchange) || exchange == null && routingKey == null
+    public static @Nullable String denied(
+            Principal key, String group, String queue, QueueOptions before, Map<String, ?> named) {
+        Object exchange = named.get(QueueOption.DEAD_LETTER_EXCHANGE.label());
+        Object routingKey = named.get(QueueOption.DEAD_LETTER_KEY.label());
+        String deadLetters = Objects.toString(named.get(QueueOption.DEAD_LETTER_QUEUE.label()), "");
+        String denied = "".equals(exchange) || exchange == null && routingKey == null
                 ? null
                 : passOn(key, group, Objects.toString(exchange, ""), Objects.toString(routingKey, ""));
+        denied = denied != null || deadLetters.isEmpty() ? denied : manage(key, group, deadLetters);
+        return denied != null ? denied : ofDeadLetters(key, group, queue, before, before.with(named));
+    }
+
+    /** A route that another one has set is not this key's doing, unless the key pushes messages into it. */
+    private static @Nullable String ofDeadLetters(
+            Principal key, String group, String queue, QueueOptions before, QueueOptions after) {
+        String exchange = after.get(QueueOption.DEAD_LETTER_EXCHANGE);
+        String deadLetters = after.get(QueueOption.DEAD_LETTER_QUEUE);
+        boolean pushes = !exchange.isEmpty() || after.get(QueueOption.OVERFLOW) == OverflowPolicy.DEAD_LETTER;
+        Predicate<QueueOption<?>> changes = option -> !before.get(option).equals(after.get(option));
+        if (ROUTE.stream().noneMatch(changes) && !(pushes && PRESSURE.stream().anyMatch(changes))) {
+            return null;
+        } else if (!exchange.isEmpty()) {
+            return throughExchange(key, group, queue, exchange, after.get(QueueOption.DEAD_LETTER_KEY));
+        }
+        return deadLetters.isEmpty() ? null : FlowAccess.deniedRoute(key, group, queue, deadLetters, false);
+    }
+
+    private static @Nullable String throughExchange(
+            Principal key, String group, String from, String exchange, String routingKey) {
+        return FlowAccess.deniedRoute(
+                key, group, from, target(exchange, routingKey), !ExchangeSpec.isDefault(exchange));
     }
 
     /** Why the key may not publish the {@code count} validated messages at that position, or null. */
@@ -81,9 +149,13 @@ public final class RoutingAccess {
     }
 
     /** Without a fixed key, the default exchange leads to any queue. */
-    private static @Nullable String passOn(Principal key, String group, String exchange, String routingKey) {
+    private static String target(String exchange, String routingKey) {
         String target = ExchangeSpec.isDefault(exchange) ? routingKey : exchange;
-        String name = target.isEmpty() ? "*" : MappedNames.queue(target);
+        return target.isEmpty() ? ANY : MappedNames.queue(target);
+    }
+
+    private static @Nullable String passOn(Principal key, String group, String exchange, String routingKey) {
+        String name = target(exchange, routingKey);
         return key.permissions().mayManage(group, name) ? null : publish(key, group, name);
     }
 

@@ -1,7 +1,6 @@
 package io.sluice.tenantmanager.balance;
 
 import io.sluice.tenantmanager.control.command.NodeCommand;
-import io.sluice.tenantmanager.control.state.AuditRecord;
 import io.sluice.tenantmanager.service.ControlService;
 import io.sluice.tenantmanager.spi.ClusterView;
 import io.vertx.core.Future;
@@ -36,8 +35,7 @@ public final class ReplicaUpkeep implements AutoCloseable {
         }
         planning = true;
         vertx.executeBlocking(survey::duePlan, false)
-                .compose(due -> due.map(
-                                plan -> control.propose(new NodeCommand.PlaceReplicas(plan), AuditRecord.NODES, ""))
+                .compose(due -> due.map(plan -> control.proposeOwn(new NodeCommand.PlaceReplicas(plan)))
                         .orElseGet(Future::succeededFuture))
                 .onComplete(done -> planning = false)
                 .onFailure(

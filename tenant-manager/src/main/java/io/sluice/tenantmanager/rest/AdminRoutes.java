@@ -80,7 +80,7 @@ import org.jspecify.annotations.Nullable;
 public final class AdminRoutes {
     private AdminRoutes() {}
 
-    /** What the interface shows beside the tenants and their definitions. */
+    /** What the interface shows and calls beside the control shard. */
     public record Figures(
             AdmissionControl admission,
             Samples samples,
@@ -91,7 +91,8 @@ public final class AdminRoutes {
             TraceList traces,
             VersionList versions,
             HeapList heap,
-            Backups backups) {}
+            Backups backups,
+            ChangeRequests changes) {}
 
     /**
      * Builds the routes for paths under {@code /v1/}.
@@ -109,8 +110,7 @@ public final class AdminRoutes {
         DataShards shards = parts.shards();
         ClusterView cluster = parts.cluster();
         AdmissionControl admission = figures.admission();
-        ChangeRequests requests = new ChangeRequests(control, shards);
-        ChangeResponder changes = new ChangeResponder(requests);
+        ChangeResponder changes = new ChangeResponder(figures.changes());
         TenantHandlers tenants =
                 new TenantHandlers(control.state(), changes, admission, figures.heap(), shards, cluster);
         GroupHandlers groups = new GroupHandlers(control.state(), changes, shards);
@@ -122,7 +122,7 @@ public final class AdminRoutes {
         new RoutingHandlers(control.state(), changes, shards).addTo(handlers);
         handlers.put("peek", new MessageHandlers(vertx, control.state(), admission, shards)::peek);
         addShardState(handlers, control, changes, shards);
-        addRedrives(handlers, new RedriveHandlers(control.state(), new Redrives(requests, shards)));
+        addRedrives(handlers, new RedriveHandlers(control.state(), changes, new Redrives(shards)));
 
         NodeHandlers nodes = new NodeHandlers(control.state(), changes, cluster);
         addOperator(handlers, operator, nodes, new PlacementHandlers(control.state(), changes, nodes));

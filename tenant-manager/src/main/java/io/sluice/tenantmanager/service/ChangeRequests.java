@@ -1,30 +1,28 @@
 package io.sluice.tenantmanager.service;
 
-import io.sluice.protocol.Partitions;
-import io.sluice.protocol.QueueAddress;
-import io.sluice.queuegroups.api.command.PurgeQueueCommand;
+import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
-import io.sluice.tenantmanager.control.command.ControlResult.Reason;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.NamedQueues;
 import io.sluice.tenantmanager.control.command.PlacementCommand;
-import io.sluice.tenantmanager.control.tenants.GroupRecord;
-import io.sluice.tenantmanager.control.tenants.QueuePart;
-import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.spi.DataShards;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
 /**
- * Changes that the operator or a tenant's key asks for, over whatever protocol: checked, logged, and waited for until
- * they are in force. Safe for any thread.
+ * The one door for every change that an operator or a tenant's key asks for, over whatever route or protocol.
+ * {@code ChangeDoorTest} refuses code that reaches the control log or changes a shard in another way. Safe for any
+ * thread.
  */
 public final class ChangeRequests {
     /** How long a request waits for data shards, as a rule. */
@@ -33,56 +31,155 @@ public final class ChangeRequests {
     /** With more partitions, checking a definition takes too long for an event loop. */
     private static final int FEW_PARTITIONS = 100;
 
-    final TruncationNotes truncations;
+    private static final Forecast NOT_ASKED = new Forecast(Consequences.NO_DEFINITION, List.of());
 
     private final ControlService control;
-    private final DataShards shards;
+    private final ChangePermissions permissions;
     private final DeclaredFilters filters;
+    private final PartitionPolicies policies;
+    private final ReturnQuotas returns;
     private final Consequences consequences;
+    private final ShardChanges inShards;
+    private final AuditNotes notes;
 
-    public ChangeRequests(ControlService control, DataShards shards) {
+    /** @param storedBytes of the tenant with that id, as last reported */
+    public ChangeRequests(Vertx vertx, ControlService control, DataShards shards, LongUnaryOperator storedBytes) {
         this.control = control;
-        this.shards = shards;
-        this.truncations = new TruncationNotes(control);
+        this.permissions = new ChangePermissions(control.state());
         this.filters = new DeclaredFilters(control, shards);
+        this.policies = new PartitionPolicies(control, shards);
+        this.returns = new ReturnQuotas(vertx, control, shards, storedBytes);
         this.consequences = new Consequences(control, shards);
+        this.inShards = new ShardChanges(control.state(), shards, consequences);
+        this.notes = new AuditNotes((note, by) -> control.propose(note, by.who(), by.from()));
     }
 
     /**
+     * What became of a change, or would in a dry run.
+     *
      * @param inForce whether all data shards have confirmed it
      * @param notReached the nodes that have not confirmed that they know it
+     * @param count see {@link ChangeOrder.Made}
      */
-    public record Outcome(ControlResult result, boolean inForce, List<String> notReached) {}
-
-    /** The partitions that a tenant's address means now. */
-    List<QueuePart> parts(String tenantName, QueueAddress address) {
-        TenantRecord tenant = control.state().tenant(tenantName);
-        return tenant == null ? List.of() : tenant.parts(address.group(), address.queue());
+    public record Outcome(
+            ControlResult result,
+            List<Consequence> consequences,
+            boolean inForce,
+            List<String> notReached,
+            long count) {
+        private static Outcome unmade(ControlResult result, List<Consequence> consequences) {
+            return new Outcome(result, consequences, false, List.of(), 0);
+        }
     }
 
-    public Consequences consequences() {
-        return consequences;
+    /** Makes the orders for what only shards have. */
+    public ShardChanges inShards() {
+        return inShards;
     }
 
-    /** What the command would do now; changes nothing. */
-    public Future<Forecast> preview(ControlCommand command, Requester requester) {
-        return refusal(command, requester)
-                .compose(refused -> refused.isPresent()
-                        ? Future.succeededFuture(new Forecast(refused.get(), List.of()))
-                        : step(command, () -> consequences.of(command, requester)));
+    /**
+     * Checks permission, validity, quota and what is dropped, then makes the change and records it. Quotas that the
+     * control state or a shard can count are checked there, in the step that makes the change.
+     *
+     * <p>Fails as {@link ControlService#propose} does.
+     */
+    public Future<Outcome> perform(ChangeOrder order, Requester requester, ChangeTerms terms) {
+        return obstacle(order, requester)
+                .compose(obstacle -> obstacle.isPresent()
+                        ? Future.succeededFuture(Outcome.unmade(obstacle.get(), List.of()))
+                        : forecast(order, requester, terms)
+                                .compose(forecast -> decide(order, requester, terms, forecast)));
     }
 
-    /** Fails as {@link ControlService#propose} does. @param waitMs longest wait for data shards */
-    public Future<Outcome> perform(ControlCommand command, Requester requester, long waitMs) {
-        return propose(command, requester).compose(result -> {
-            if (!(result instanceof Done done) || isPlacing(command)) {
-                return Future.succeededFuture(new Outcome(result, false, List.of()));
+    private Future<Optional<Refused>> obstacle(ChangeOrder order, Requester requester) {
+        if (order instanceof ChangeOrder.Direct direct) {
+            Principal key = requester.key();
+            Refused denied =
+                    key == null ? null : Refused.forbidden(direct.denial().apply(key));
+            return Future.succeededFuture(Optional.ofNullable(denied != null ? denied : direct.invalid()));
+        }
+        ControlCommand command = ((ChangeOrder.Logged) order).command();
+        List<Supplier<Future<Optional<Refused>>>> checks = List.of(
+                () -> Future.succeededFuture(Optional.ofNullable(permissions.refuse(command, requester.key()))),
+                () -> filters.check(command, requester),
+                () -> policies.check(command, requester),
+                () -> returns.check(command, requester));
+        Future<Optional<Refused>> found = Future.succeededFuture(Optional.empty());
+        for (Supplier<Future<Optional<Refused>>> check : checks) {
+            found = found.compose(
+                    earlier -> earlier.isPresent() ? Future.succeededFuture(earlier) : step(command, check));
+        }
+        return found;
+    }
+
+    private Future<Forecast> forecast(ChangeOrder order, Requester requester, ChangeTerms terms) {
+        if (order instanceof ChangeOrder.Direct direct) {
+            Function<Requester, Future<Forecast>> forecast = terms.counts() ? direct.forecast() : null;
+            return forecast == null ? Future.succeededFuture(NOT_ASKED) : forecast.apply(requester);
+        }
+        ControlCommand command = ((ChangeOrder.Logged) order).command();
+        // Only a definition drops messages that its request does not name.
+        boolean wanted = terms.counts() || NamedQueues.of(command).findAny().isPresent();
+        return terms.dryRun() || wanted && consequences.mayDrop(command)
+                ? step(command, () -> consequences.of(command, requester))
+                : Future.succeededFuture(NOT_ASKED);
+    }
+
+    private Future<Outcome> decide(ChangeOrder order, Requester requester, ChangeTerms terms, Forecast forecast) {
+        Optional<Refused> refusal = onlyMakes(order) ? forecast.refusalOfNewQueue() : Optional.empty();
+        if (!terms.dryRun()) {
+            refusal = refusal.or(() -> forecast.refusal(requester.force(), terms.keepMessages()));
+        }
+        if (refusal.isPresent()) {
+            return Future.succeededFuture(Outcome.unmade(refusal.get(), List.of()));
+        } else if (terms.dryRun()) {
+            return Future.succeededFuture(Outcome.unmade(forecast.result(), forecast.consequences()));
+        }
+        return order instanceof ChangeOrder.Direct direct
+                ? make(direct, requester, forecast.consequences())
+                : log((ChangeOrder.Logged) order, requester, terms, forecast.consequences());
+    }
+
+    private static boolean onlyMakes(ChangeOrder order) {
+        return order instanceof ChangeOrder.Logged logged
+                && logged.command() instanceof ControlCommand.PutQueue put
+                && put.mode() == ControlCommand.PutQueue.Mode.CREATE;
+    }
+
+    private Future<Outcome> make(ChangeOrder.Direct order, Requester requester, List<Consequence> told) {
+        return order.act().apply(requester).compose(made -> {
+            Refused refused = made.refused();
+            if (refused != null) {
+                return Future.succeededFuture(Outcome.unmade(refused, List.of()));
             }
-            Future<Boolean> settled =
-                    done.tasks().isEmpty() ? Future.succeededFuture(true) : control.settled(done.tasks(), waitMs);
-            return settled.compose(
-                    inForce -> control.spread().map(notReached -> new Outcome(result, inForce, notReached)));
+            Outcome outcome = new Outcome(Consequences.NO_DEFINITION, told, true, List.of(), made.count());
+            return made.recorded()
+                    ? notes.write(order.note(), requester).map(outcome)
+                    : Future.succeededFuture(outcome);
         });
+    }
+
+    private Future<Outcome> log(
+            ChangeOrder.Logged order, Requester requester, ChangeTerms terms, List<Consequence> told) {
+        ControlCommand command = order.command();
+        BiFunction<Done, Requester, Future<ControlResult>> atShards = order.atShards();
+        return inShards.before(command)
+                .compose(ready -> step(command, () -> control.propose(command, requester.who(), requester.from())))
+                .compose(result -> {
+                    if (!(result instanceof Done done) || isPlacing(command) || terms.waitMs() == 0) {
+                        return Future.succeededFuture(Outcome.unmade(result, told));
+                    }
+                    return atShards != null
+                            ? atShards.apply(done, requester).map(last -> new Outcome(last, told, true, List.of(), 0))
+                            : inForce(done, told, terms.waitMs());
+                });
+    }
+
+    private Future<Outcome> inForce(Done done, List<Consequence> told, long waitMs) {
+        Future<Boolean> settled =
+                done.tasks().isEmpty() ? Future.succeededFuture(true) : control.settled(done.tasks(), waitMs);
+        return settled.compose(
+                inForce -> control.spread().map(notReached -> new Outcome(done, told, inForce, notReached, 0)));
     }
 
     /** A placement moves many groups, so no request waits for its end. */
@@ -91,102 +188,17 @@ public final class ChangeRequests {
                 && control.state().placements().tasks().containsKey(place.tenant());
     }
 
-    private Future<ControlResult> propose(ControlCommand command, Requester requester) {
-        return refusal(command, requester)
-                .compose(refused -> refused.isPresent()
-                        ? Future.succeededFuture(refused)
-                        : step(command, () -> consequences.checkForm(command, requester)))
-                .compose(refused -> refused.isPresent()
-                        ? Future.succeededFuture(refused.get())
-                        : step(command, () -> control.propose(command, requester.who(), requester.from())));
-    }
-
-    private Future<Optional<Refused>> refusal(ControlCommand command, Requester requester) {
-        Refused refused = requester.refuse(command);
-        return refused != null
-                ? Future.succeededFuture(Optional.of(refused))
-                : step(command, () -> filters.check(command, requester))
-                        .compose(found -> found.isPresent()
-                                ? Future.succeededFuture(found)
-                                : step(
-                                        command,
-                                        () -> new PartitionPolicies(control, shards).check(command, requester)));
-    }
-
-    /** Begins a step that may go through all definitions of the command's tenant. */
+    /** Begins a step that may go through all definitions of the command and of its tenant. */
     private <T> Future<T> step(ControlCommand command, Supplier<Future<T>> step) {
-        TenantRecord tenant = NamedQueues.of(command).findAny().isEmpty()
-                ? null
-                : control.state().tenant(command.target().split(":", 2)[0]);
-        boolean large = tenant != null
-                && tenant.groups().values().stream()
-                                .mapToInt(group -> group.queues().size())
-                                .sum()
-                        > FEW_PARTITIONS;
-        return large ? control.offLoop(step) : step.get();
-    }
-
-    /** Drops the messages of a queue. @param anew see {@link DataShards#purgeQueue} */
-    public Future<ControlResult> purge(ControlCommand.PurgeQueue command, Requester requester, boolean anew) {
-        boolean firstAlone = Partitions.numberIn(command.group()) == 0;
-        return drop(command, command.group(), command.queue(), requester, at -> {
-            // What waits in partition 0 for the others stays.
-            Future<?> purged = firstAlone
-                    ? shards.tell(
-                                    at.group.shard(),
-                                    new PurgeQueueCommand(at.done.index(), at.queue.id(), anew)
-                                            .forGroup(at.tenant.id(), at.group.id())
-                                            .placed())
-                            .compose(refusal -> refusal.isEmpty()
-                                    ? Future.succeededFuture()
-                                    : Future.failedFuture(refusal.get().message()))
-                    : shards.purgeQueue(
-                            at.group.shard(), at.tenant.id(), at.group.id(), at.done.index(), at.queue.id(), anew);
-            return purged.<ControlResult>map(at.done);
-        });
-    }
-
-    /** Drops the messages of a subscription, or all of it. */
-    public Future<ControlResult> dropSubscription(ControlCommand.DropSubscription command, Requester requester) {
-        String name = command.subscription();
-        String address = command.group() + "/" + command.queue();
-        Refused unknown = new Refused(Reason.NOT_FOUND, "", "queue " + address + " has no subscription '" + name + "'");
-        return drop(
-                command,
-                command.group(),
-                command.queue(),
-                requester,
-                at -> shards.dropSubscription(
-                                at.group.shard(), at.tenant.id(), at.group.id(), at.queue.id(), name, command.delete())
-                        .<ControlResult>map(known -> known ? at.done : unknown));
-    }
-
-    /** A partition that a command is about, as it was when that was decided. */
-    private record Decided(Done done, TenantRecord tenant, GroupRecord group, QueueRecord queue) {}
-
-    /** On record first, then once at the shard: sent again later it would drop messages that came after. */
-    private Future<ControlResult> drop(
-            ControlCommand command,
-            String group,
-            String queue,
-            Requester requester,
-            Function<Decided, Future<ControlResult>> atShard) {
-        return propose(command, requester).compose(result -> {
-            if (!(result instanceof Done done)) {
-                return Future.succeededFuture(result);
-            }
-            TenantRecord tenant = Objects.requireNonNull(done.tenant());
-            List<QueuePart> parts = tenant.parts(group, queue);
-            Function<QueuePart, Future<ControlResult>> call =
-                    part -> atShard.apply(new Decided(done, tenant, part.group(), part.queue()));
-            // Partition 0 comes first: it forwards messages, and tells new consumers which subscriptions exist.
-            return PartitionCalls.each(parts.subList(0, 1), call)
-                    .compose(first -> PartitionCalls.each(parts.subList(1, parts.size()), call)
-                            .map(others -> others.stream()
-                                    .filter(Done.class::isInstance)
-                                    .findAny()
-                                    .orElse(first.get(0))))
-                    .otherwise(failure -> requester.unanswered(parts.get(0).group(), failure));
-        });
+        if (!Context.isOnEventLoopThread()) {
+            return step.get();
+        }
+        TenantRecord tenant = control.state().tenant(command.target().split(":", 2)[0]);
+        long partitions = tenant == null
+                ? 0
+                : tenant.groups().values().stream()
+                        .mapToInt(group -> group.queues().size())
+                        .sum();
+        return partitions + NamedQueues.of(command).count() > FEW_PARTITIONS ? control.offLoop(step) : step.get();
     }
 }

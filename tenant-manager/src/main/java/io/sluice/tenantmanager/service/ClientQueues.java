@@ -6,8 +6,8 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.Names;
 import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.ConsumerGroupPage;
-import io.sluice.queuegroups.api.command.TruncateCommand;
 import io.sluice.tenantmanager.admission.OpenOperations;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueAdmin;
@@ -19,14 +19,16 @@ import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlCommand.PutQueue;
 import io.sluice.tenantmanager.control.command.ControlCommand.QueueSpec;
 import io.sluice.tenantmanager.control.command.ControlResult;
+import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.directory.TenantDirectory;
-import io.sluice.tenantmanager.rest.request.Caller;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -37,23 +39,22 @@ import org.jspecify.annotations.Nullable;
 public final class ClientQueues implements QueueAdmin {
     private static final long RETRY_MS = 1_000;
 
+    private final ControlState state;
     private final ChangeRequests changes;
     private final TenantDirectory directory;
     private final DataShards shards;
     private final OpenOperations operations;
     private final ClientRedrives redrives;
+    private final TruncationNotes truncations;
 
-    public ClientQueues(
-            ChangeRequests changes,
-            TenantDirectory directory,
-            DataShards shards,
-            OpenOperations operations,
-            ClientRedrives redrives) {
+    public ClientQueues(ControlService control, ChangeRequests changes, DataShards shards, OpenOperations operations) {
+        this.state = control.state();
         this.changes = changes;
-        this.directory = directory;
+        this.directory = control.directory();
         this.shards = shards;
         this.operations = operations;
-        this.redrives = redrives;
+        this.redrives = new ClientRedrives(state, changes, new Redrives(shards));
+        this.truncations = new TruncationNotes(control::nowMs);
     }
 
     @Override
@@ -73,12 +74,10 @@ public final class ClientQueues implements QueueAdmin {
             return Future.succeededFuture(Verdict.ADMITTED);
         }
         String problem = Names.problem("group name", group);
-        Verdict allowed =
-                problem == null ? verdict(requester(caller).refuse(group, "*")) : refused(ErrorCode.BAD_FRAME, problem);
         ControlCommand.GroupSpec spec =
                 new ControlCommand.GroupSpec(group, form == GroupForm.WORK ? null : form, List.of());
-        return allowed instanceof Verdict.Refused
-                ? Future.succeededFuture(allowed)
+        return problem != null
+                ? Future.succeededFuture(refused(ErrorCode.BAD_FRAME, problem))
                 : perform(caller, new ControlCommand.PutGroup(caller.key().tenant(), spec, false, shards.count()));
     }
 
@@ -95,18 +94,31 @@ public final class ClientQueues implements QueueAdmin {
     @Override
     public Future<Verdict> check(Caller caller, QueueAddress queue, Settings settings) {
         TenantView tenant = directory.tenant(caller.key().tenantId());
-        boolean hasGroup = tenant != null && tenant.groups().containsKey(queue.group());
-        ControlResult.Refused forbidden = requester(caller).refuse(queue.group(), hasGroup ? queue.queue() : "*");
-        if (forbidden != null) {
-            return Future.succeededFuture(verdict(forbidden));
-        }
+        GroupView group = tenant == null ? null : tenant.groups().get(queue.group());
+        String name = caller.key().tenant();
         return withSpec(queue, settings, spec -> {
-            var group = new ControlCommand.GroupSpec(queue.group(), null, List.of(spec));
-            var command = new ControlCommand.PutGroup(caller.key().tenant(), group, false, shards.count());
+            ControlCommand command = group == null
+                    ? new ControlCommand.PutGroup(
+                            name,
+                            new ControlCommand.GroupSpec(queue.group(), null, List.of(spec)),
+                            false,
+                            shards.count())
+                    : new PutQueue(
+                            name,
+                            queue.group(),
+                            spec,
+                            parts(caller, queue).isEmpty() ? PutQueue.Mode.CREATE : PutQueue.Mode.PUT);
             return charged(
                     caller,
-                    () -> changes.preview(command, requester(caller)).map(forecast -> verdict(forecast.result())));
+                    () -> changes.perform(ChangeOrder.of(command), requester(caller), ChangeTerms.DRY_RUN)
+                            .map(outcome -> verdict(outcome.result())));
         });
+    }
+
+    /** The partitions that an address means now. */
+    private List<QueuePart> parts(Caller caller, QueueAddress address) {
+        TenantRecord tenant = state.tenant(caller.key().tenant());
+        return tenant == null ? List.of() : tenant.parts(address.group(), address.queue());
     }
 
     private Future<Verdict> put(Caller caller, QueueAddress queue, Settings settings, PutQueue.Mode mode) {
@@ -132,10 +144,18 @@ public final class ClientQueues implements QueueAdmin {
         return perform(caller, new ControlCommand.DeleteQueue(caller.key().tenant(), queue.group(), queue.queue()));
     }
 
+    /** A client of Kafka that adds partitions expects its keys to move, and has no way to say so. */
     private Future<Verdict> perform(Caller caller, ControlCommand command) {
+        boolean grows = command instanceof PutQueue put
+                && put.mode() == PutQueue.Mode.PATCH
+                && put.queue().options().keySet().equals(Set.of(QueueOption.PARTITIONS.label()));
+        return perform(grows ? requester(caller).forcing() : requester(caller), caller, ChangeOrder.of(command));
+    }
+
+    private Future<Verdict> perform(Requester requester, Caller caller, ChangeOrder order) {
         return charged(
                 caller,
-                () -> changes.perform(command, requester(caller), ChangeRequests.CONFIRM_WAIT_MS)
+                () -> changes.perform(order, requester, ChangeTerms.UNTOLD)
                         .map(outcome -> outcome.result() instanceof ControlResult.Done && !outcome.inForce()
                                 ? refused(
                                         ErrorCode.UNAVAILABLE, "the change is not in force yet: send the request again")
@@ -144,10 +164,8 @@ public final class ClientQueues implements QueueAdmin {
 
     @Override
     public Future<Verdict> purge(Caller caller, QueueAddress queue) {
-        ControlCommand.PurgeQueue command =
-                new ControlCommand.PurgeQueue(caller.key().tenant(), queue.group(), queue.queue());
-        return charged(
-                caller, () -> changes.purge(command, requester(caller), true).map(ClientQueues::verdict));
+        var command = new ControlCommand.PurgeQueue(caller.key().tenant(), queue.group(), queue.queue());
+        return perform(requester(caller), caller, changes.inShards().purge(command, true));
     }
 
     @Override
@@ -169,7 +187,7 @@ public final class ClientQueues implements QueueAdmin {
 
     @Override
     public Future<Counts> count(Caller caller, QueueAddress queue) {
-        List<QueuePart> parts = changes.parts(caller.key().tenant(), queue);
+        List<QueuePart> parts = parts(caller, queue);
         if (parts.isEmpty() || !parts.get(0).queue().ready()) {
             return Future.succeededFuture(none(refused(ErrorCode.NOT_FOUND, "there is no queue " + queue)));
         }
@@ -193,33 +211,23 @@ public final class ClientQueues implements QueueAdmin {
                                 .andThen(done -> all.put(wanted.getKey(), done.result())))
                         .toList())
                 .map(Verdict.ADMITTED);
-        List<QueueAddress> permitted = offsets.keySet().stream()
-                .filter(queue -> requester(caller).refuse(queue.group(), queue.queue()) == null)
-                .toList();
-        return charged(caller, () -> changes.truncations.note(caller, permitted).compose(noted -> each.get()))
-                .map(verdict -> {
-                    offsets.keySet().forEach(queue -> all.putIfAbsent(queue, new Truncated(verdict, 0)));
-                    return all;
-                });
+        return charged(caller, each).map(verdict -> {
+            offsets.keySet().forEach(queue -> all.putIfAbsent(queue, new Truncated(verdict, 0)));
+            return all;
+        });
     }
 
     private Future<Truncated> truncate(Caller caller, QueueAddress queue, long offset) {
-        List<QueuePart> parts = changes.parts(caller.key().tenant(), queue);
-        Verdict allowed = parts.size() == 1 && parts.get(0).queue().form() == GroupForm.STREAM
-                ? verdict(requester(caller).refuse(queue.group(), queue.queue()))
-                : refused(ErrorCode.NOT_FOUND, queue + " is not one partition of a stream");
-        if (allowed instanceof Verdict.Refused) {
-            return Future.succeededFuture(new Truncated(allowed, 0));
+        TenantRecord tenant = state.tenant(caller.key().tenant());
+        List<QueuePart> parts = parts(caller, queue);
+        if (tenant == null || parts.size() != 1 || parts.get(0).queue().form() != GroupForm.STREAM) {
+            return Future.succeededFuture(
+                    new Truncated(refused(ErrorCode.NOT_FOUND, queue + " is not one partition of a stream"), 0));
         }
-        QueuePart part = parts.get(0);
-        return shards.truncate(
-                        part.group().shard(),
-                        caller.key().tenantId(),
-                        part.group().id(),
-                        new TruncateCommand(part.queue().id(), offset))
-                .map(first -> new Truncated(Verdict.ADMITTED, first))
-                .otherwise(silent ->
-                        new Truncated(refused(ErrorCode.UNAVAILABLE, "queue " + queue + " did not answer"), 0));
+        ChangeOrder order = changes.inShards()
+                .truncate(tenant, parts.get(0), offset, note -> truncations.take(caller.key(), note.target()));
+        return changes.perform(order, requester(caller), ChangeTerms.UNTOLD)
+                .map(outcome -> new Truncated(verdict(outcome.result()), outcome.count()));
     }
 
     @Override
@@ -293,15 +301,16 @@ public final class ClientQueues implements QueueAdmin {
     }
 
     static Verdict verdict(ControlResult.@Nullable Refused refused) {
-        return refused == null ? Verdict.ADMITTED : refused(code(refused.reason()), refused.message());
+        return refused == null ? Verdict.ADMITTED : refused(code(refused), refused.message());
     }
 
-    private static ErrorCode code(ControlResult.Reason reason) {
-        return switch (reason) {
+    private static ErrorCode code(ControlResult.Refused refused) {
+        return switch (refused.reason()) {
             case INVALID -> ErrorCode.BAD_FRAME;
             case FORBIDDEN -> ErrorCode.FORBIDDEN;
             case NOT_FOUND -> ErrorCode.NOT_FOUND;
-            case CONFLICT -> ErrorCode.ALREADY_EXISTS;
+            case CONFLICT ->
+                refused.field().equals(Forecast.LOCAL_NAMESAKE) ? ErrorCode.CONFLICT : ErrorCode.ALREADY_EXISTS;
             case QUOTA_EXCEEDED -> ErrorCode.QUOTA_EXCEEDED;
             case UNAVAILABLE -> ErrorCode.UNAVAILABLE;
         };

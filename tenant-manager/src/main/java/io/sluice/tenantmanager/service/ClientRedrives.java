@@ -13,7 +13,6 @@ import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.service.Redrives.Order;
-import io.sluice.tenantmanager.service.Redrives.Outcome;
 import io.sluice.tenantmanager.service.Redrives.Source;
 import io.vertx.core.Future;
 import java.util.List;
@@ -21,32 +20,36 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Redrives of queues that clients of other protocols name by their addresses. */
-public final class ClientRedrives {
+final class ClientRedrives {
     private final ControlState state;
+    private final ChangeRequests changes;
     private final Redrives redrives;
 
-    public ClientRedrives(ControlState state, Redrives redrives) {
+    ClientRedrives(ControlState state, ChangeRequests changes, Redrives redrives) {
         this.state = state;
+        this.changes = changes;
         this.redrives = redrives;
     }
 
     /** @return why not, or null */
     Future<@Nullable Refused> begin(Requester requester, QueueAddress from, String to, int perSecond) {
         Order order = new Order(to.isEmpty() ? null : to, Long.MAX_VALUE, perSecond, List.of(), Selector.ALL);
-        return change(requester, from, source -> redrives.send(source, order, requester));
+        return change(requester, from, source -> redrives.send(source, order));
     }
 
     /** @return why not, or null */
     Future<@Nullable Refused> stop(Requester requester, QueueAddress from) {
-        return change(requester, from, source -> redrives.stop(source, requester));
+        return change(requester, from, redrives::stop);
     }
 
     private Future<@Nullable Refused> change(
-            Requester requester, QueueAddress from, Function<Source, Future<Outcome>> change) {
+            Requester requester, QueueAddress from, Function<Source, ChangeOrder> order) {
         Source source = find(requester, from);
         return source == null
                 ? Future.succeededFuture(unknown(from))
-                : change.apply(source).map(Outcome::refused);
+                : changes.perform(order.apply(source), requester, ChangeTerms.UNTOLD)
+                        .<@Nullable Refused>map(
+                                outcome -> outcome.result() instanceof Refused refused ? refused : null);
     }
 
     Future<LastRedrive> last(Requester requester, QueueAddress from) {

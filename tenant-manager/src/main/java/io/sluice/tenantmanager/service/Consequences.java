@@ -3,7 +3,6 @@ package io.sluice.tenantmanager.service;
 import io.sluice.protocol.DelayHeader;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueIds;
-import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.protocol.StartPosition;
 import io.sluice.queuegroups.api.QueueSurvey;
@@ -11,9 +10,7 @@ import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Change;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
-import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.KeepingCommand;
-import io.sluice.tenantmanager.control.command.NamedQueues;
 import io.sluice.tenantmanager.control.command.OffboardingCommand;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.GroupStorage;
@@ -26,15 +23,14 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /**
  * The one check of what a change does to messages. It asks the data shards before the change is logged, since a shard
  * cannot refuse a definition. Safe for any thread.
  */
-public final class Consequences {
-    private static final Done NO_DEFINITION = new Done(false, null, List.of(), List.of(), List.of(), 0);
+final class Consequences {
+    static final Done NO_DEFINITION = new Done(false, null, List.of(), List.of(), List.of(), 0);
 
     private final ControlService control;
     private final Surveys surveys;
@@ -49,7 +45,7 @@ public final class Consequences {
     }
 
     /** Whether {@link #of} can find a loss for the command. */
-    public boolean mayDrop(ControlCommand command) {
+    boolean mayDrop(ControlCommand command) {
         boolean defines = command instanceof ControlCommand.PutGroup
                 || command instanceof ControlCommand.PutQueue
                 || command instanceof ControlCommand.PutTenant put
@@ -62,9 +58,8 @@ public final class Consequences {
     }
 
     /** What the command would do now. */
-    public Future<Forecast> of(ControlCommand command, Requester requester) {
-        Refused forbidden = requester.refuse(command);
-        ControlResult result = forbidden != null ? forbidden : control.preview(command);
+    Future<Forecast> of(ControlCommand command, Requester requester) {
+        ControlResult result = control.preview(command);
         if (command instanceof OffboardingCommand.PurgeTenant purge) {
             return Future.succeededFuture(new Forecast(result, List.of(DeletionQuestions.purgedTenant(purge))));
         }
@@ -86,7 +81,7 @@ public final class Consequences {
     }
 
     /** The same for a valid change of exchanges, bindings or policies. */
-    public Future<Forecast> ofRouting(GroupRecord group, RoutingChange change, Requester requester) {
+    Future<Forecast> ofRouting(GroupRecord group, RoutingChange change, Requester requester) {
         List<ShardQuestion> questions = List.of();
         if (change instanceof RoutingChange.PutPolicy || change instanceof RoutingChange.DeletePolicy) {
             questions = List.of(options.ofPolicy(group, change));
@@ -99,40 +94,27 @@ public final class Consequences {
         return ask(questions, requester);
     }
 
-    public Future<Forecast> ofDeletingLocal(GroupRecord group, String queue, Requester requester) {
+    Future<Forecast> ofDeletingLocal(GroupRecord group, String queue, Requester requester) {
         return ask(
                 List.of(deletions.ofQueue(group, LocalQueueIds.of(group.id(), queue), group.name() + "/" + queue)),
                 requester);
     }
 
     /** For a local queue that gets a grace period. */
-    public Future<Forecast> ofRetiringLocal(TenantRecord tenant, KeepingCommand.RetireItem retire) {
+    Future<Forecast> ofRetiringLocal(TenantRecord tenant, KeepingCommand.RetireItem retire) {
         return Future.succeededFuture(new Forecast(NO_DEFINITION, deletions.known(retire, tenant)));
     }
 
-    public Future<Forecast> ofPurgingLocal(GroupRecord group, String queue, Requester requester) {
+    Future<Forecast> ofPurgingLocal(GroupRecord group, String queue, Requester requester) {
         return ask(List.of(deletions.ofPurge(group, LocalQueueIds.of(group.id(), queue))), requester);
     }
 
-    public Future<Forecast> ofSeek(
-            String tenant, List<QueuePart> parts, String name, StartPosition to, Requester requester) {
+    Future<Forecast> ofSeek(String tenant, List<QueuePart> parts, String name, StartPosition to, Requester requester) {
         return ask(List.of(deletions.ofSeek(tenant, parts, name, to)), requester);
     }
 
-    public Future<Forecast> ofEndingPresence(GroupRecord group, long presenceId, Requester requester) {
+    Future<Forecast> ofEndingPresence(GroupRecord group, long presenceId, Requester requester) {
         return ask(List.of(deletions.ofPresence(group, presenceId)), requester);
-    }
-
-    /** Refuses a change of form that drops messages, unless it is forced. */
-    Future<Optional<Refused>> checkForm(ControlCommand command, Requester requester) {
-        boolean onlyMakes =
-                command instanceof ControlCommand.PutQueue put && put.mode() == ControlCommand.PutQueue.Mode.CREATE;
-        return requester.force()
-                        || onlyMakes
-                        || NamedQueues.of(command)
-                                .noneMatch(spec -> spec.options().containsKey(QueueOption.FORM.label()))
-                ? Future.succeededFuture(Optional.empty())
-                : of(command, requester).map(forecast -> forecast.refusal(false, false));
     }
 
     /** For a change that the control shard does not decide. */

@@ -85,13 +85,11 @@ public final class ControlService implements AutoCloseable {
         this.proposals = new Proposals(vertx, node, log);
         this.leaderWatch = new LeaderWatch(vertx, directory);
         this.reconciler = new Reconciler(vertx, state, parts.shards(), this::confirm, this::callOff);
-        this.upkeep = new SecretUpkeep(
-                vertx, state, secrets, this::nowMs, command -> propose(command, AuditRecord.NODES, ""));
+        this.upkeep = new SecretUpkeep(vertx, state, secrets, this::nowMs, this::proposeOwn);
         this.purger = new TenantPurger(parts, this, heap);
         this.eraser = new ItemEraser(parts, this);
         this.storageKeys = new KeyRing(state, parts.keys());
-        this.keyUpkeep =
-                new StorageKeyUpkeep(vertx, state, storageKeys, command -> propose(command, AuditRecord.NODES, ""));
+        this.keyUpkeep = new StorageKeyUpkeep(vertx, state, storageKeys, this::proposeOwn);
         shard.listen(listener());
         shard.listen(keyUpkeep);
     }
@@ -195,6 +193,11 @@ public final class ControlService implements AutoCloseable {
         return full != null ? full : machine.preview(command, ClientMade.of(command, state, shards));
     }
 
+    /** {@link #propose} for what the nodes decide by themselves. A request passes {@link ChangeRequests} instead. */
+    public Future<ControlResult> proposeOwn(ControlCommand command) {
+        return propose(command, AuditRecord.NODES, "");
+    }
+
     /**
      * Puts the command through the log. Fails with {@link io.sluice.log.api.NotLeaderException} when nothing was done,
      * or with {@link LogUnavailableException} when that is not known; every command may be sent again.
@@ -283,15 +286,11 @@ public final class ControlService implements AutoCloseable {
     }
 
     private Future<Void> confirm(List<Long> tasks) {
-        return propose(new ControlCommand.ConfirmTasks(tasks), AuditRecord.NODES, "")
-                .mapEmpty();
+        return proposeOwn(new ControlCommand.ConfirmTasks(tasks)).mapEmpty();
     }
 
     private Future<Void> callOff(ShardTask move, String why) {
-        return propose(
-                        new ControlCommand.CallOffMove(move.id(), move.tenant(), move.group(), why),
-                        AuditRecord.NODES,
-                        "")
+        return proposeOwn(new ControlCommand.CallOffMove(move.id(), move.tenant(), move.group(), why))
                 .mapEmpty();
     }
 

@@ -7,6 +7,9 @@ import java.util.Optional;
 
 /** The decision on a change, and what the change would do to messages and clients. */
 public record Forecast(ControlResult result, List<Consequence> consequences) {
+    /** The field of a refusal by {@link #refusalOfNewQueue}. */
+    static final String LOCAL_NAMESAKE = "local queue";
+
     /**
      * Why the change must not be tried. If only this node's preview refuses it, the log decides, since the node may
      * lag.
@@ -22,6 +25,17 @@ public record Forecast(ControlResult result, List<Consequence> consequences) {
                 .filter(each -> (keepMessages && each.drops()) || (each.needsForce() && !force))
                 .findFirst()
                 .map(each -> refusal(each, keepMessages && each.drops()));
+    }
+
+    /** A request that only makes a queue names no loss, so it must not harm the local queue of that name. */
+    Optional<Refused> refusalOfNewQueue() {
+        return consequences.stream()
+                .filter(each -> each.drops() || each.needsForce())
+                .findFirst()
+                .map(each -> Refused.conflict(
+                        LOCAL_NAMESAKE,
+                        "a local queue has this name, and making the queue would harm it (" + each.what()
+                                + "): take another name, or delete the local queue first"));
     }
 
     private static Refused refusal(Consequence cause, boolean toKeepMessages) {

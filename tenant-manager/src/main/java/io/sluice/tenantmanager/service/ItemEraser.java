@@ -4,7 +4,6 @@ import io.sluice.config.HeapAccount;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.limits.LimitName;
-import io.sluice.tenantmanager.control.state.AuditRecord;
 import io.sluice.tenantmanager.control.tenants.DeletedItem;
 import io.sluice.tenantmanager.control.tenants.KeptContents;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -70,7 +69,7 @@ public final class ItemEraser implements AutoCloseable {
         parts.vertx()
                 .executeBlocking(this::commands, false)
                 .compose(commands -> Future.join(commands.stream()
-                        .map(command -> control.propose(command, AuditRecord.NODES, ""))
+                        .map(command -> control.proposeOwn(command))
                         .toList()))
                 .onFailure(failure -> LOG.warn("erasing deleted queues will be retried: {}", failure.toString()))
                 .onComplete(ended -> busy.set(false));

@@ -5,6 +5,8 @@ import io.sluice.protocol.Selector;
 import io.sluice.queuegroups.api.RedriveStatus;
 import io.sluice.queuegroups.api.command.PickMessagesCommand;
 import io.sluice.queuegroups.api.command.RedriveCommand;
+import io.sluice.tenantmanager.api.FlowAccess;
+import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.control.command.ControlCommand.Note;
 import io.sluice.tenantmanager.control.command.ControlResult.Reason;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
@@ -12,31 +14,17 @@ import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.service.ChangeOrder.Made;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/**
- * Has queues send their messages back, for the operator or a tenant's key, over whatever protocol: checked, and put on
- * record. Safe for any thread.
- */
-public final class Redrives {
-    private static final Logger LOG = LoggerFactory.getLogger(Redrives.class);
-
-    private final ChangeRequests changes;
-    private final DataShards shards;
-
-    public Redrives(ChangeRequests changes, DataShards shards) {
-        this.changes = changes;
-        this.shards = shards;
-    }
-
+/** Makes the orders that have queues send their messages back, or discard some. Safe for any thread. */
+public record Redrives(DataShards shards) {
     /** A queue as it is defined now. @param parts all its partitions, or one */
     public record Source(TenantRecord tenant, List<QueuePart> parts) {
         GroupRecord group() {
@@ -49,6 +37,10 @@ public final class Redrives {
 
         private String address() {
             return QueuePart.addressOf(parts);
+        }
+
+        private Note note(String action, String details) {
+            return new Note(action, tenant.name() + ":" + address(), details);
         }
 
         private Refused invalid(String field, String message) {
@@ -73,33 +65,43 @@ public final class Redrives {
         }
     }
 
-    /** @param refused null where it was done @param messages that go, or went */
-    public record Outcome(@Nullable Refused refused, long messages) {}
-
-    /** Begins to send messages back; they go on when this completes. */
-    public Future<Outcome> send(Source from, Order order, Requester requester) {
-        Refused refused = refuse(from, order.to(), requester);
-        if (refused == null && order.to() == null && order.positions().isEmpty() && servesOnlyStreams(from)) {
-            refused = from.invalid(
+    /** Begins to send messages back; they go on when it is made. Its count is how many go. */
+    public ChangeOrder send(Source from, Order order) {
+        Refused invalid = invalid(from, order.to());
+        if (invalid == null && order.to() == null && order.positions().isEmpty() && servesOnlyStreams(from)) {
+            invalid = from.invalid(
                     "to",
                     from.address() + " has the dead letters of a stream, which takes none back:"
                             + " name a work queue, or seek the subscription");
         }
-        if (refused != null) {
-            return Future.succeededFuture(new Outcome(refused, 0));
-        }
-        Future<Outcome> sent = order.positions().isEmpty()
-                ? begin(from, order)
-                : pick(
-                        from,
-                        new PickMessagesCommand(
-                                from.queue().id(), false, order.targetIn(from.group()), order.positions()));
         String where = order.to() == null ? "to where they came from" : "to " + order.to();
-        return answer(from, requester, sent, "redrive", order.where().isAll() ? where : where + ", by a selector");
+        return order(
+                from,
+                from.note("redrive", order.where().isAll() ? where : where + ", by a selector"),
+                key -> denied(key, from, order.to()),
+                invalid,
+                () -> order.positions().isEmpty()
+                        ? begin(from, order)
+                        : pick(
+                                from,
+                                new PickMessagesCommand(
+                                        from.queue().id(), false, order.targetIn(from.group()), order.positions())));
     }
 
-    /** Why messages may not go there, or null. */
-    private static @Nullable Refused refuse(Source from, @Nullable String to, Requester requester) {
+    private static @Nullable String denied(Principal key, Source from, @Nullable String to) {
+        String group = from.group().name();
+        // Without a target, messages may go to any queue of the group, but only to one that they were in.
+        Stream<String> targets = to == null ? from.group().queues().keySet().stream() : Stream.of(to);
+        String denied =
+                ChangePermissions.first(Stream.concat(Stream.of(from.queue().name()), targets)
+                        .map(queue -> ChangePermissions.manage(key, group, queue)));
+        return denied != null || to == null
+                ? denied
+                : FlowAccess.deniedMove(key, group, from.queue().name(), to);
+    }
+
+    /** Why messages cannot go there, or null. */
+    private static @Nullable Refused invalid(Source from, @Nullable String to) {
         String group = from.group().name();
         QueueRecord target = to == null ? null : from.group().queues().get(to);
         if (from.queue().form() != GroupForm.WORK) {
@@ -119,13 +121,7 @@ public final class Redrives {
                                     ? ": without 'to', each message goes back to the subscription in which it failed"
                                     : ", which takes no dead letters back: name a work queue"));
         }
-        // Without a target, messages may go to any queue of the group.
-        Stream<QueueRecord> targets = target == null ? from.group().queues().values().stream() : Stream.of(target);
-        return Stream.concat(Stream.of(from.queue()), targets)
-                .map(queue -> requester.refuse(group, queue.name()))
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(null);
+        return null;
     }
 
     private static boolean servesOnlyStreams(Source from) {
@@ -143,21 +139,19 @@ public final class Redrives {
                 : "a " + queue.form().label();
     }
 
-    /** Why the requester may not stop a redrive or discard messages there, or null. */
-    private static @Nullable Refused refuseChange(Source from, Requester requester, String remedy) {
-        Refused refused = requester.refuse(from.group().name(), from.queue().name());
-        return refused != null || from.queue().form() == GroupForm.WORK
-                ? refused
+    private static @Nullable Refused unlessWorkQueue(Source from, String remedy) {
+        return from.queue().form() == GroupForm.WORK
+                ? null
                 : from.invalid("queue", from.address() + " is " + kind(from.queue()) + ", not a work queue: " + remedy);
     }
 
-    private Future<Outcome> begin(Source from, Order order) {
+    private Future<Made> begin(Source from, Order order) {
         return new PartitionFigures(shards).all(from.parts()).compose(reports -> {
             RedriveStatus last = PartitionSums.of(reports).details().redrive();
             if (last != null && last.running()) {
                 String busy = from.address() + " is sending messages back, " + last.moved() + " of " + last.wanted()
                         + " so far: stop that first";
-                return Future.succeededFuture(new Outcome(new Refused(Reason.CONFLICT, "", busy), 0));
+                return Future.succeededFuture(Made.of(Refused.conflict("", busy)));
             }
             RedriveShares shares = new RedriveShares(
                     order,
@@ -168,12 +162,12 @@ public final class Redrives {
             Refused refused = shares.refusal();
             List<RedriveCommand> commands = shares.commands();
             return refused != null
-                    ? Future.succeededFuture(new Outcome(refused, 0))
+                    ? Future.succeededFuture(Made.of(refused))
                     : redrive(from, part -> commands.get(from.parts().indexOf(part)));
         });
     }
 
-    private Future<Outcome> redrive(Source from, Function<QueuePart, RedriveCommand> command) {
+    private Future<Made> redrive(Source from, Function<QueuePart, RedriveCommand> command) {
         return PartitionCalls.each(
                         from.parts(),
                         part -> shards.redrive(
@@ -181,18 +175,16 @@ public final class Redrives {
                                 from.tenant().id(),
                                 part.group().id(),
                                 command.apply(part)))
-                .map(counts -> new Outcome(
-                        null, counts.stream().mapToLong(Long::longValue).sum()));
+                .map(counts ->
+                        Made.messages(counts.stream().mapToLong(Long::longValue).sum()));
     }
 
-    private Future<Outcome> pick(Source from, PickMessagesCommand pick) {
+    private Future<Made> pick(Source from, PickMessagesCommand pick) {
         if (from.parts().size() > 1) {
-            return Future.succeededFuture(new Outcome(
-                    from.invalid(
-                            "positions",
-                            "each partition has its own positions: name the one that has the messages, such as "
-                                    + from.parts().get(0).address()),
-                    0));
+            return Future.succeededFuture(Made.of(from.invalid(
+                    "positions",
+                    "each partition has its own positions: name the one that has the messages, such as "
+                            + from.parts().get(0).address())));
         }
         return PartitionCalls.inTime(
                         from.group(),
@@ -201,7 +193,7 @@ public final class Redrives {
                                 from.tenant().id(),
                                 from.group().id(),
                                 pick))
-                .map(messages -> new Outcome(null, messages));
+                .map(Made::messages);
     }
 
     /** How far the queue is that sends messages back, or did so last; null where it never did. */
@@ -213,41 +205,37 @@ public final class Redrives {
     }
 
     /** Sends no more. */
-    public Future<Outcome> stop(Source from, Requester requester) {
-        Refused refused = refuseChange(from, requester, "name its dead-letter queue");
-        return refused != null
-                ? Future.succeededFuture(new Outcome(refused, 0))
-                : answer(
-                        from,
-                        requester,
-                        redrive(from, part -> new RedriveCommand(part.queue().id(), 0, 0, 0)),
-                        "redrive",
-                        "stopped");
+    public ChangeOrder stop(Source from) {
+        return order(
+                from,
+                from.note("redrive", "stopped"),
+                ShardChanges.managing(from.parts()),
+                unlessWorkQueue(from, "name its dead-letter queue"),
+                () -> progress(from)
+                        .map(last -> last != null && last.running())
+                        .otherwise(true)
+                        .compose(ran -> redrive(
+                                        from,
+                                        part -> new RedriveCommand(part.queue().id(), 0, 0, 0))
+                                .map(ran ? Made.CHANGED : Made.UNRECORDED)));
     }
 
-    /** Drops single messages. */
-    public Future<Outcome> discard(Source from, List<Long> positions, Requester requester) {
-        Refused refused = refuseChange(from, requester, "purge it, or one of its subscriptions");
-        return refused != null
-                ? Future.succeededFuture(new Outcome(refused, 0))
-                : answer(
-                        from,
-                        requester,
-                        pick(from, new PickMessagesCommand(from.queue().id(), true, 0, positions)),
-                        "discard",
-                        positions.size() + " messages");
+    /** Drops single messages. Its count is how many went. */
+    public ChangeOrder discard(Source from, List<Long> positions) {
+        return order(
+                from,
+                from.note("discard", positions.size() + " messages"),
+                ShardChanges.managing(from.parts()),
+                unlessWorkQueue(from, "purge it, or one of its subscriptions"),
+                () -> pick(from, new PickMessagesCommand(from.queue().id(), true, 0, positions)));
     }
 
-    private Future<Outcome> answer(
-            Source from, Requester requester, Future<Outcome> done, String action, String details) {
-        String target = from.tenant().name() + ":" + from.address();
-        return done.onSuccess(outcome -> {
-                    if (outcome.refused() == null) {
-                        changes.perform(new Note(action, target, details), requester, 1)
-                                .onFailure(failure ->
-                                        LOG.warn("{} {} could not be put on record", action, target, failure));
-                    }
-                })
-                .otherwise(failure -> new Outcome(requester.unanswered(from.group(), failure), 0));
+    private static ChangeOrder order(
+            Source from,
+            Note note,
+            Function<Principal, @Nullable String> denial,
+            @Nullable Refused invalid,
+            Supplier<Future<Made>> act) {
+        return new ChangeOrder.Direct(note, denial, invalid, null, ShardChanges.answered(from.group(), act));
     }
 }

@@ -1,14 +1,8 @@
 package io.sluice.tenantmanager.service;
 
-import io.sluice.protocol.Partitions;
-import io.sluice.protocol.QueueOption;
 import io.sluice.tenantmanager.api.Principal;
-import io.sluice.tenantmanager.api.RoutingAccess;
-import io.sluice.tenantmanager.control.command.ControlCommand;
-import io.sluice.tenantmanager.control.command.ControlCommand.PutQueue;
 import io.sluice.tenantmanager.control.command.ControlResult.Reason;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
-import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.state.AuditRecord;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +22,9 @@ public record Requester(@Nullable Principal key, String from, boolean force, Str
     public Requester(@Nullable Principal key, String from) {
         this(key, from, false, ADMIN);
     }
-    /** For a change whose consequences were checked already. */
-    public Requester forcing() {
+
+    /** For a change whose request names its consequences. */
+    Requester forcing() {
         return new Requester(key, from, true, operator);
     }
 
@@ -39,42 +34,9 @@ public record Requester(@Nullable Principal key, String from, boolean force, Str
     }
 
     /** Why it may not change that queue, or null. */
-    public @Nullable Refused refuse(String group, String queue) {
-        return key == null || key.permissions().mayManage(group, queue)
-                ? null
-                : new Refused(
-                        Reason.FORBIDDEN,
-                        "",
-                        "key '" + key.keyName() + "' needs the permission manage:" + Partitions.home(group) + "/"
-                                + queue + " for this");
-    }
-
-    /** Why it may not change the queue that a command is about, or null; other commands are not looked at. */
     @Nullable
-    Refused refuse(ControlCommand command) {
-        if (command instanceof PutQueue put) {
-            Refused refused = refuse(put.group(), put.queue().name());
-            String denied = key == null
-                    ? null
-                    : RoutingAccess.denied(key, put.group(), put.queue().options());
-            if (refused == null && denied != null) {
-                return new Refused(Reason.FORBIDDEN, "", denied);
-            }
-            // Else a key could send messages where it may not publish.
-            String deadLetters =
-                    String.valueOf(put.queue().options().getOrDefault(QueueOption.DEAD_LETTER_QUEUE.label(), ""));
-            return refused != null || deadLetters.isEmpty() ? refused : refuse(put.group(), deadLetters);
-        }
-        if (command instanceof ControlCommand.DeleteQueue delete) {
-            return refuse(delete.group(), delete.queue());
-        }
-        if (command instanceof KeepingCommand.UndeleteItem undelete) {
-            return refuse(undelete.group(), undelete.queue().isEmpty() ? "*" : undelete.queue());
-        }
-        if (command instanceof ControlCommand.DropSubscription drop) {
-            return refuse(drop.group(), drop.queue());
-        }
-        return command instanceof ControlCommand.PurgeQueue purge ? refuse(purge.group(), purge.queue()) : null;
+    Refused refuse(String group, String queue) {
+        return key == null ? null : Refused.forbidden(ChangePermissions.manage(key, group, queue));
     }
 
     /** What to answer where a group's shard said nothing. Only the operator hears which one that is. */

@@ -5,7 +5,6 @@ import io.sluice.tenantmanager.control.DefinitionHeap;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.OffboardingCommand;
 import io.sluice.tenantmanager.control.identity.ClientTrust;
-import io.sluice.tenantmanager.control.state.AuditRecord;
 import io.sluice.tenantmanager.control.tenants.DeletedTenant;
 import io.sluice.tenantmanager.control.tenants.TenantContents;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -121,7 +120,7 @@ final class TenantPurger implements AutoCloseable {
                         choice.tenant().deletedMs(),
                         choice.reason(),
                         contents.orElse(null)))
-                .compose(command -> control.propose(command, AuditRecord.NODES, ""));
+                .compose(command -> control.proposeOwn(command));
     }
 
     @Override

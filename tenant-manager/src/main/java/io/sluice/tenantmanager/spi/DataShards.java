@@ -30,6 +30,7 @@ import io.sluice.queuegroups.api.command.PickMessagesCommand;
 import io.sluice.queuegroups.api.command.RedriveCommand;
 import io.sluice.queuegroups.api.command.SeekCommand;
 import io.sluice.queuegroups.api.command.TruncateCommand;
+import io.sluice.tenantmanager.api.RoutingDoor;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
@@ -138,6 +139,9 @@ public interface DataShards {
 
     /** Sends a command once. Completes with the refusal of the machine, if there is one. */
     Future<Optional<ShardEvent.Failed>> tell(int shard, ShardCommand command);
+
+    /** Sends a change of exchanges, bindings or policies once. */
+    Future<RoutingDoor.Answer> changeRouting(int shard, ShardCommand command);
 
     /** Where a message would go. Only from format version 4 on. */
     Future<RouteProbe.Result> route(int shard, RouteProbe probe);

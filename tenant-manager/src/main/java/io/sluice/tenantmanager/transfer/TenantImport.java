@@ -6,6 +6,7 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.tenantmanager.control.EntryCodec;
+import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.ImportStep;
@@ -19,7 +20,6 @@ import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.directory.KeyMaterial;
 import io.sluice.tenantmanager.service.ControlService;
 import io.sluice.tenantmanager.service.ExpiryReports;
-import io.sluice.tenantmanager.service.Requester;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import java.io.IOException;
@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Makes a new tenant from an archive. <em>Confined to:</em> one thread, which it blocks; used once. */
 final class TenantImport {
@@ -92,23 +93,23 @@ final class TenantImport {
     }
 
     /** After a failure, {@link TenantTransfers} cancels what has begun. */
-    TransferSummary run(Requester by) throws IOException {
-        long index = Waits.done(control.propose(begin, by.who(), by.from())).index();
+    TransferSummary run(Function<ControlCommand, Future<ControlResult>> log) throws IOException {
+        long index = Waits.done(log.apply(begin)).index();
         TenantRecord copy = control.state().imports().stream()
                 .map(StagedTenant::tenant)
                 .filter(tenant -> ControlState.indexOf(tenant.id()) == index)
                 .findAny()
                 .orElseThrow(() -> TransferRefused.unavailable("a later import under the same name replaced this one"));
-        sendKeys(copy.id(), by);
+        sendKeys(copy.id(), log);
         groups.read(manifest, copy, this::send);
-        ControlResult.Done done = Waits.done(control.propose(finishing(copy.id()), by.who(), by.from()));
+        ControlResult.Done done = Waits.done(log.apply(finishing(copy.id())));
         if (!Waits.on("the shards", control.settled(done.tasks(), PATIENCE_MS).eventually(control::spread))) {
             notes.add("some queues are not ready yet: GET /v1/pending says what they wait for");
         }
         return manifest.summary(name(), notes, groups.expiry());
     }
 
-    private void sendKeys(long tenantId, Requester by) throws IOException {
+    private void sendKeys(long tenantId, Function<ControlCommand, Future<ControlResult>> log) throws IOException {
         ObjectMapper mapper = EntryCodec.mapper();
         int end = 0;
         while (end < keysApart.size()) {
@@ -117,8 +118,7 @@ final class TenantImport {
             while (end < keysApart.size() && bytes < KEY_BATCH_BYTES) {
                 bytes += mapper.writeValueAsBytes(keysApart.get(end++)).length;
             }
-            Waits.done(control.propose(
-                    new ImportStep.ImportKeys(name(), tenantId, keysApart.subList(first, end)), by.who(), by.from()));
+            Waits.done(log.apply(new ImportStep.ImportKeys(name(), tenantId, keysApart.subList(first, end))));
         }
     }
 

@@ -7,9 +7,11 @@ import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.ImportStep;
-import io.sluice.tenantmanager.control.state.AuditRecord;
 import io.sluice.tenantmanager.control.tenants.StagedTenant;
 import io.sluice.tenantmanager.lists.HeapList;
+import io.sluice.tenantmanager.service.ChangeOrder;
+import io.sluice.tenantmanager.service.ChangeRequests;
+import io.sluice.tenantmanager.service.ChangeTerms;
 import io.sluice.tenantmanager.service.ControlService;
 import io.sluice.tenantmanager.service.Requester;
 import io.sluice.tenantmanager.spi.TenantManagerEnvironment;
@@ -34,6 +36,7 @@ public final class TenantTransfers implements AutoCloseable {
     private static final long LONGEST_IMPORT_MS = TimeUnit.HOURS.toMillis(24);
 
     private final ControlService control;
+    private final ChangeRequests changes;
     private final TenantManagerEnvironment parts;
     private final List<String> importing = new CopyOnWriteArrayList<>();
     private final Semaphore places = new Semaphore(MOST_AT_ONCE);
@@ -46,7 +49,9 @@ public final class TenantTransfers implements AutoCloseable {
     });
     private final long sweepTimer;
 
-    public TenantTransfers(ControlService control, TenantManagerEnvironment parts, HeapList heap) {
+    public TenantTransfers(
+            ControlService control, ChangeRequests changes, TenantManagerEnvironment parts, HeapList heap) {
+        this.changes = changes;
         this.heap = heap;
         this.control = control;
         this.parts = parts;
@@ -56,7 +61,7 @@ public final class TenantTransfers implements AutoCloseable {
     /** @param target asked for the stream once the state is captured; the stream may block */
     public Future<TransferSummary> export(String name, Requester by, Function<TransferSummary, OutputStream> target) {
         return start(() -> {
-            Waits.done(control.propose(new ControlCommand.Note("export tenant", name, ""), by.who(), by.from()));
+            Waits.done(step(new ControlCommand.Note("export tenant", name, ""), by));
             try (TenantExport export = new TenantExport(control.state(), parts.shards())) {
                 TenantManifest manifest = export.capture(name);
                 List<String> notes = List.of();
@@ -89,11 +94,15 @@ public final class TenantTransfers implements AutoCloseable {
     private TransferSummary run(TenantImport work, Requester by) throws IOException {
         importing.add(work.name());
         try {
-            return work.run(by);
+            return work.run(command -> step(command, by));
         } finally {
             importing.remove(work.name());
             cancelAbandoned();
         }
+    }
+
+    private Future<ControlResult> step(ControlCommand command, Requester by) {
+        return changes.perform(ChangeOrder.of(command), by, ChangeTerms.STEP).map(ChangeRequests.Outcome::result);
     }
 
     private Future<TransferSummary> start(Waits.Attempt<TransferSummary> transfer) {
@@ -124,8 +133,8 @@ public final class TenantTransfers implements AutoCloseable {
             String name = staged.tenant().name();
             boolean ended = staged.node().equals(parts.cluster().self()) && !importing.contains(name);
             if (control.directory().isCaughtUp() && (ended || control.nowMs() - staged.sinceMs() > LONGEST_IMPORT_MS)) {
-                control.propose(
-                        new ImportStep.CancelImport(name, staged.tenant().id()), AuditRecord.NODES, "");
+                control.proposeOwn(
+                        new ImportStep.CancelImport(name, staged.tenant().id()));
             }
         }
     }

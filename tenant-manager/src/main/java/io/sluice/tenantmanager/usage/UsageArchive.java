@@ -3,7 +3,6 @@ package io.sluice.tenantmanager.usage;
 import io.sluice.tenantmanager.control.EntryCodec;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.RecordUsage;
-import io.sluice.tenantmanager.control.state.AuditRecord;
 import io.sluice.tenantmanager.control.state.UsageIndex;
 import io.sluice.tenantmanager.service.ControlService;
 import io.vertx.core.Future;
@@ -75,8 +74,7 @@ final class UsageArchive {
     }
 
     private void append(RecordUsage block) {
-        ControlResult result = UsageUnavailable.unless(
-                control.propose(block, AuditRecord.NODES, ""), "the control shard does not answer");
+        ControlResult result = UsageUnavailable.unless(control.proposeOwn(block), "the control shard does not answer");
         if (result instanceof ControlResult.Refused refused) {
             throw new UsageUnavailable(refused.message(), null);
         }

@@ -45,6 +45,7 @@ import io.sluice.queuegroups.api.command.PickMessagesCommand;
 import io.sluice.queuegroups.api.command.RedriveCommand;
 import io.sluice.queuegroups.api.command.SeekCommand;
 import io.sluice.queuegroups.api.command.TruncateCommand;
+import io.sluice.tenantmanager.api.RoutingDoor;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -358,6 +359,11 @@ public final class RecordingShards implements DataShards {
     @Override
     public Future<Optional<ShardEvent.Failed>> tell(int shard, ShardCommand command) {
         return Future.succeededFuture(Optional.empty());
+    }
+
+    @Override
+    public Future<RoutingDoor.Answer> changeRouting(int shard, ShardCommand command) {
+        return Future.succeededFuture(RoutingDoor.Answer.applied(true));
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.sluice.gateway.session.Loop;
 import io.sluice.gateway.session.NodeServices;
 import io.sluice.gateway.session.ResumeTokens;
 import io.sluice.gateway.spi.Timers;
+import io.sluice.gateway.testkit.FakeRoutingDoor;
 import io.sluice.gateway.testkit.FakeTenants;
 import io.sluice.gateway.testkit.TestSettings;
 import io.sluice.gateway.trace.MessageTracer;
@@ -172,6 +173,7 @@ final class SimNode {
                 TestSettings.plain(),
                 directory,
                 admission,
+                new FakeRoutingDoor(),
                 FakeTenants.KEYS,
                 ready.router(),
                 new FailedLogins(),

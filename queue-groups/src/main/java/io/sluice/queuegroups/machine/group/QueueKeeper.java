@@ -2,9 +2,12 @@ package io.sluice.queuegroups.machine.group;
 
 import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.TenantCounts;
@@ -30,6 +33,11 @@ import java.util.Objects;
  */
 record QueueKeeper(
         GroupContext context, Queues queues, Consumers consumers, LocalQueues locals, PendingReleases releases) {
+    private static final String ASIDE_PREFIX = "amq.replaced.";
+
+    /** As long as a deleted queue is kept. */
+    private static final long ASIDE_IDLE_MS = 7 * 86_400_000L;
+
     /** A deletion that is older than the queue's definition changes nothing. */
     void keepQueue(long queueId, long controlIndex) {
         Queue queue = queues.findStored(queueId);
@@ -106,6 +114,9 @@ record QueueKeeper(
         queues.define(
                 definition.withMayOmitKeys(command.isLossless() && definition.isStream()), consumers::forget, releases);
         new DefaultDeadLetters(context, queues, locals, releases).defined(queueId);
+        if (context.shard().has(FormatFeature.GUARDED_CHANGES)) {
+            setAsideNamesake(queueId);
+        }
         locals.defined(queueId);
         routing.forEach(change -> bindAgain(change, definition.name()));
     }
@@ -150,9 +161,46 @@ record QueueKeeper(
                 ErrorCode.UNAVAILABLE,
                 "queue " + local.definition().name() + " has a definition now; subscribe again");
         queues.exchanges().copyBindings(localId, queueId);
+        changeId(local, queueId);
+    }
+
+    private void changeId(Queue local, long queueId) {
+        long localId = local.definition().queueId();
         queues.outboxes().moveParked(localId, queueId);
         queues.removeLocal(localId);
         local.redefine(local.definition().withId(queueId));
         queues.add(local);
+    }
+
+    /**
+     * Saves the messages of a local queue whose name a definition has taken. The admin API looks for such a queue first,
+     * but a client can declare one just after that.
+     */
+    private void setAsideNamesake(long definedId) {
+        Queue defined = queues.find(definedId);
+        String name = defined == null ? "" : defined.definition().name();
+        long localId = LocalQueueIds.of(context.groupId(), name);
+        Queue local = locals.specOf(localId) == null ? null : queues.find(localId);
+        if (local == null || local.heldMessages() == 0 && !queues.outboxes().hasParked(localId)) {
+            return;
+        }
+        String aside = freeName(name);
+        QueueOptions options =
+                queues.policies().own(local.definition()).options().with(QueueOption.ALIAS, "");
+        QueueDefinition definition =
+                new QueueDefinition(0, LocalQueueIds.of(context.groupId(), aside), 0, aside, options);
+        closeClients(local, ErrorCode.NOT_FOUND, "queue " + name + " was replaced; its messages are in " + aside);
+        changeId(local, definition.queueId());
+        queues.rename(local, aside);
+        queues.define(definition, none -> {}, releases);
+        locals.add(definition, new LocalQueueSpec(false, false, ASIDE_IDLE_MS, options, ""), 0);
+    }
+
+    private String freeName(String name) {
+        String free = MappedNames.queue(ASIDE_PREFIX + name);
+        for (int number = 2; queues.named(free) != null; number++) {
+            free = MappedNames.queue(ASIDE_PREFIX + name + "." + number);
+        }
+        return free;
     }
 }

@@ -1,11 +1,13 @@
 package io.sluice.queuegroups.machine.group;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.Routing;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.queuegroups.api.command.ChangeRoutingCommand;
 import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.machine.context.ClientKey;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Applies the commands of one group that concern its exchanges. */
 final class RoutingCommands {
@@ -42,17 +45,31 @@ final class RoutingCommands {
         RoutingChange change = ChangeRoutingCommand.read(command.payload()).change();
         boolean byClient = command.origin() != Origin.INTERNAL.pack();
         boolean overLimit = (command.flags() & ShardCommand.OVER_LIMIT) != 0;
+        Footprint before = footprint(change);
         RoutingRefusal refusal = new RoutingRules(
                         queues.exchanges(), context.ledger(), command.elsewhere(), overLimit, byClient)
                 .apply(change);
-        if (refusal == null) {
+        ShardEvent answer;
+        if (refusal != null) {
+            answer = new ShardEvent.Failed(command.sender(), command.type(), refusal.code(), refusal.message());
+        } else {
             updateQueues(change, releases, closer);
+            answer = context.shard().has(FormatFeature.GUARDED_CHANGES) && before.equals(footprint(change))
+                    ? new ShardEvent.RoutingUnchanged(command.sender())
+                    : new ShardEvent.RoutingApplied(command.sender());
         }
-        context.emit(
-                ClientKey.of(command),
-                refusal == null
-                        ? new ShardEvent.RoutingApplied(command.sender())
-                        : new ShardEvent.Failed(command.sender(), command.type(), refusal.code(), refusal.message()));
+        context.emit(ClientKey.of(command), answer);
+    }
+
+    /** What a change alters if it does anything. @param policy the one that the change names */
+    private record Footprint(TenantCounts counts, @Nullable PolicySpec policy) {}
+
+    private Footprint footprint(RoutingChange change) {
+        String policy = change instanceof RoutingChange.PutPolicy put
+                ? put.policy().name()
+                : change instanceof RoutingChange.DeletePolicy delete ? delete.name() : "";
+        return new Footprint(
+                context.ledger().counts(), queues.exchanges().policies().named(policy));
     }
 
     private void updateQueues(RoutingChange change, PendingReleases releases, BiConsumer<Queue, String> closer) {

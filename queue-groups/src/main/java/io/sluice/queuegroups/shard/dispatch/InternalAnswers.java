@@ -22,7 +22,9 @@ public final class InternalAnswers {
         if (origin != INTERNAL) {
             return false;
         }
-        boolean answers = effect instanceof ShardEvent.Failed || effect instanceof Effect.Redriven;
+        boolean answers = effect instanceof ShardEvent.Failed
+                || effect instanceof Effect.Redriven
+                || effect instanceof ShardEvent.RoutingUnchanged;
         if (answers && effect.sender() != 0) {
             bySender.put(effect.sender(), effect);
         }

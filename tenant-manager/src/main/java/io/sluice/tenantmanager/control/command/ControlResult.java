@@ -37,6 +37,11 @@ public sealed interface ControlResult {
             return new Refused(Reason.INVALID, field, message);
         }
 
+        /** @param why null if nothing forbids it; then the result is null too */
+        public static @Nullable Refused forbidden(@Nullable String why) {
+            return why == null ? null : new Refused(Reason.FORBIDDEN, "", why);
+        }
+
         public static Refused notFound(String message) {
             return new Refused(Reason.NOT_FOUND, "", message);
         }

@@ -36,7 +36,7 @@ public final class KeepingRules {
         return retire(pending, tenant, (KeepingCommand.RetireItem) command);
     }
 
-    private static Refused notKept() {
+    public static Refused notKept() {
         return Refused.notFound("it was erased or undeleted meanwhile: `sluice deleted list` shows what is kept");
     }
 

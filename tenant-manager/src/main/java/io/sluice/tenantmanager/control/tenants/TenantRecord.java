@@ -91,6 +91,14 @@ public record TenantRecord(
                 .sum();
     }
 
+    /** The group of a deleted queue as it is now. It may have moved, or returned under another name. */
+    public GroupRecord present(GroupRecord part) {
+        return groups.values().stream()
+                .filter(group -> group.id() == part.id())
+                .findAny()
+                .orElse(part);
+    }
+
     /** The key, those that were made with it, those that were made with these, and so on. */
     public Set<Key> withAllItMade(Key key) {
         Map<String, List<Key>> byMaker = new HashMap<>();

@@ -12,7 +12,6 @@ import io.sluice.tenantmanager.identity.IssuerCache;
 import io.sluice.tenantmanager.identity.KeySet;
 import io.sluice.tenantmanager.identity.ProviderCalls;
 import io.sluice.tenantmanager.identity.SignedClaims;
-import io.sluice.tenantmanager.rest.access.GrantedKeys;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.Request;
@@ -88,41 +87,24 @@ public final class IdentityHandlers {
         String tenant = request.path("tenant");
         ClientTrust trust = bodies.trust(request.body());
         ClientTrust before = state.identities().trustOf(tenant);
-        if (mayChange(request, before) && mayChange(request, trust)) {
-            var command = new IdentityCommand.PutTrust(
-                    tenant,
-                    trust,
-                    !request.body().containsKey("revoked"),
-                    material.make().hash());
-            if (!command.keepsRevoked()) {
-                warnOfReadmitted(request, before.revoked(), trust.revoked());
-            }
-            TokenIssuer fresh = Objects.equals(trust.jwt(), before.jwt()) ? null : trust.jwt();
-            probeAndRun(request, fresh, state.identities().providers().origins(), "jwt", command);
+        var command = new IdentityCommand.PutTrust(
+                tenant,
+                trust,
+                !request.body().containsKey("revoked"),
+                material.make().hash());
+        if (!command.keepsRevoked()) {
+            warnOfReadmitted(request, before.revoked(), trust.revoked());
         }
+        TokenIssuer fresh = Objects.equals(trust.jwt(), before.jwt()) ? null : trust.jwt();
+        probeAndRun(request, fresh, state.identities().providers().origins(), "jwt", command);
     }
 
     private void revokeLogin(Request request) {
-        String tenant = request.path("tenant");
-        if (mayChange(request, state.identities().trustOf(tenant))) {
-            run(
-                    request,
-                    new IdentityCommand.RevokeLogin(
-                            tenant, SignedClaims.revocation(request.body().getString("claim"))));
-        }
-    }
-
-    /** Refuses the request of a key that may do less than one of the rules. */
-    private static boolean mayChange(Request request, ClientTrust trust) {
-        Problem beyond = GrantedKeys.check(
-                request.caller(),
-                trust.rules().stream()
-                        .flatMap(rule -> rule.permissions().stream())
-                        .toList());
-        if (beyond != null) {
-            request.refuse(beyond);
-        }
-        return beyond == null;
+        run(
+                request,
+                new IdentityCommand.RevokeLogin(
+                        request.path("tenant"),
+                        SignedClaims.revocation(request.body().getString("claim"))));
     }
 
     /** Only a new issuer is probed, so that rules can change while a provider is down. */

@@ -9,10 +9,8 @@ import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.directory.KeyMaterial;
 import io.sluice.tenantmanager.directory.SigningSecrets;
-import io.sluice.tenantmanager.rest.access.GrantedKeys;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
 import io.sluice.tenantmanager.rest.request.Pages;
-import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.RequestReader;
 import io.sluice.tenantmanager.rest.request.Views;
@@ -56,9 +54,7 @@ public final class KeyHandlers {
     public void make(Request request) {
         RequestReader reader = new RequestReader(material);
         KeySpec spec = reader.key(request.body(), "");
-        if (isBeyondCaller(request, spec.permissions())) {
-            return;
-        }
+
         String secret = Objects.requireNonNull(reader.keys().get(spec.name()));
         changes.run(
                 request,
@@ -82,9 +78,7 @@ public final class KeyHandlers {
 
     public void makeDevices(Request request) {
         List<String> permissions = RequestReader.permissions(request.body(), "");
-        if (isBeyondCaller(request, permissions)) {
-            return;
-        }
+
         Set<String> names = new LinkedHashSet<>();
         request.body().getJsonArray("names").forEach(name -> RequestReader.unique(names, (String) name, "names"));
         Map<String, String> hashes = new HashMap<>();
@@ -113,9 +107,6 @@ public final class KeyHandlers {
 
     public void rotate(Request request) {
         String name = request.path("key");
-        if (isBeyondCaller(request, name)) {
-            return;
-        }
 
         JsonObject body = request.body();
         long oldValidMs = body == null ? DEFAULT_OLD_VALID_MS : body.getLong("oldValidMs", DEFAULT_OLD_VALID_MS);
@@ -131,26 +122,9 @@ public final class KeyHandlers {
                 done -> key(done, name).put("key", made.key()));
     }
 
-    private boolean isBeyondCaller(Request request, String name) {
-        TenantRecord tenant = state.tenant(request.path("tenant"));
-        Key key = tenant == null ? null : tenant.keys().get(name);
-        return key != null && isBeyondCaller(request, key.permissions());
-    }
-
-    /** Refuses the request if so. */
-    private static boolean isBeyondCaller(Request request, List<String> permissions) {
-        Problem beyond = GrantedKeys.check(request.caller(), permissions);
-        if (beyond != null) {
-            request.refuse(beyond);
-        }
-        return beyond != null;
-    }
-
     public void endSecret(Request request) {
         String name = request.path("key");
-        if (isBeyondCaller(request, name)) {
-            return;
-        }
+
         boolean old = request.path("secret").equals("old");
         changes.run(
                 request, new ControlCommand.EndSecret(request.path("tenant"), name, old, 0), done -> key(done, name));
@@ -177,13 +151,6 @@ public final class KeyHandlers {
         TenantRecord before = state.tenant(request.path("tenant"));
         Key key = before == null ? null : before.keys().get(name);
         boolean made = request.isTrue("made");
-        if (before != null && key != null) {
-            for (Key revoked : made ? before.withAllItMade(key) : Set.of(key)) {
-                if (isBeyondCaller(request, revoked.permissions())) {
-                    return;
-                }
-            }
-        }
         changes.run(
                 request,
                 new ControlCommand.RevokeKey(request.path("tenant"), name, made),

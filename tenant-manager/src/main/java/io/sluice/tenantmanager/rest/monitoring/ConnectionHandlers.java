@@ -5,8 +5,9 @@ import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.lists.ConnectionList;
 import io.sluice.tenantmanager.lists.NodeLists;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
-import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.Request;
+import io.sluice.tenantmanager.service.ChangeOrder;
+import io.sluice.tenantmanager.service.ConnectionChanges;
 import io.sluice.tenantmanager.spi.NodeClients;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -70,19 +71,7 @@ public final class ConnectionHandlers {
             return;
         }
         String id = request.path("connection");
-        connections
-                .close(
-                        id,
-                        tenant.id(),
-                        "the connection was closed by " + request.requester().who())
-                .onSuccess(closed -> {
-                    if (closed) {
-                        changes.note(request, "close connection", tenant.name() + ":" + id, "");
-                        request.answer(200, new JsonObject().put("id", id).put("closed", true));
-                    } else {
-                        request.refuse(
-                                Problem.notFound("tenant '" + tenant.name() + "' has no connection '" + id + "' now"));
-                    }
-                });
+        ChangeOrder order = ConnectionChanges.close(tenant, id, why -> connections.close(id, tenant.id(), why));
+        changes.run(request, order, JsonObject.of("id", id, "closed", true));
     }
 }

@@ -5,7 +5,6 @@ import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.tenantmanager.control.command.ControlCommand;
-import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.rules.KeepingRules;
@@ -23,8 +22,10 @@ import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.RequestReader;
 import io.sluice.tenantmanager.rest.request.Views;
+import io.sluice.tenantmanager.service.ChangeOrder;
+import io.sluice.tenantmanager.service.ChangeTerms;
 import io.sluice.tenantmanager.service.ControlService;
-import io.sluice.tenantmanager.service.ExpiryReport;
+import io.sluice.tenantmanager.service.ExpiryChanges;
 import io.sluice.tenantmanager.service.ExpiryReports;
 import io.sluice.tenantmanager.service.Surveys;
 import io.sluice.tenantmanager.spi.DataShards;
@@ -49,6 +50,7 @@ public final class DeletionHandlers {
     private final ChangeResponder changes;
     private final Surveys surveys;
     private final ExpiryReports expiry;
+    private final ExpiryChanges holds;
 
     public DeletionHandlers(ControlService control, ChangeResponder changes, DataShards shards) {
         this.control = control;
@@ -56,6 +58,7 @@ public final class DeletionHandlers {
         this.changes = changes;
         this.surveys = new Surveys(state, shards);
         this.expiry = new ExpiryReports(shards, state);
+        this.holds = new ExpiryChanges(state, shards);
     }
 
     /** An empty name of a queue stands for the group. */
@@ -160,14 +163,6 @@ public final class DeletionHandlers {
         return state.offboarding().items().of(tenant.id());
     }
 
-    /** The group of a deleted queue may have moved, or returned under another name. */
-    private static GroupRecord present(TenantRecord tenant, GroupRecord part) {
-        return tenant.groups().values().stream()
-                .filter(group -> group.id() == part.id())
-                .findAny()
-                .orElse(part);
-    }
-
     private void undelete(Request request, String queue) {
         TenantRecord tenant = request.tenant(state);
         DeletedItem item = tenant == null ? null : find(request, tenant, queue);
@@ -180,39 +175,40 @@ public final class DeletionHandlers {
                 item.id(),
                 item.isGroup() ? request.parameter("as", group) : group,
                 item.isGroup() ? "" : request.parameter("as", queue));
-        boolean hold = request.isTrue("holdExpiry") && !request.dryRun() && control.preview(command) instanceof Done;
-        expiry(tenant, item, hold)
-                .onFailure(
-                        failure -> request.refuse(Problem.of(request.requester().unanswered(item.home(), failure))))
-                .onSuccess(report -> {
-                    if (hold) {
-                        changes.note(request, "hold expiry", command.target(), "");
+        if (!request.isTrue("holdExpiry") || request.dryRun()) {
+            bringBack(request, tenant, item, command);
+            return;
+        }
+        // Expiry is held only for what can return.
+        changes.perform(request, ChangeOrder.of(command), ChangeTerms.DRY_RUN)
+                .onFailure(request.ctx()::fail)
+                .onSuccess(tried -> {
+                    if (tried.result() instanceof Refused refused) {
+                        request.refuse(Problem.of(refused));
+                    } else {
+                        changes.then(
+                                request,
+                                holds.holdDeleted(tenant, item, command.target()),
+                                held -> bringBack(request, tenant, item, command));
                     }
-                    long expired = report.rows().stream()
-                            .mapToLong(ExpiryPage.Row::expiring)
-                            .sum();
-                    if (request.dryRun() && expired > 0) {
-                        request.warn(expired + " messages have expired, and leave their queues without --hold-expiry");
-                    }
-                    changes.run(
-                            request,
-                            command,
-                            done -> named(command.group(), command.queue())
-                                    .put("undeleted", view(tenant, item))
-                                    .put("expiry", report.toJson()));
                 });
     }
 
-    private Future<ExpiryReport> expiry(TenantRecord tenant, DeletedItem item, boolean hold) {
-        return Future.all(item.parts().stream()
-                        .map(part -> expiry.beforeReturn(
-                                tenant.id(),
-                                List.of(present(tenant, part)),
-                                item.isGroup() ? 0 : item.queueIn(part).id(),
-                                hold))
-                        .toList())
-                .map(all -> all.<ExpiryReport>list())
-                .map(ExpiryReport::join);
+    private void bringBack(
+            Request request, TenantRecord tenant, DeletedItem item, KeepingCommand.UndeleteItem command) {
+        expiry.report(ExpiryReports.Scope.of(tenant, item)).onSuccess(report -> {
+            long expired =
+                    report.rows().stream().mapToLong(ExpiryPage.Row::expiring).sum();
+            if (request.dryRun() && expired > 0) {
+                request.warn(expired + " messages have expired, and leave their queues without --hold-expiry");
+            }
+            changes.run(
+                    request,
+                    command,
+                    done -> named(command.group(), command.queue())
+                            .put("undeleted", view(tenant, item))
+                            .put("expiry", report.toJson()));
+        });
     }
 
     /** The last deletion of that name, and rather one with messages. Null if the request was refused. */
@@ -221,7 +217,7 @@ public final class DeletionHandlers {
         long id = request.longParameter("id", 0);
         List<DeletedItem> ofGroup = itemsOf(tenant).values().stream()
                 .filter(item -> item.isGroup() || item.queue().equals(queue))
-                .filter(item -> present(tenant, item.home()).name().equals(group))
+                .filter(item -> tenant.present(item.home()).name().equals(group))
                 .toList();
         Optional<DeletedItem> found = ofGroup.stream()
                 .filter(item -> item.queue().equals(queue) && (id == 0 || item.id() == id))
@@ -263,17 +259,10 @@ public final class DeletionHandlers {
                     Problem.notFound("nothing is kept under the id " + id + ": `sluice deleted list` shows the ids"));
             return;
         }
-        Refused denied =
-                request.requester().refuse(present(tenant, item.home()).name(), item.isGroup() ? "*" : item.queue());
-        if (denied != null) {
-            request.refuse(Problem.of(denied));
-        } else {
-            changes.run(
-                    request,
-                    new KeepingCommand.EraseItems(
-                            tenant.name(), tenant.id(), List.of(item.id()), PurgeReceipt.REQUESTED),
-                    done -> JsonObject.of("erased", view(tenant, item)));
-        }
+        changes.run(
+                request,
+                new KeepingCommand.EraseItems(tenant.name(), tenant.id(), List.of(item.id()), PurgeReceipt.REQUESTED),
+                done -> JsonObject.of("erased", view(tenant, item)));
     }
 
     private static JsonObject view(TenantRecord tenant, DeletedItem item) {
@@ -283,7 +272,7 @@ public final class DeletionHandlers {
                 "kind",
                 item.isGroup() ? "group" : "queue",
                 "group",
-                present(tenant, item.home()).name());
+                tenant.present(item.home()).name());
         if (!item.isGroup()) {
             view.put("queue", item.queue());
             Optional.of(item.queueIn(item.home()).options().get(QueueOption.ALIAS))

@@ -160,9 +160,9 @@ public final class GroupHandlers {
     public void purge(Request request) {
         String group = request.path("group");
         String name = request.path("queue");
-        changes.purge(
+        changes.run(
                 request,
-                new ControlCommand.PurgeQueue(request.path("tenant"), group, name),
+                changes.inShards().purge(new ControlCommand.PurgeQueue(request.path("tenant"), group, name), false),
                 new JsonObject().put("queue", group + "/" + name).put("purged", true));
     }
 

@@ -17,7 +17,8 @@ import io.sluice.tenantmanager.rest.request.LocalQueueWalk;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.QueuePath;
 import io.sluice.tenantmanager.rest.request.Request;
-import io.sluice.tenantmanager.service.ChangeRequests;
+import io.sluice.tenantmanager.service.ChangeOrder;
+import io.sluice.tenantmanager.service.ChangeTerms;
 import io.sluice.tenantmanager.service.ControlService;
 import io.sluice.tenantmanager.service.Surveys;
 import io.sluice.tenantmanager.spi.DataShards;
@@ -98,19 +99,18 @@ public record LocalQueueDeletion(
                         request.warn("it cannot be undeleted: " + obstacle.get());
                         withoutGrace(request);
                     } else {
-                        changes.checked(
+                        changes.then(
                                 request,
-                                changes.consequences().ofRetiringLocal(tenant, retire),
-                                told -> defineAndRetire(request, define, retire));
+                                changes.inShards().beforeRetiringLocal(tenant, retire),
+                                allowed -> defineAndRetire(request, define, retire));
                     }
                 });
     }
 
     private Future<Optional<String>> obstacle(
             Request request, TenantRecord tenant, ControlCommand define, KeptContents contents) {
-        return changes.consequences()
-                .of(define, request.requester())
-                .compose(forecast -> forecast.result() instanceof ControlResult.Refused refused
+        return changes.perform(request, ChangeOrder.of(define), ChangeTerms.DRY_RUN)
+                .compose(tried -> tried.result() instanceof ControlResult.Refused refused
                         ? Future.succeededFuture(Optional.of(refused.message()))
                         : control.eraser()
                                 .hasRoomFor(tenant, contents)
@@ -120,21 +120,19 @@ public record LocalQueueDeletion(
 
     /** The deletion must not overtake the definition on its way to the shard. */
     private void defineAndRetire(Request request, ControlCommand define, ControlCommand retire) {
-        new ChangeRequests(control, shards)
-                .perform(define, request.requester(), ChangeRequests.CONFIRM_WAIT_MS)
-                .onComplete(defined -> {
-                    if (defined.succeeded() && defined.result().result() instanceof ControlResult.Refused refused) {
-                        request.refuse(Problem.of(refused));
-                    } else if (defined.succeeded() && defined.result().inForce()) {
-                        changes.run(
-                                request,
-                                retire,
-                                done -> JsonObject.of(
-                                        "queue", request.path("group") + "/" + request.path("queue"), "deleted", true));
-                    } else {
-                        request.refuse(Problem.unavailable("the queue is not deleted yet, and may be a"
-                                + " defined one now: run `sluice queue delete`"));
-                    }
-                });
+        changes.perform(request, ChangeOrder.of(define), ChangeTerms.UNTOLD).onComplete(defined -> {
+            if (defined.succeeded() && defined.result().result() instanceof ControlResult.Refused refused) {
+                request.refuse(Problem.of(refused));
+            } else if (defined.succeeded() && defined.result().inForce()) {
+                changes.run(
+                        request,
+                        retire,
+                        done -> JsonObject.of(
+                                "queue", request.path("group") + "/" + request.path("queue"), "deleted", true));
+            } else {
+                request.refuse(Problem.unavailable(
+                        "the queue is not deleted yet, and may be a" + " defined one now: run `sluice queue delete`"));
+            }
+        });
     }
 }

@@ -4,10 +4,6 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.queuegroups.api.LocalsPage;
-import io.sluice.queuegroups.api.ShardCommand;
-import io.sluice.queuegroups.api.command.DeclareCommand;
-import io.sluice.queuegroups.api.command.EndPresenceCommand;
-import io.sluice.queuegroups.api.command.PurgeQueueCommand;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -16,7 +12,7 @@ import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.QueuePath;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.RequestReader;
-import io.sluice.tenantmanager.service.Forecast;
+import io.sluice.tenantmanager.service.ChangeOrder;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
@@ -143,66 +139,25 @@ public record LocalsHandlers(ControlState state, ChangeResponder changes, DataSh
             throw new RequestReader.InvalidRequest(
                     "presence", "must be the number that the list shows as id, not a client id");
         }
-        drop(
-                request,
-                "delete",
-                "presence",
-                id,
-                (tenantId, groupId) -> new EndPresenceCommand(Long.parseLong(id)).forGroup(tenantId, groupId),
-                group -> changes.consequences().ofEndingPresence(group, Long.parseLong(id), request.requester()));
+        drop(request, "deleted", (tenant, group) -> changes.inShards().endPresence(tenant, group, Long.parseLong(id)));
     }
 
     public void deleteQueue(Request request) {
-        String name = request.path("queue");
         drop(
                 request,
-                "delete",
-                "local queue",
-                name,
-                (tenantId, groupId) -> DeclareCommand.deletion(name).forGroup(tenantId, groupId),
-                group -> changes.consequences().ofDeletingLocal(group, name, request.requester()));
+                "deleted",
+                (tenant, group) -> changes.inShards().deleteLocal(tenant, group, request.path("queue")));
     }
 
     public void purgeQueue(Request request) {
-        String name = request.path("queue");
-        drop(
-                request,
-                "purge",
-                "local queue",
-                name,
-                (tenantId, groupId) ->
-                        new PurgeQueueCommand(0, LocalQueueIds.of(groupId, name), false).forGroup(tenantId, groupId),
-                group -> changes.consequences().ofPurgingLocal(group, name, request.requester()));
+        drop(request, "purged", (tenant, group) -> changes.inShards().purgeLocal(tenant, group, request.path("queue")));
     }
 
-    private void drop(
-            Request request,
-            String verb,
-            String kind,
-            String name,
-            BiFunction<Long, Long, ShardCommand> command,
-            Function<GroupRecord, Future<Forecast>> forecast) {
+    private void drop(Request request, String field, BiFunction<TenantRecord, GroupRecord, ChangeOrder> order) {
         TenantRecord tenant = request.tenant(state);
         GroupRecord group = tenant == null ? null : QueuePath.group(tenant, request);
-        if (tenant == null || group == null) {
-            return;
+        if (tenant != null && group != null) {
+            changes.run(request, order.apply(tenant, group), JsonObject.of(field, true));
         }
-        changes.checked(
-                request,
-                forecast.apply(group),
-                told -> await(request, group, shards.tell(group.shard(), command.apply(tenant.id(), group.id())))
-                        .onSuccess(refusal -> {
-                            if (refusal.isPresent()) {
-                                request.refuse(Problem.notFound(
-                                        "group '" + group.name() + "' has no " + kind + " '" + name + "'"));
-                            } else {
-                                changes.note(
-                                        request,
-                                        verb + " " + kind,
-                                        tenant.name() + ":" + group.name() + "/" + name,
-                                        "");
-                                request.answer(200, told.apply(JsonObject.of(verb + "d", true)));
-                            }
-                        }));
     }
 }

@@ -26,15 +26,6 @@ final class PolicyViews {
                 body.getJsonObject("definition").getMap());
     }
 
-    static JsonObject view(PolicySpec policy) {
-        return new JsonObject()
-                .put("name", policy.name())
-                .put("pattern", policy.pattern())
-                .put("applyTo", policy.applyTo())
-                .put("priority", policy.priority())
-                .put("definition", new JsonObject(policy.definitionJson()));
-    }
-
     /** By queue id. Nodes of an older format are not asked. */
     static Future<Map<Long, PolicySpec>> find(
             ControlState state, DataShards shards, GroupRecord group, List<Long> queueIds) {

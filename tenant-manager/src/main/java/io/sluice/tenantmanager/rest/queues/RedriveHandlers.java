@@ -3,15 +3,14 @@ package io.sluice.tenantmanager.rest.queues;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.Selector;
 import io.sluice.tenantmanager.control.state.ControlState;
-import io.sluice.tenantmanager.rest.request.Problem;
+import io.sluice.tenantmanager.rest.request.ChangeResponder;
 import io.sluice.tenantmanager.rest.request.QueuePath;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.RequestReader;
+import io.sluice.tenantmanager.service.ChangeOrder;
 import io.sluice.tenantmanager.service.Redrives;
 import io.sluice.tenantmanager.service.Redrives.Order;
-import io.sluice.tenantmanager.service.Redrives.Outcome;
 import io.sluice.tenantmanager.service.Redrives.Source;
-import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -21,10 +20,12 @@ import java.util.function.LongFunction;
 /** Sends dead letters back, all or some, and drops those that nobody needs. */
 public final class RedriveHandlers {
     private final ControlState state;
+    private final ChangeResponder changes;
     private final Redrives redrives;
 
-    public RedriveHandlers(ControlState state, Redrives redrives) {
+    public RedriveHandlers(ControlState state, ChangeResponder changes, Redrives redrives) {
         this.state = state;
+        this.changes = changes;
         this.redrives = redrives;
     }
 
@@ -38,35 +39,26 @@ public final class RedriveHandlers {
                 where(body));
         answer(
                 request,
-                from -> redrives.send(from, order, request.requester()),
+                from -> redrives.send(from, order),
                 messages -> new JsonObject().put("to", order.to()).put("messages", messages));
     }
 
     public void stop(Request request) {
-        answer(
-                request,
-                from -> redrives.stop(from, request.requester()),
-                none -> new JsonObject().put("stopped", true));
+        answer(request, from -> redrives.stop(from), none -> new JsonObject().put("stopped", true));
     }
 
     public void discard(Request request) {
         List<Long> positions = positions(request.body());
-        answer(
-                request,
-                from -> redrives.discard(from, positions, request.requester()),
-                count -> new JsonObject().put("discarded", count));
+        answer(request, from -> redrives.discard(from, positions), count -> new JsonObject().put("discarded", count));
     }
 
-    private void answer(Request request, Function<Source, Future<Outcome>> change, LongFunction<JsonObject> view) {
+    private void answer(Request request, Function<Source, ChangeOrder> order, LongFunction<JsonObject> view) {
         QueuePath at = QueuePath.find(state, request);
         if (at != null) {
-            change.apply(new Source(at.tenant(), at.parts())).onSuccess(outcome -> {
-                if (outcome.refused() == null) {
-                    request.answer(200, view.apply(outcome.messages()).put("queue", at.address()));
-                } else {
-                    request.refuse(Problem.of(outcome.refused()));
-                }
-            });
+            changes.then(
+                    request,
+                    order.apply(new Source(at.tenant(), at.parts())),
+                    made -> request.answer(200, view.apply(made.count()).put("queue", at.address())));
         }
     }
 

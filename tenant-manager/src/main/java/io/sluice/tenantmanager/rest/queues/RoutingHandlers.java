@@ -1,6 +1,5 @@
 package io.sluice.tenantmanager.rest.queues;
 
-import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.DelayHeader;
 import io.sluice.protocol.ExchangeSpec;
@@ -11,11 +10,6 @@ import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.PolicyQuery;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.RoutingPage;
-import io.sluice.queuegroups.api.ShardEvent;
-import io.sluice.queuegroups.api.command.ChangeRoutingCommand;
-import io.sluice.tenantmanager.api.Principal;
-import io.sluice.tenantmanager.api.RoutingAccess;
-import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -24,7 +18,8 @@ import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.QueuePath;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.service.ChangeRequests;
-import io.sluice.tenantmanager.service.PartitionPolicies;
+import io.sluice.tenantmanager.service.RoutingChanges;
+import io.sluice.tenantmanager.service.RoutingViews;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
@@ -35,7 +30,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 
 /** Exchanges, bindings and policies. Their names may hold any character, so they travel in bodies, not in paths. */
 public final class RoutingHandlers {
@@ -55,29 +50,20 @@ public final class RoutingHandlers {
         handlers.put("listExchanges", request -> list(request, "exchanges"));
         handlers.put("listBindings", request -> list(request, "bindings"));
         handlers.put("listPolicies", request -> list(request, "policies"));
-        handlers.put(
-                "putPolicy",
-                request ->
-                        change(request, "put policy", new RoutingChange.PutPolicy(PolicyViews.read(request.body()))));
-        handlers.put(
-                "deletePolicy",
-                request -> change(
-                        request,
-                        "delete policy",
-                        new RoutingChange.DeletePolicy(request.body().getString("name"))));
-        handlers.put(
-                "declareExchange",
-                request -> change(
-                        request, "declare exchange", new RoutingChange.DeclareExchange(exchange(request.body()))));
-        handlers.put(
+        add(handlers, "putPolicy", body -> new RoutingChange.PutPolicy(PolicyViews.read(body)));
+        add(handlers, "deletePolicy", body -> new RoutingChange.DeletePolicy(body.getString("name")));
+        add(handlers, "declareExchange", body -> new RoutingChange.DeclareExchange(exchange(body)));
+        add(
+                handlers,
                 "deleteExchange",
-                request -> change(
-                        request,
-                        "delete exchange",
-                        new RoutingChange.DeleteExchange(
-                                request.body().getString("name"), request.body().getBoolean("ifUnused", false))));
-        handlers.put("bind", request -> change(request, "bind", new RoutingChange.Bind(binding(request.body()))));
-        handlers.put("unbind", request -> change(request, "unbind", new RoutingChange.Unbind(binding(request.body()))));
+                body -> new RoutingChange.DeleteExchange(body.getString("name"), body.getBoolean("ifUnused", false)));
+        add(handlers, "bind", body -> new RoutingChange.Bind(binding(body)));
+        add(handlers, "unbind", body -> new RoutingChange.Unbind(binding(body)));
+    }
+
+    private void add(
+            Map<String, Consumer<Request>> handlers, String operation, Function<JsonObject, RoutingChange> read) {
+        handlers.put(operation, request -> change(request, read.apply(request.body())));
     }
 
     private Future<RoutingPage> page(GroupRecord group, String kind, long afterId, int most) {
@@ -94,7 +80,7 @@ public final class RoutingHandlers {
     /** The views of the items. A delayed exchange tells how many messages it holds. */
     private Future<List<JsonObject>> views(GroupRecord group, List<RoutingPage.Item> items) {
         List<JsonObject> views =
-                items.stream().map(item -> view(item.decoded())).toList();
+                items.stream().map(item -> RoutingViews.of(item.decoded())).toList();
         Map<Long, JsonObject> delaying = new TreeMap<>();
         for (JsonObject view : views) {
             if (ExchangeType.X_DELAYED_MESSAGE.label().equals(view.getString("type"))) {
@@ -138,89 +124,15 @@ public final class RoutingHandlers {
                         failure -> request.refuse(Problem.of(request.requester().unanswered(group, failure))));
     }
 
-    private void change(Request request, String action, RoutingChange change) {
+    private void change(Request request, RoutingChange change) {
         TenantRecord tenant = request.tenant(state);
         GroupRecord group = tenant == null ? null : QueuePath.group(tenant, request);
-        if (tenant == null || group == null) {
-            return;
+        if (tenant != null && group != null) {
+            changes.run(
+                    request,
+                    changes.inShards().routing().of(tenant, group, change),
+                    JsonObject.of("group", group.name(), "done", RoutingChanges.action(change)));
         }
-        Problem problem = problem(request, group, change);
-        if (problem != null) {
-            request.refuse(problem);
-            return;
-        }
-        changes.checked(
-                request,
-                changes.consequences().ofRouting(group, change, request.requester()),
-                told -> send(
-                        request,
-                        tenant,
-                        group,
-                        change,
-                        action,
-                        told.apply(JsonObject.of("group", group.name(), "done", action))));
-    }
-
-    private void send(
-            Request request,
-            TenantRecord tenant,
-            GroupRecord group,
-            RoutingChange change,
-            String action,
-            JsonObject answer) {
-        await(
-                        shards.tell(group.shard(), new ChangeRoutingCommand(change).forGroup(tenant.id(), group.id())),
-                        request,
-                        group)
-                .onSuccess(failed -> {
-                    if (failed.isPresent()) {
-                        request.refuse(problem(failed.get()));
-                        return;
-                    }
-                    JsonObject details = request.body().copy();
-                    details.remove("arguments");
-                    changes.note(request, action, tenant.name() + ":" + group.name(), details.encode());
-                    request.answer(200, answer);
-                });
-    }
-
-    private @Nullable Problem problem(Request request, GroupRecord group, RoutingChange change) {
-        Principal key = request.caller().tenant();
-        String denied = key == null ? null : RoutingAccess.denied(key, request.path("group"), change);
-        String invalid = invalid(state, group, change);
-        if (denied != null) {
-            return Problem.forbidden(denied);
-        }
-        if (invalid == null && change instanceof RoutingChange.PutPolicy put) {
-            invalid = RejectingQueues.problem(group, put.policy());
-        }
-        return invalid == null ? null : Problem.invalid("", invalid);
-    }
-
-    /** Why the change must not be sent to the group's shard, for people, or null. */
-    public static @Nullable String invalid(ControlState state, GroupRecord group, RoutingChange change) {
-        if (!state.has(change.feature())) {
-            return "this change needs format version " + change.feature().since() + ": finish the upgrade of all nodes";
-        }
-        if (change instanceof RoutingChange.PutPolicy && ShardNumbers.isMemoryShard(group.shard())) {
-            return "group '" + group.name()
-                    + "' is in memory, and would lose its policies: set the options of its queues";
-        }
-        String problem = change.problem();
-        return problem == null && change instanceof RoutingChange.PutPolicy put
-                ? PartitionPolicies.problem(group, put.policy())
-                : problem;
-    }
-
-    /** The answer to a change that the shard has refused. */
-    public static Problem problem(ShardEvent.Failed failed) {
-        ControlResult.Reason reason = switch (failed.code()) {
-            case NOT_FOUND -> ControlResult.Reason.NOT_FOUND;
-            case CONFLICT -> ControlResult.Reason.CONFLICT;
-            case QUOTA_EXCEEDED -> ControlResult.Reason.QUOTA_EXCEEDED;
-            default -> ControlResult.Reason.INVALID;
-        };
-        return Problem.of(new ControlResult.Refused(reason, "", failed.message()));
     }
 
     private static ExchangeSpec exchange(JsonObject body) {
@@ -248,31 +160,5 @@ public final class RoutingHandlers {
                 body.getBoolean("toExchange", false),
                 body.getString("key", ""),
                 arguments(body));
-    }
-
-    private static JsonObject view(RoutingChange listed) {
-        if (listed instanceof RoutingChange.PutPolicy put) {
-            return PolicyViews.view(put.policy());
-        }
-        if (listed instanceof RoutingChange.Bind bind) {
-            BindingSpec spec = bind.binding();
-            return new JsonObject()
-                    .put("source", spec.source())
-                    .put("destination", spec.destination())
-                    .put("toExchange", spec.toExchange())
-                    .put("key", spec.key())
-                    .put("arguments", new JsonObject(new TreeMap<String, Object>(spec.arguments())));
-        }
-        ExchangeSpec spec = ((RoutingChange.DeclareExchange) listed).exchange();
-        JsonObject view = new JsonObject()
-                .put("name", spec.name())
-                .put("type", spec.type().label())
-                .put("durable", spec.durable())
-                .put("autoDelete", spec.autoDelete())
-                .put("internal", spec.internal())
-                .put("alternate", spec.alternate());
-        return spec.arguments().isEmpty()
-                ? view
-                : view.put("arguments", new JsonObject(new TreeMap<String, Object>(spec.arguments())));
     }
 }

@@ -1,11 +1,8 @@
 package io.sluice.tenantmanager.rest.queues;
 
-import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.StartPosition;
-import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionStats;
-import io.sluice.queuegroups.api.command.SeekCommand;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Reason;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
@@ -15,13 +12,10 @@ import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.QueuePath;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.Views;
-import io.sluice.tenantmanager.service.PartitionCalls;
 import io.sluice.tenantmanager.service.PartitionFigures;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Subscriptions of a topic. They are made by consumers, or with their queue. */
@@ -78,101 +72,27 @@ public final class SubscriptionHandlers {
     }
 
     public void patch(Request request) {
-        Refused refused = request.requester().refuse(request.path("group"), request.path("queue"));
-        if (refused != null) {
-            request.refuse(Problem.of(refused));
-            return;
-        }
         QueuePath at = QueuePath.find(state, request);
         if (at != null) {
-            pause(request, at, request.path("subscription"), request.body().getBoolean("paused"));
+            String name = request.path("subscription");
+            boolean paused = request.body().getBoolean("paused");
+            changes.run(
+                    request,
+                    changes.inShards().pause(at.tenant(), at.parts(), name, paused),
+                    JsonObject.of("queue", at.address(), "subscription", name, "paused", paused));
         }
-    }
-
-    private void pause(Request request, QueuePath at, String name, boolean paused) {
-        PartitionCalls.each(
-                        at.parts(),
-                        part -> shards.pauseSubscription(
-                                part.group().shard(),
-                                at.tenant().id(),
-                                part.group().id(),
-                                part.queue().id(),
-                                name,
-                                paused))
-                .onFailure(failure -> at.shardFailed(request, failure))
-                .onSuccess(known -> {
-                    if (!known.contains(true)) {
-                        request.refuse(
-                                Problem.notFound("queue " + at.address() + " has no subscription '" + name + "'"));
-                        return;
-                    }
-                    String target = at.tenant().name() + ":" + at.address() + "/" + name;
-                    changes.note(request, paused ? "pause subscription" : "resume subscription", target, "");
-                    request.answer(
-                            200,
-                            new JsonObject()
-                                    .put("queue", at.address())
-                                    .put("subscription", name)
-                                    .put("paused", paused));
-                });
     }
 
     public void seek(Request request) {
-        Refused refused = request.requester().refuse(request.path("group"), request.path("queue"));
-        if (refused != null) {
-            request.refuse(Problem.of(refused));
-            return;
-        }
         QueuePath at = QueuePath.find(state, request);
         StartPosition to = at == null ? null : target(request, at);
-        if (at == null || to == null) {
-            return;
+        if (at != null && to != null) {
+            String name = request.path("subscription");
+            changes.run(
+                    request,
+                    changes.inShards().seek(at.tenant(), at.parts(), name, to),
+                    JsonObject.of("queue", at.address(), "subscription", name, "to", to.toString()));
         }
-        String name = request.path("subscription");
-        changes.checked(
-                request,
-                changes.consequences().ofSeek(at.tenant().name(), at.parts(), name, to, request.requester()),
-                told -> seek(request, at, name, to, told));
-    }
-
-    private void seek(Request request, QueuePath at, String name, StartPosition to, UnaryOperator<JsonObject> told) {
-        PartitionCalls.each(
-                        at.parts(),
-                        part -> shards.seek(
-                                part.group().shard(),
-                                at.tenant().id(),
-                                part.group().id(),
-                                new SeekCommand(part.queue().id(), name, to)))
-                .map(SubscriptionHandlers::refusal)
-                .onFailure(failure -> at.shardFailed(request, failure))
-                .onSuccess(failed -> {
-                    if (failed.isPresent()) {
-                        String why = failed.get().message();
-                        request.refuse(
-                                failed.get().code() == ErrorCode.NOT_FOUND
-                                        ? Problem.notFound(why)
-                                        : invalidTarget(why));
-                        return;
-                    }
-                    changes.note(
-                            request,
-                            "seek subscription",
-                            at.tenant().name() + ":" + at.address() + "/" + name,
-                            "to " + to);
-                    request.answer(
-                            200,
-                            told.apply(
-                                    JsonObject.of("queue", at.address(), "subscription", name, "to", to.toString())));
-                });
-    }
-
-    /** A subscription need not be in all partitions. */
-    private static Optional<ShardEvent.Failed> refusal(List<Optional<ShardEvent.Failed>> answers) {
-        boolean known = answers.contains(Optional.empty());
-        return answers.stream()
-                .flatMap(Optional::stream)
-                .filter(failed -> !known || failed.code() != ErrorCode.NOT_FOUND)
-                .findFirst();
     }
 
     /** Null where the request was refused. */
@@ -213,9 +133,11 @@ public final class SubscriptionHandlers {
         String group = request.path("group");
         String queue = request.path("queue");
         String name = request.path("subscription");
-        changes.drop(
+        changes.run(
                 request,
-                new ControlCommand.DropSubscription(request.path("tenant"), group, queue, name, delete),
+                changes.inShards()
+                        .dropSubscription(new ControlCommand.DropSubscription(
+                                request.path("tenant"), group, queue, name, delete)),
                 new JsonObject()
                         .put("queue", group + "/" + queue)
                         .put("subscription", name)

@@ -3,14 +3,12 @@ package io.sluice.tenantmanager.rest.rabbit;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.RoutingChange;
-import io.sluice.queuegroups.api.ShardCommand;
-import io.sluice.queuegroups.api.command.ChangeRoutingCommand;
-import io.sluice.tenantmanager.api.RoutingAccess;
+import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
-import io.sluice.tenantmanager.rest.queues.RoutingHandlers;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
 import io.sluice.tenantmanager.rest.request.Problem;
-import io.sluice.tenantmanager.rest.request.Request;
+import io.sluice.tenantmanager.service.ChangeOrder;
+import io.sluice.tenantmanager.service.ChangeTerms;
 import io.sluice.tenantmanager.service.PartitionPolicies;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
@@ -18,7 +16,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 
 /** The policies of a vhost in RabbitMQ's JSON. Changes are checked and recorded as those of the admin API. */
@@ -39,40 +36,22 @@ record ManagedPolicies(DataShards shards, ChangeResponder changes) {
 
     Future<?> put(ManagementCall call) {
         RoutingChange change = new RoutingChange.PutPolicy(read(call));
-        return find(call).compose(earlier -> change(call, "put policy", change, earlier.isPresent() ? 204 : 201));
+        return find(call).compose(earlier -> change(call, change, earlier.isPresent() ? 204 : 201));
     }
 
     Future<?> delete(ManagementCall call) {
         return find(call)
                 .compose(found -> found.isEmpty()
                         ? Future.failedFuture(call.missing("policy"))
-                        : change(call, "delete policy", new RoutingChange.DeletePolicy(call.name()), 204));
+                        : change(call, new RoutingChange.DeletePolicy(call.name()), 204));
     }
 
-    private Future<Void> change(ManagementCall call, String action, RoutingChange change, int status) {
-        Request request = call.request();
-        GroupRecord group = call.group();
-        String denied =
-                RoutingAccess.denied(Objects.requireNonNull(request.caller().tenant()), group.name(), change);
-        if (denied != null) {
-            throw new ManagementCall.Declined(Problem.forbidden(denied));
-        }
-        String invalid = RoutingHandlers.invalid(call.state(), group, change);
-        if (invalid != null) {
-            throw new ManagementCall.Declined(Problem.invalid("", invalid));
-        }
-        ShardCommand command =
-                new ChangeRoutingCommand(change).forGroup(call.tenant().id(), group.id());
-        return call.await(group, shards.tell(group.shard(), command)).compose(failed -> {
-            if (failed.isPresent()) {
-                throw new ManagementCall.Declined(RoutingHandlers.problem(failed.get()));
-            }
-            JsonObject details = change instanceof RoutingChange.PutPolicy put
-                    ? view(call, put.policy())
-                    : JsonObject.of("name", call.name());
-            changes.note(request, action, call.tenant().name() + ":" + group.name(), details.encode());
-            return request.answer(status, Buffer.buffer());
-        });
+    private Future<Void> change(ManagementCall call, RoutingChange change, int status) {
+        ChangeOrder order = changes.inShards().routing().of(call.tenant(), call.group(), change);
+        return changes.perform(call.request(), order, ChangeTerms.UNTOLD)
+                .compose(outcome -> outcome.result() instanceof ControlResult.Refused refused
+                        ? Future.failedFuture(new ManagementCall.Declined(Problem.of(refused)))
+                        : call.request().answer(status, Buffer.buffer()));
     }
 
     private Future<Optional<PolicySpec>> find(ManagementCall call) {

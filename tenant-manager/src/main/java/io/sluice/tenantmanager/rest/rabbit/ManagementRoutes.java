@@ -32,12 +32,13 @@ public final class ManagementRoutes {
     private final ManagedQueues queues;
     private final ManagedPolicies policies;
 
-    public ManagementRoutes(ControlService control, TenantManagerEnvironment parts, Admission admission) {
+    public ManagementRoutes(
+            ControlService control, TenantManagerEnvironment parts, Admission admission, ChangeRequests changes) {
         this.state = control.state();
         this.cluster = parts.cluster();
         this.queues = new ManagedQueues(parts.shards(), admission);
-        ChangeResponder changes = new ChangeResponder(new ChangeRequests(control, parts.shards()));
-        this.policies = new ManagedPolicies(parts.shards(), changes);
+
+        this.policies = new ManagedPolicies(parts.shards(), new ChangeResponder(changes));
     }
 
     /** @param beforeBody as for the admin API, whose router this is */

@@ -1,25 +1,26 @@
 package io.sluice.tenantmanager.rest.request;
 
 import io.sluice.tenantmanager.control.command.ControlCommand;
-import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
+import io.sluice.tenantmanager.service.ChangeOrder;
 import io.sluice.tenantmanager.service.ChangeRequests;
+import io.sluice.tenantmanager.service.ChangeRequests.Outcome;
+import io.sluice.tenantmanager.service.ChangeTerms;
 import io.sluice.tenantmanager.service.Consequence;
-import io.sluice.tenantmanager.service.Consequences;
-import io.sluice.tenantmanager.service.Forecast;
+import io.sluice.tenantmanager.service.ShardChanges;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers requests that change something, once it is in force or after a while. */
+/** Takes requests through {@link ChangeRequests}, and answers once their change is in force, or after a while. */
 public final class ChangeResponder {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeResponder.class);
 
@@ -27,6 +28,10 @@ public final class ChangeResponder {
 
     public ChangeResponder(ChangeRequests changes) {
         this.changes = changes;
+    }
+
+    public ShardChanges inShards() {
+        return changes.inShards();
     }
 
     /**
@@ -37,182 +42,93 @@ public final class ChangeResponder {
         run(request, command, view, done -> null);
     }
 
-    /** Puts on record what the caller did elsewhere. */
-    public void note(Request request, String action, String target, String details) {
-        changes.perform(new ControlCommand.Note(action, target, details), request.requester(), 1)
-                .onFailure(
-                        failure -> LOG.warn("{} {} ({}) could not be put on record", action, target, details, failure));
-    }
-
     /** @param flaw why it did not come about after all, once nothing is open any more, or null */
     public void run(
             Request request,
             ControlCommand command,
             Function<Done, JsonObject> view,
             Function<Done, @Nullable Problem> flaw) {
-        if (request.dryRun() || consequences().mayDrop(command)) {
-            checked(request, forecast(request, command), told -> perform(request, command, view.andThen(told), flaw));
-        } else {
-            perform(request, command, view, flaw);
-        }
+        then(request, ChangeOrder.of(command), outcome -> {
+            Done done = (Done) outcome.result();
+            Supplier<JsonObject> body =
+                    () -> told(view.apply(done), outcome).put("changes", Views.changes(done.changes()));
+            Problem problem = outcome.inForce() ? flaw.apply(done) : null;
+            if (problem != null) {
+                request.refuse(problem);
+            } else if (outcome.inForce()) {
+                request.answer(done.created() ? 201 : 200, body);
+            } else {
+                pending(request, command, body);
+            }
+        });
     }
 
-    public Consequences consequences() {
-        return changes.consequences();
+    /** The same for a change in shards, whose answer is known. */
+    public void run(Request request, ChangeOrder order, JsonObject answer) {
+        then(request, order, outcome -> request.answer(200, told(answer, outcome)));
     }
 
-    private Future<Forecast> forecast(Request request, ControlCommand command) {
-        return request.dryRun()
-                ? changes.preview(command, request.requester()).map(found -> {
-                    if (found.result() instanceof Done done) {
-                        RetentionWarning.of(command, done.tenant()).ifPresent(request::warn);
+    /** Answers a refusal, a failure and a dry run itself. @param made goes on after the change */
+    public void then(Request request, ChangeOrder order, Consumer<Outcome> made) {
+        ChangeTerms terms = new ChangeTerms(
+                request.dryRun(),
+                request.isTrue("keepMessages"),
+                true,
+                request.asynchronous() ? 1 : ChangeRequests.CONFIRM_WAIT_MS);
+        perform(request, order, terms)
+                .map(outcome -> {
+                    if (outcome.result() instanceof Refused refused) {
+                        request.refuse(Problem.of(refused));
+                    } else if (outcome.result() instanceof Done done) {
+                        if (order instanceof ChangeOrder.Logged logged) {
+                            RetentionWarning.of(logged.command(), done.tenant()).ifPresent(request::warn);
+                        }
+                        if (terms.dryRun()) {
+                            request.answer(200, () -> preview(done, outcome.consequences()));
+                        } else {
+                            made.accept(outcome);
+                        }
                     }
-                    return found;
+                    return outcome;
                 })
-                : consequences().of(command, request.requester());
-    }
-
-    /**
-     * Answers a dry run, or refuses a change for what it drops, or has it made.
-     *
-     * @param change gets a function that adds the consequences to its answer
-     */
-    public void checked(Request request, Future<Forecast> forecast, Consumer<UnaryOperator<JsonObject>> change) {
-        forecast.compose(found -> request.offLoop(() -> {
-                    if (request.dryRun()) {
-                        preview(request, found);
-                    } else {
-                        found.refusal(request.isTrue("force"), request.isTrue("keepMessages"))
-                                .ifPresentOrElse(
-                                        refused -> request.refuse(Problem.of(refused)),
-                                        () -> change.accept(
-                                                answer -> found.consequences().isEmpty()
-                                                        ? answer
-                                                        : withConsequences(answer, found)));
-                    }
-                    return found;
-                }))
                 .onFailure(failure -> failed(request, failure));
     }
 
-    private static JsonObject withConsequences(JsonObject answer, Forecast forecast) {
-        return answer.put("consequences", Views.array(forecast.consequences(), each -> {
+    /** For one step of a request, under other terms than it names. Answers nothing. */
+    public Future<Outcome> perform(Request request, ChangeOrder order, ChangeTerms terms) {
+        return changes.perform(order, request.requester(), terms);
+    }
+
+    private static JsonObject told(JsonObject answer, Outcome outcome) {
+        if (!outcome.notReached().isEmpty()) {
+            answer.put("nodesNotReached", new JsonArray(outcome.notReached()));
+        }
+        return outcome.consequences().isEmpty() ? answer : answer.put("consequences", view(outcome.consequences()));
+    }
+
+    private static JsonArray view(List<Consequence> consequences) {
+        return Views.array(consequences, each -> {
             JsonObject view = JsonObject.of("what", each.what(), "drops", each.drops());
             if (each.drops() && each.messages() != Consequence.UNCOUNTED) {
                 view.put("messages", each.messages());
             }
             return each.wayBack().isEmpty() ? view : view.put("wayBack", each.wayBack());
-        }));
-    }
-
-    private void perform(
-            Request request,
-            ControlCommand command,
-            Function<Done, JsonObject> view,
-            Function<Done, @Nullable Problem> flaw) {
-        changes.perform(
-                        command,
-                        request.requester().forcing(),
-                        request.asynchronous() ? 1 : ChangeRequests.CONFIRM_WAIT_MS)
-                .onFailure(failure -> failed(request, failure))
-                .onSuccess(outcome -> {
-                    if (outcome.result() instanceof Refused refused) {
-                        request.refuse(Problem.of(refused));
-                    } else if (outcome.result() instanceof Done done) {
-                        RetentionWarning.of(command, done.tenant()).ifPresent(request::warn);
-                        answer(
-                                request,
-                                command,
-                                done,
-                                outcome.inForce(),
-                                view.andThen(json -> withNotReached(json, outcome.notReached())),
-                                flaw);
-                    }
-                });
-    }
-
-    private static JsonObject withNotReached(JsonObject answer, List<String> nodes) {
-        return nodes.isEmpty() ? answer : answer.put("nodesNotReached", new JsonArray(nodes));
-    }
-
-    /** Drops the messages of a queue. */
-    public void purge(Request request, ControlCommand.PurgeQueue command, JsonObject answer) {
-        checked(
-                request,
-                forecast(request, command),
-                told -> answer(request, changes.purge(command, request.requester(), false), told.apply(answer)));
-    }
-
-    /** Drops the messages of a subscription, or all of it. */
-    public void drop(Request request, ControlCommand.DropSubscription command, JsonObject answer) {
-        checked(
-                request,
-                forecast(request, command),
-                told -> answer(request, changes.dropSubscription(command, request.requester()), told.apply(answer)));
-    }
-
-    private static void answer(Request request, Future<ControlResult> outcome, JsonObject answer) {
-        outcome.onFailure(failure -> failed(request, failure)).onSuccess(result -> {
-            if (result instanceof Refused refused) {
-                request.refuse(Problem.of(refused));
-            } else {
-                request.answer(200, answer);
-            }
         });
     }
 
-    private static void preview(Request request, Forecast forecast) {
-        ControlResult result = forecast.result();
-        if (result instanceof Refused refused) {
-            request.refuse(Problem.of(refused));
-        } else if (result instanceof Done done) {
-            request.answer(
-                    200,
-                    withConsequences(
-                                    JsonObject.of(
-                                            "dryRun",
-                                            true,
-                                            "created",
-                                            done.created(),
-                                            "changes",
-                                            Views.changes(done.changes())),
-                                    forecast)
-                            .put("drops", forecast.consequences().stream().anyMatch(Consequence::drops))
-                            .put("needsForce", forecast.consequences().stream().anyMatch(Consequence::needsForce)));
-        }
+    private static JsonObject preview(Done done, List<Consequence> consequences) {
+        return JsonObject.of("dryRun", true, "created", done.created(), "changes", Views.changes(done.changes()))
+                .put("consequences", view(consequences))
+                .put("drops", consequences.stream().anyMatch(Consequence::drops))
+                .put("needsForce", consequences.stream().anyMatch(Consequence::needsForce));
     }
 
-    private static void answer(
-            Request request,
-            ControlCommand command,
-            Done done,
-            boolean inForce,
-            Function<Done, JsonObject> view,
-            Function<Done, @Nullable Problem> flaw) {
-        Problem problem = inForce ? flaw.apply(done) : null;
-        if (problem != null) {
-            request.refuse(problem);
-        } else if (inForce) {
-            request.answer(
-                    done.created() ? 201 : 200, () -> view.apply(done).put("changes", Views.changes(done.changes())));
-        } else {
-            pending(request, command, done, view);
-        }
-    }
-
-    private static void pending(Request request, ControlCommand command, Done done, Function<Done, JsonObject> view) {
-        String target = command.target();
-        int colon = target.indexOf(':');
+    private static void pending(Request request, ControlCommand command, Supplier<JsonObject> body) {
         String see = request.caller().isOperator()
-                ? "/v1/pending?tenant=" + (colon < 0 ? target : target.substring(0, colon))
+                ? "/v1/pending?tenant=" + command.target().split(":", 2)[0]
                 : request.ctx().request().path();
         request.ctx().response().putHeader("Location", see);
-        request.answer(
-                202,
-                () -> view.apply(done)
-                        .put("changes", Views.changes(done.changes()))
-                        .put("status", "pending")
-                        .put("see", see));
+        request.answer(202, () -> body.get().put("status", "pending").put("see", see));
     }
 
     /** Answers what went wrong behind the interface. */

@@ -78,9 +78,8 @@ public final class OffboardingHandlers {
         // The log decides whether it exists, since this replica may lag.
         Future<Optional<TenantContents>> counted =
                 known == null ? Future.succeededFuture(Optional.empty()) : counter.count(known);
-        counted.eventually(() -> expiry.beforeLockout(keepMs == 0 || request.dryRun() ? null : known))
-                .onSuccess(contents -> retire(
-                        request, known, new OffboardingCommand.RetireTenant(name, keepMs, contents.orElse(null))));
+        counted.onSuccess(contents ->
+                retire(request, known, new OffboardingCommand.RetireTenant(name, keepMs, contents.orElse(null))));
     }
 
     /** Without keepMs, lack of room is no reason to refuse: released programs delete tenants to get room. */

@@ -6,6 +6,7 @@ import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.LimitCommand;
 import io.sluice.tenantmanager.control.identity.ClientTrust;
+import io.sluice.tenantmanager.control.identity.Key;
 import io.sluice.tenantmanager.control.limits.Amount;
 import io.sluice.tenantmanager.control.limits.LimitName;
 import io.sluice.tenantmanager.control.limits.LimitPatch;
@@ -15,8 +16,6 @@ import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.directory.KeyMaterial;
 import io.sluice.tenantmanager.lists.HeapList;
-import io.sluice.tenantmanager.rest.access.DefinitionAccess;
-import io.sluice.tenantmanager.rest.access.LimitRuleAccess;
 import io.sluice.tenantmanager.rest.identity.IdentityBodies;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
 import io.sluice.tenantmanager.rest.request.LimitRuleBodies;
@@ -134,12 +133,12 @@ public final class TenantHandlers {
         RequestReader reader = new RequestReader(material);
         JsonObject body = request.body();
         TenantDeclarations.checkSigning(tenant, body);
-        DefinitionAccess access = new DefinitionAccess(request, tenant);
+
         List<ControlCommand.GroupSpec> groups =
                 reader.groups(body, state.cluster().version());
         List<ControlCommand.KeySpec> keys =
-                reader.keys(body).stream().filter(access::changes).toList();
-        Problem problem = access.check(body, reader.limits(body, false), groups, keys);
+                reader.keys(body).stream().filter(spec -> changes(tenant, spec)).toList();
+        Problem problem = DefinitionSettings.check(tenant, body, reader.limits(body, false));
         if (problem != null) {
             request.refuse(problem);
             return;
@@ -156,6 +155,12 @@ public final class TenantHandlers {
                 shards.count(),
                 material.account());
         changes.run(request, command, done -> onboarded(done, reader.keys()));
+    }
+
+    /** Whether the key is new, or gets other permissions. */
+    private static boolean changes(TenantRecord tenant, ControlCommand.KeySpec spec) {
+        Key known = tenant.keys().get(spec.name());
+        return known == null || !known.permissions().equals(spec.permissions());
     }
 
     public void patch(Request request) {
@@ -182,18 +187,11 @@ public final class TenantHandlers {
         }
         LimitCommand.PatchRules patch = LimitRuleBodies.patch(
                 tenant.name(), request.body(), request.caller().tenant() != null);
-        Problem problem = LimitRuleAccess.check(request.caller(), tenant, state.effectiveLimits(tenant), patch);
-        if (problem == null) {
-            changes.run(request, patch, this::now);
-        } else {
-            request.refuse(problem);
-        }
+        changes.run(request, patch, this::now);
     }
 
     public void suspend(Request request) {
-        String name = request.path("tenant");
-        expiry.beforeLockout(state.tenant(name))
-                .onSuccess(told -> changes.run(request, new ControlCommand.SuspendTenant(name, true), this::now));
+        changes.run(request, new ControlCommand.SuspendTenant(request.path("tenant"), true), this::now);
     }
 
     public void resume(Request request) {

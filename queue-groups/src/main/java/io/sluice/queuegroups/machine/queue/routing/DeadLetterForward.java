@@ -34,6 +34,7 @@ public final class DeadLetterForward {
     private final RoutingBudget budget;
     private final RoutedMessages messages;
     private final boolean overLimit;
+    private final boolean farOverLimit;
 
     public DeadLetterForward(GroupContext context, Queues queues, MessageScanner scanner, CommandReader command) {
         this.queues = queues;
@@ -42,6 +43,7 @@ public final class DeadLetterForward {
         this.budget = new RoutingBudget(context, false);
         this.messages = new RoutedMessages(context, queues, scanner, entry, budget);
         this.overLimit = (command.flags() & ShardCommand.OVER_LIMIT) != 0;
+        this.farOverLimit = (command.flags() & ShardCommand.FAR_OVER_LIMIT) != 0;
     }
 
     /** Returns how many messages left the outbox. A repeated or late command changes nothing. */
@@ -82,8 +84,9 @@ public final class DeadLetterForward {
             countDrop(queues.named(route.queue()));
             return true;
         }
-        return !(overLimit && !route.endsDelay() && multiplies(targets))
-                && messages.storeDeadLetter(targets, MessageFormat.flags(entry, at));
+        // A loop through one queue, or through redrives, leaves a copy in the others at each turn.
+        boolean waits = overLimit && multiplies(targets) || farOverLimit && targets.size() > 1;
+        return (!waits || route.endsDelay()) && messages.storeDeadLetter(targets, MessageFormat.flags(entry, at));
     }
 
     /** No client publishes these copies, so no quota would stop queues that feed each other. */

@@ -1,28 +1,25 @@
-package io.sluice.tenantmanager.rest.access;
+package io.sluice.tenantmanager.service;
 
 import io.sluice.tenantmanager.api.Permissions;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.TopicRules;
-import io.sluice.tenantmanager.rest.request.Caller;
-import io.sluice.tenantmanager.rest.request.Problem;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A tenant's key makes, changes and revokes no key that may do more than itself. */
-public final class GrantedKeys {
+final class GrantedKeys {
     private GrantedKeys() {}
 
-    /** The refusal where the caller lacks one of the permissions, or null. */
-    public static @Nullable Problem check(Caller caller, List<String> permissions) {
-        Principal key = caller.tenant();
-        if (key == null) {
-            return null;
+    /** Why the key may not make or change a key or login with these permissions, or null. */
+    static @Nullable String denied(Principal key, List<String> permissions) {
+        if (!key.permissions().mayManageKeys()) {
+            return "key '" + key.keyName() + "' needs the permission manage:keys for this";
         }
         return permissions.stream()
                 .filter(permission -> !covers(key.permissions(), TopicRules.withoutFilter(permission)))
                 .findFirst()
-                .map(permission -> Problem.forbidden("key '" + key.keyName() + "' can't make or change a key that has "
-                        + permission + ", which it does not have itself"))
+                .map(permission -> "key '" + key.keyName() + "' can't make or change a key that has " + permission
+                        + ", which it does not have itself")
                 .orElse(null);
     }
 

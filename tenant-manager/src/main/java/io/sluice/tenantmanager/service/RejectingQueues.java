@@ -1,4 +1,4 @@
-package io.sluice.tenantmanager.rest.queues;
+package io.sluice.tenantmanager.service;
 
 import io.sluice.protocol.NamePattern;
 import io.sluice.protocol.OverflowPolicy;

@@ -1,0 +1,90 @@
+package io.sluice.tenantmanager.api;
+
+import io.sluice.protocol.Partitions;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a key from reading or writing messages by sending them from one queue to another. The key must not gain by it:
+ * if it may read the target, it must be allowed to read the source, and if it may write the source, it must be allowed
+ * to write the target. A key that only manages gains nothing, and is never refused here.
+ *
+ * <p>Each method returns the reason of a refusal, for people, or null.
+ */
+public final class FlowAccess {
+    /** As a source or target: any queue or exchange of the group. */
+    static final String ANY = "*";
+
+    private FlowAccess() {}
+
+    /** For messages that wait: a redrive, or an undeletion under another name. */
+    public static @Nullable String deniedMove(Principal key, String group, String from, String to) {
+        return denied(
+                key, group, from, to, reads(key, group, to), key.permissions().mayPublish(group, to));
+    }
+
+    /** For a group that returns under another name, with its messages and its routes. */
+    public static @Nullable String deniedGroupMove(Principal key, String from, String to) {
+        Permissions may = key.permissions();
+        String subject = "group '" + from + "' cannot become '" + to + "'";
+        if (reads(key, to, ANY) && !(may.mayConsume(from, ANY) && may.mayConsume(to, ANY))) {
+            return refusal(key, subject, "read", "consume:" + from + "/* and consume:" + to + "/*");
+        }
+        return (writes(key, from, ANY) || writes(key, to, ANY)) && !may.mayPublish(to, ANY)
+                ? refusal(key, subject, "write", "publish:" + to + "/*")
+                : null;
+    }
+
+    /**
+     * For dead letters, alternates and bindings. A key may route to a target that it manages and consumes, as a
+     * consumer does with its own queue.
+     *
+     * @param toExchange whether the target passes messages on, perhaps to any queue
+     */
+    public static @Nullable String deniedRoute(
+            Principal key, String group, String from, String to, boolean toExchange) {
+        boolean mayWrite = key.permissions().mayPublish(group, to) || owns(key, group, to);
+        return denied(key, group, from, to, reads(key, group, toExchange ? ANY : to), mayWrite);
+    }
+
+    private static @Nullable String denied(
+            Principal key, String group, String from, String to, boolean readsTarget, boolean mayWriteTarget) {
+        String prefix = Partitions.home(group) + "/";
+        String subject = "messages of " + prefix + from + " cannot go to " + prefix + to;
+        if (readsTarget && !key.permissions().mayConsume(group, from)) {
+            return refusal(key, subject, "read", "consume:" + prefix + from);
+        }
+        return writes(key, group, from) && !mayWriteTarget
+                ? refusal(key, subject, "write", "publish:" + prefix + to)
+                : null;
+    }
+
+    /** Whether it gets some of the messages there. */
+    private static boolean reads(Principal key, String group, String name) {
+        Permissions may = key.permissions();
+        return (name.equals(ANY) ? may.mayConsumeIn(group) : may.mayConsume(group, name))
+                || coversTopics(may.consumeTopics(), group, name);
+    }
+
+    /** Whether its messages can get there, also by a route of its own. */
+    private static boolean writes(Principal key, String group, String name) {
+        Permissions may = key.permissions();
+        return may.mayPublish(group, name)
+                || coversTopics(may.publishTopics(), group, name)
+                || (name.equals(ANY) || owns(key, group, name)) && may.mayPublishIn(group);
+    }
+
+    private static boolean owns(Principal key, String group, String name) {
+        return key.permissions().mayManage(group, name) && key.permissions().mayConsume(group, name);
+    }
+
+    private static boolean coversTopics(TopicRules rules, String group, String name) {
+        return !rules.filters().isEmpty()
+                && group.equals(TopicRules.QUEUE.group())
+                && (name.equals(ANY) || name.equals(TopicRules.QUEUE.queue()));
+    }
+
+    private static String refusal(Principal key, String subject, String verb, String needed) {
+        return subject + ", since key '" + key.keyName() + "' could then " + verb + " beyond its permissions: it needs "
+                + needed + ", or ask the operator";
+    }
+}

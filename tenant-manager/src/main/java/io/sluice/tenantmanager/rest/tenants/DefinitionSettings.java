@@ -1,0 +1,36 @@
+package io.sluice.tenantmanager.rest.tenants;
+
+import io.sluice.tenantmanager.control.limits.LimitPatch;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.rest.request.LimitRuleBodies;
+import io.sluice.tenantmanager.rest.request.Problem;
+import io.vertx.core.json.JsonObject;
+import org.jspecify.annotations.Nullable;
+
+/** The settings of a tenant in its own definition. The definition may repeat them, but only operators change them. */
+final class DefinitionSettings {
+    private DefinitionSettings() {}
+
+    /** Why the definition is refused, or null. */
+    static @Nullable Problem check(TenantRecord tenant, JsonObject body, LimitPatch limits) {
+        String setting = changed(tenant, body, limits);
+        if (setting != null) {
+            return Problem.forbidden(
+                    "only the operator changes '" + setting + "' of a tenant: leave it out, or repeat its value");
+        }
+        return body.containsKey(LimitRuleBodies.FIELD)
+                ? Problem.invalid(LimitRuleBodies.FIELD, "leave them out, and set them with PATCH …/limit-rules")
+                : null;
+    }
+
+    private static @Nullable String changed(TenantRecord tenant, JsonObject body, LimitPatch limits) {
+        if (!body.getString("plan", tenant.plan()).equals(tenant.plan())) {
+            return "plan";
+        } else if (!body.getString("displayName", tenant.displayName()).equals(tenant.displayName())) {
+            return "displayName";
+        } else if (body.getInteger("weight", tenant.weight()) != tenant.weight()) {
+            return "weight";
+        }
+        return tenant.limits().patched(limits).equals(tenant.limits()) ? null : "limits";
+    }
+}

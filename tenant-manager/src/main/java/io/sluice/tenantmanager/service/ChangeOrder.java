@@ -1,0 +1,63 @@
+package io.sluice.tenantmanager.service;
+
+import io.sluice.tenantmanager.api.Principal;
+import io.sluice.tenantmanager.control.command.ControlCommand;
+import io.sluice.tenantmanager.control.command.ControlCommand.Note;
+import io.sluice.tenantmanager.control.command.ControlResult;
+import io.sluice.tenantmanager.control.command.ControlResult.Done;
+import io.sluice.tenantmanager.control.command.ControlResult.Refused;
+import io.vertx.core.Future;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** A change that has yet to pass {@link ChangeRequests#perform}. Nothing else may call its functions. */
+public sealed interface ChangeOrder {
+    static ChangeOrder of(ControlCommand command) {
+        return new Logged(command, null);
+    }
+
+    /**
+     * A change that the control log decides and records.
+     *
+     * @param atShards what follows once it is logged; null if the control shard's own tasks do all
+     */
+    record Logged(ControlCommand command, @Nullable BiFunction<Done, Requester, Future<ControlResult>> atShards)
+            implements ChangeOrder {}
+
+    /**
+     * A change of what only a shard or a gateway has.
+     *
+     * @param note its audit record
+     * @param denial why a key may not ask for it, or null
+     * @param invalid why nobody may ask for it, or null
+     * @param forecast what it would drop; null if it drops nothing
+     * @param act makes it, and answers a silent shard with a refusal
+     */
+    record Direct(
+            Note note,
+            Function<Principal, @Nullable String> denial,
+            @Nullable Refused invalid,
+            @Nullable Function<Requester, Future<Forecast>> forecast,
+            Function<Requester, Future<Made>> act)
+            implements ChangeOrder {}
+
+    /**
+     * What a {@link Direct} change did.
+     *
+     * @param recorded whether it gets its audit record; not if it changed nothing
+     * @param count the messages that it concerned, where its answer tells them
+     */
+    record Made(@Nullable Refused refused, boolean recorded, long count) {
+        static final Made CHANGED = new Made(null, true, 0);
+        static final Made UNRECORDED = new Made(null, false, 0);
+
+        static Made of(Refused refused) {
+            return new Made(refused, false, 0);
+        }
+
+        static Made messages(long count) {
+            return new Made(null, count > 0, count);
+        }
+    }
+}

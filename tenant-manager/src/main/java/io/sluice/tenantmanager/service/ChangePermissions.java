@@ -1,0 +1,192 @@
+package io.sluice.tenantmanager.service;
+
+import io.sluice.protocol.Partitions;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.tenantmanager.api.FlowAccess;
+import io.sluice.tenantmanager.api.Principal;
+import io.sluice.tenantmanager.api.RoutingAccess;
+import io.sluice.tenantmanager.control.command.ControlCommand;
+import io.sluice.tenantmanager.control.command.ControlCommand.GroupSpec;
+import io.sluice.tenantmanager.control.command.ControlCommand.KeySpec;
+import io.sluice.tenantmanager.control.command.ControlCommand.QueueSpec;
+import io.sluice.tenantmanager.control.command.ControlResult.Refused;
+import io.sluice.tenantmanager.control.command.IdentityCommand;
+import io.sluice.tenantmanager.control.command.KeepingCommand;
+import io.sluice.tenantmanager.control.command.LimitCommand;
+import io.sluice.tenantmanager.control.identity.ClientTrust;
+import io.sluice.tenantmanager.control.limits.LimitPatch;
+import io.sluice.tenantmanager.control.rules.KeepingRules;
+import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.control.tenants.DeletedItem;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueueRecord;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which commands a tenant's key may log. A command that is not named here is for operators alone. Safe for any thread.
+ */
+record ChangePermissions(ControlState state) {
+    private static final String ALL = "*";
+
+    /** @param key null for an operator */
+    @Nullable
+    Refused refuse(ControlCommand command, @Nullable Principal key) {
+        if (key == null) {
+            return null;
+        }
+        String name = command.target().split(":", 2)[0];
+        TenantRecord tenant = state.tenant(name);
+        if (tenant == null || tenant.id() != key.tenantId()) {
+            return Refused.notFound("there is no tenant '" + name + "'");
+        } else if (command instanceof LimitCommand.PatchRules patch) {
+            return LimitRuleAccess.check(key, tenant, state.effectiveLimits(tenant), patch);
+        } else if (command instanceof KeepingCommand.UndeleteItem undelete) {
+            return ofItems(tenant, List.of(undelete.id()), item -> ofReturn(key, tenant, item, undelete));
+        } else if (command instanceof KeepingCommand.EraseItems erase) {
+            return ofItems(tenant, erase.ids(), item -> ofItem(key, tenant, item));
+        }
+        return Refused.forbidden(ofQueues(key, tenant, command));
+    }
+
+    private @Nullable String ofQueues(Principal key, TenantRecord tenant, ControlCommand command) {
+        if (command instanceof ControlCommand.PutQueue put) {
+            return ofQueue(key, tenant, put.group(), put.queue());
+        } else if (command instanceof ControlCommand.PutGroup put) {
+            return ofGroup(key, tenant, put.group());
+        } else if (command instanceof ControlCommand.PutTenant put && namesNoSetting(put)) {
+            String denied = first(put.groups().stream().map(group -> ofGroup(key, tenant, group)));
+            return denied != null ? denied : first(put.keys().stream().map(spec -> ofKey(key, tenant, spec)));
+        } else if (command instanceof KeepingCommand.RetireItem retire) {
+            return ofQueues(key, tenant, retire.forGood());
+        } else if (command instanceof ControlCommand.DeleteGroup delete) {
+            return manage(key, delete.group(), ALL);
+        } else if (command instanceof ControlCommand.DeleteQueue delete) {
+            return manage(key, delete.group(), delete.queue());
+        } else if (command instanceof ControlCommand.PurgeQueue purge) {
+            return manage(key, purge.group(), purge.queue());
+        } else if (command instanceof ControlCommand.DropSubscription drop) {
+            return manage(key, drop.group(), drop.queue());
+        }
+        return ofLogins(key, tenant, command);
+    }
+
+    private static boolean namesNoSetting(ControlCommand.PutTenant put) {
+        return put.mustExist()
+                && put.displayName() == null
+                && put.plan() == null
+                && put.weight() == null
+                && put.limits().equals(LimitPatch.NOTHING);
+    }
+
+    private static @Nullable String ofGroup(Principal key, TenantRecord tenant, GroupSpec group) {
+        String denied = manage(key, group.name(), ALL);
+        return denied != null
+                ? denied
+                : first(group.queues().stream().map(queue -> ofQueue(key, tenant, group.name(), queue)));
+    }
+
+    private static @Nullable String ofQueue(Principal key, TenantRecord tenant, String group, QueueSpec spec) {
+        GroupRecord home = tenant.groups().get(group);
+        QueueRecord before = home == null ? null : home.queues().get(spec.name());
+        String denied = manage(key, group, spec.name());
+        return denied != null
+                ? denied
+                : RoutingAccess.denied(
+                        key,
+                        group,
+                        spec.name(),
+                        before == null ? QueueOptions.DEFAULT : before.options(),
+                        spec.options());
+    }
+
+    private @Nullable Refused ofItems(
+            TenantRecord tenant, List<Long> ids, Function<DeletedItem, @Nullable String> denial) {
+        Map<Long, DeletedItem> kept = state.offboarding().items().of(tenant.id());
+        List<DeletedItem> items =
+                ids.stream().map(kept::get).filter(Objects::nonNull).toList();
+        return items.size() < ids.size()
+                ? KeepingRules.notKept()
+                : Refused.forbidden(first(items.stream().map(denial)));
+    }
+
+    static @Nullable String ofItem(Principal key, TenantRecord tenant, DeletedItem item) {
+        return manage(key, tenant.present(item.home()).name(), item.isGroup() ? ALL : item.queue());
+    }
+
+    /** Under another name, its messages and its routes come under other permissions. */
+    private static @Nullable String ofReturn(
+            Principal key, TenantRecord tenant, DeletedItem item, KeepingCommand.UndeleteItem to) {
+        String group = tenant.present(item.home()).name();
+        String denied =
+                first(Stream.of(ofItem(key, tenant, item), manage(key, to.group(), item.isGroup() ? ALL : to.queue())));
+        if (denied != null || group.equals(to.group()) && item.queue().equals(to.queue())) {
+            return denied;
+        } else if (item.isGroup()) {
+            return FlowAccess.deniedGroupMove(key, group, to.group());
+        }
+        Map<String, Object> options = item.queueIn(item.home()).options().toMap();
+        return first(Stream.of(
+                FlowAccess.deniedMove(key, group, item.queue(), to.queue()),
+                RoutingAccess.denied(key, group, to.queue(), QueueOptions.DEFAULT, options)));
+    }
+
+    private @Nullable String ofLogins(Principal key, TenantRecord tenant, ControlCommand command) {
+        ClientTrust trust = state.identities().trustOf(tenant.name());
+        if (command instanceof ControlCommand.AddKey add) {
+            return GrantedKeys.denied(key, add.key().permissions());
+        } else if (command instanceof ControlCommand.AddDeviceKeys add) {
+            return GrantedKeys.denied(key, add.permissions());
+        } else if (command instanceof ControlCommand.RotateKey rotate) {
+            return GrantedKeys.denied(key, permissionsOf(tenant, rotate.key(), false));
+        } else if (command instanceof ControlCommand.EndSecret end) {
+            return GrantedKeys.denied(key, permissionsOf(tenant, end.key(), false));
+        } else if (command instanceof ControlCommand.RevokeKey revoke) {
+            return GrantedKeys.denied(key, permissionsOf(tenant, revoke.key(), revoke.made()));
+        } else if (command instanceof IdentityCommand.PutTrust put) {
+            return first(Stream.of(trust, put.trust()).map(each -> GrantedKeys.denied(key, permissionsOf(each))));
+        } else if (command instanceof IdentityCommand.RevokeLogin) {
+            return GrantedKeys.denied(key, permissionsOf(trust));
+        }
+        return operatorsOnly(key);
+    }
+
+    private static @Nullable String ofKey(Principal key, TenantRecord tenant, KeySpec spec) {
+        return first(Stream.of(spec.permissions(), permissionsOf(tenant, spec.name(), false))
+                .map(permissions -> GrantedKeys.denied(key, permissions)));
+    }
+
+    private static List<String> permissionsOf(TenantRecord tenant, String name, boolean withAllItMade) {
+        return Stream.ofNullable(tenant.keys().get(name))
+                .flatMap(known -> withAllItMade ? tenant.withAllItMade(known).stream() : Stream.of(known))
+                .flatMap(each -> each.permissions().stream())
+                .toList();
+    }
+
+    private static List<String> permissionsOf(ClientTrust trust) {
+        return trust.rules().stream()
+                .flatMap(rule -> rule.permissions().stream())
+                .toList();
+    }
+
+    static String operatorsOnly(Principal key) {
+        return "only the operator may do this, and key '" + key.keyName() + "' is a tenant's: send the admin token";
+    }
+
+    /** Why the key may not change that queue, or null. */
+    static @Nullable String manage(Principal key, String group, String queue) {
+        return key.permissions().mayManage(group, queue)
+                ? null
+                : "key '" + key.keyName() + "' needs the permission manage:" + Partitions.home(group) + "/" + queue
+                        + " for this";
+    }
+
+    static @Nullable String first(Stream<@Nullable String> denials) {
+        return denials.filter(Objects::nonNull).findFirst().orElse(null);
+    }
+}

@@ -1,0 +1,108 @@
+package io.sluice.tenantmanager.service;
+
+import io.sluice.protocol.DelayHeader;
+import io.sluice.protocol.LocalQueueIds;
+import io.sluice.queuegroups.api.QueueSurvey;
+import io.sluice.tenantmanager.control.command.ControlCommand;
+import io.sluice.tenantmanager.control.command.ControlResult.Refused;
+import io.sluice.tenantmanager.control.command.KeepingCommand;
+import io.sluice.tenantmanager.control.limits.LimitName;
+import io.sluice.tenantmanager.control.limits.LimitSettings;
+import io.sluice.tenantmanager.control.rules.KeepingRules;
+import io.sluice.tenantmanager.control.tenants.DeletedItem;
+import io.sluice.tenantmanager.control.tenants.KeptContents;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.spi.DataShards;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.Optional;
+import java.util.function.LongUnaryOperator;
+
+/**
+ * Refuses a key's undeletion if the messages or the local queues that return do not fit their quotas. What is kept
+ * counts against none, so deleting and undeleting would lift them. An operator can bring back anything. Safe for any
+ * thread.
+ *
+ * @param storedBytes of the tenant with that id, as last reported
+ */
+record ReturnQuotas(Vertx vertx, ControlService control, DataShards shards, LongUnaryOperator storedBytes) {
+    /** By then, the reports have the deletion itself, and whatever made room for the return. */
+    private static final long NEXT_REPORT_MS = 2_500;
+
+    private record Returning(long bytes, long localQueues) {}
+
+    Future<Optional<Refused>> check(ControlCommand command, Requester requester) {
+        if (requester.key() == null || !(command instanceof KeepingCommand.UndeleteItem undelete)) {
+            return Future.succeededFuture(Optional.empty());
+        }
+        TenantRecord tenant = control.state().tenant(undelete.tenant());
+        DeletedItem item = tenant == null
+                ? null
+                : control.state().offboarding().items().of(tenant.id()).get(undelete.id());
+        if (tenant == null || item == null) {
+            return Future.succeededFuture(Optional.of(KeepingRules.notKept()));
+        }
+        LimitSettings limits = control.state().effectiveLimits(tenant);
+        if (limits.quota(LimitName.STORAGE_BYTES) < 0 && limits.quota(LimitName.QUEUES) < 0) {
+            return Future.succeededFuture(Optional.empty());
+        }
+        return count(tenant, item)
+                .compose(found -> excess(tenant, item, found).isEmpty()
+                        ? Future.succeededFuture(Optional.<Refused>empty())
+                        : vertx.timer(NEXT_REPORT_MS).map(later -> excess(tenant, item, found)))
+                .otherwise(failure -> Optional.of(requester.unanswered(item.home(), failure)));
+    }
+
+    /** Asks the shards, since messages can arrive between the count of a deletion and the deletion itself. */
+    private Future<Returning> count(TenantRecord tenant, DeletedItem item) {
+        Surveys surveys = new Surveys(control.state(), shards);
+        KeptContents counted = item.contents();
+        return PartitionCalls.each(
+                        item.parts(),
+                        tenant::present,
+                        part -> item.isGroup()
+                                ? surveys.all(part)
+                                : surveys.one(
+                                        tenant.present(part), item.queueIn(part).id()))
+                .map(found -> found.stream()
+                        .flatMap(survey -> survey.queues().stream())
+                        .toList())
+                .map(rows -> new Returning(
+                        // A node of format 4 has no row for a deleted queue.
+                        rows.isEmpty() && counted != null
+                                ? counted.bytes()
+                                : rows.stream()
+                                        .mapToLong(QueueSurvey.Surveyed::bytes)
+                                        .sum(),
+                        rows.stream().filter(ReturnQuotas::isOfClient).count()));
+    }
+
+    private static boolean isOfClient(QueueSurvey.Surveyed row) {
+        return LocalQueueIds.isLocal(row.queueId()) && !DelayHeader.isDelayQueue(row.name());
+    }
+
+    private Optional<Refused> excess(TenantRecord tenant, DeletedItem item, Returning returning) {
+        long stored = storedBytes.applyAsLong(tenant.id());
+        Optional<Refused> refused = excess(tenant, item, LimitName.STORAGE_BYTES, stored, returning.bytes);
+        if (refused.isPresent() || returning.localQueues == 0) {
+            return refused;
+        }
+        long queues = tenant.queueCount()
+                + shards.census(tenant.id())
+                        .map(held -> held.counts().localQueues())
+                        .orElse(0);
+        return excess(
+                tenant, item, LimitName.QUEUES, queues, item.home().queues().size() + returning.localQueues);
+    }
+
+    private Optional<Refused> excess(TenantRecord tenant, DeletedItem item, LimitName limit, long used, long more) {
+        long most = control.state().effectiveLimits(tenant).quota(limit);
+        return most < 0 || more == 0 || used + more <= most
+                ? Optional.empty()
+                : Optional.of(Refused.quota(
+                        limit.label(),
+                        "quota '" + limit.label() + "' of tenant '" + tenant.name() + "' is " + most + ", " + used
+                                + " are in use and the deleted " + item.describe() + " has " + more
+                                + ": make room, or ask the operator to undelete it"));
+    }
+}
