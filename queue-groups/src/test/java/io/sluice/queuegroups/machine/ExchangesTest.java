@@ -2,11 +2,13 @@ package io.sluice.queuegroups.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.ExchangeType;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.MessageHistory;
+import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.Routing;
@@ -151,6 +153,41 @@ class ExchangesTest {
         LongStream.range(11, 13).forEach(id -> group.apply(new PurgeQueueCommand(9, id, false)));
         group.pass(0);
         assertThat(group.shards.liveBytes()).isZero();
+    }
+
+    @Test
+    void noDeadLetterBecomesSeveralWhileTheTenantStoresTwiceItsQuota() {
+        group.raised();
+        bound(10, Map.of());
+        bound(11, Map.of());
+        group.queue(12, Map.of("x-message-ttl", 1, "x-dead-letter-exchange", FANOUT));
+        group.publish("", keyed("q12"));
+        group.pass(1);
+        ShardCommand forward =
+                RoutedGroup.command(group.deadLetters(group.shards.outboxes().get(0), 1));
+        group.shards.apply(forward.overLimit().farOverLimit());
+        assertThat(group.home().stats(11).ready()).isZero();
+        group.shards.apply(forward.overLimit());
+        assertThat(group.home().stats(11).ready()).isOne();
+    }
+
+    @Test
+    void theAnswerTellsAChangeFromItsRepeat() {
+        group.raised().queue(10, Map.of());
+        BindingSpec binding = BindingSpec.of("x", "q10", "");
+        for (RoutingChange change : List.of(
+                new RoutingChange.DeclareExchange(ExchangeSpec.of("x", ExchangeType.DIRECT)),
+                new RoutingChange.Bind(binding),
+                new RoutingChange.Unbind(binding),
+                new RoutingChange.DeleteExchange("x", false),
+                new RoutingChange.PutPolicy(PolicySpec.of("p", "q", "all", 0, Map.of("max-length", 1))),
+                new RoutingChange.PutPolicy(PolicySpec.of("p", "q", "all", 0, Map.of("max-length", 2))),
+                new RoutingChange.DeletePolicy("p"))) {
+            assertThat(group.apply(new ChangeRoutingCommand(change)).get(0).effect())
+                    .isInstanceOf(ShardEvent.RoutingApplied.class);
+            assertThat(group.apply(new ChangeRoutingCommand(change)).get(0).effect())
+                    .isInstanceOf(ShardEvent.RoutingUnchanged.class);
+        }
     }
 
     @Test

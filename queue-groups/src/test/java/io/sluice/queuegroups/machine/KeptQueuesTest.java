@@ -233,6 +233,29 @@ class KeptQueuesTest {
                 .isZero();
     }
 
+    @Test
+    void aDefinitionSetsAsideTheMessagesOfALocalQueueThatItCannotTakeOver() {
+        for (int round = 0; round < 2; round++) {
+            declareLocal("mail");
+            publish(2);
+            group.shards.apply(group.home().subscribe(90 + round, LocalQueueIds.of(GROUP, "mail"), 1));
+            define(QUEUE + round, "mail", of(GroupForm.STREAM));
+            keep(QUEUE + round);
+            restart();
+        }
+        publish(1);
+        group.pass(DAY_MS);
+
+        assertThat(drain(LocalQueueIds.of(GROUP, "amq.replaced.mail"))).containsExactly(0L, 1L);
+        assertThat(drain(LocalQueueIds.of(GROUP, "amq.replaced.mail.2"))).containsExactly(2L, 3L);
+        group.pass(8 * DAY_MS);
+        assertThat(group.home()
+                        .machine
+                        .locals(new LocalsPage.Query(GROUP, false, "", 0, 1))
+                        .total())
+                .isZero();
+    }
+
     static LongStream seeds() {
         return Seeds.from(1, 12);
     }

@@ -1,0 +1,136 @@
+package io.sluice.architecture;
+
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.lang.ArchRule;
+import io.sluice.tenantmanager.control.command.ControlCommand;
+import io.sluice.tenantmanager.service.ChangeOrder;
+import io.sluice.tenantmanager.service.ControlService;
+import io.sluice.tenantmanager.spi.DataShards;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** No request changes anything without passing {@code ChangeRequests.perform}. */
+final class ChangeDoorTest {
+    /** Any other method of the shards counts as one that changes them, also a new one. */
+    private static final Set<String> QUESTIONS = Set.of(
+            "census",
+            "consumerGroups",
+            "count",
+            "expiry",
+            "export",
+            "localize",
+            "locals",
+            "peek",
+            "policies",
+            "policiesOf",
+            "route",
+            "routing",
+            "stats",
+            "subscriptions",
+            "survey",
+            "usage");
+
+    /** They put their calls into a {@code ChangeOrder}. */
+    private static final Set<String> MAKERS_OF_ORDERS =
+            Set.of("ShardChanges", "RoutingChanges", "ExpiryChanges", "Redrives");
+
+    /** They bring to shards what the control log has decided, or forget figures that it has stored. */
+    private static final Set<String> FOLLOWERS_OF_THE_LOG = Set.of("Reconciler", "TenantImport", "ShardCounts");
+
+    /** They log what the nodes decide by themselves. */
+    private static final Set<String> UPKEEP = Set.of(
+            "ControlService",
+            "ItemEraser",
+            "ReplicaUpkeep",
+            "TenantManager",
+            "TenantPurger",
+            "TenantTransfers",
+            "UsageArchive");
+
+    private static final List<ArchRule> RULES = List.of(
+            only(
+                    Set.of("ChangeRequests", "ControlService"),
+                    "log a request",
+                    calls(ControlService.class, "propose"::equals)),
+            only(UPKEEP, "log without a request", calls(ControlService.class, "proposeOwn"::equals)),
+            only(
+                    union(MAKERS_OF_ORDERS, FOLLOWERS_OF_THE_LOG),
+                    "change a shard",
+                    calls(DataShards.class, name -> !QUESTIONS.contains(name))),
+            only(Set.of("ChangeRequests"), "make a direct change", calls(ChangeOrder.Direct.class, "act"::equals)),
+            only(
+                    Set.of("ChangeRequests"),
+                    "follow a logged change",
+                    calls(ChangeOrder.Logged.class, "atShards"::equals)));
+
+    private static Set<String> union(Set<String> some, Set<String> others) {
+        return Stream.concat(some.stream(), others.stream()).collect(Collectors.toSet());
+    }
+
+    private static Predicate<JavaAccess<?>> calls(Class<?> owner, Predicate<String> method) {
+        return access -> access.getTargetOwner().isEquivalentTo(owner)
+                && !access.getOriginOwner().isEquivalentTo(owner)
+                && method.test(access.getName());
+    }
+
+    private static ArchRule only(Set<String> allowed, String deed, Predicate<JavaAccess<?>> access) {
+        return noClasses()
+                .that(describe("are none of " + new TreeSet<>(allowed), type -> !allowed.contains(outermost(type))))
+                .should()
+                .accessTargetWhere(describe("they " + deed, access))
+                .because("a change passes ChangeRequests.perform: make a ChangeOrder for it");
+    }
+
+    private static String outermost(JavaClass type) {
+        return type.getEnclosingClass().map(ChangeDoorTest::outermost).orElse(type.getSimpleName());
+    }
+
+    @Test
+    void nothingGoesAroundTheDoor() {
+        RULES.forEach(Ours::obey);
+    }
+
+    /** Else a handler could call them in place of the door. */
+    @Test
+    void theMakersOfOrdersOfferNoChangeOfTheirOwn() {
+        List<String> offered = Ours.classes().stream()
+                .filter(type -> MAKERS_OF_ORDERS.contains(type.getSimpleName()))
+                .flatMap(type -> type.getMethods().stream())
+                .filter(method -> method.getModifiers().contains(JavaModifier.PUBLIC)
+                        && method.getRawReturnType().getSimpleName().equals("Future"))
+                .map(method -> method.getOwner().getSimpleName() + "." + method.getName())
+                .toList();
+        assertThat(offered).containsExactly("Redrives.progress");
+    }
+
+    @Test
+    void eachRuleFindsACallerThatGoesAround() {
+        var planted = new ClassFileImporter().importClasses(Shortcut.class);
+        assertThat(RULES)
+                .allSatisfy(rule ->
+                        assertThat(rule.evaluate(planted).hasViolation()).isTrue());
+    }
+
+    /** Calls directly, in a lambda, and by a method reference. */
+    record Shortcut(ControlService control, DataShards shards) {
+        List<Object> all(ChangeOrder.Direct direct, ChangeOrder.Logged logged) {
+            Supplier<Object> tell = () -> shards.tell(0, null);
+            Function<ControlCommand, Object> own = control::proposeOwn;
+            return List.of(control.propose(null, "", ""), own, tell, direct.act(), logged.atShards());
+        }
+    }
+}

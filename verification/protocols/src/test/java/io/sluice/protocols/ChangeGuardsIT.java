@@ -1,0 +1,200 @@
+package io.sluice.protocols;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+import io.sluice.protocol.RabbitArguments;
+import io.sluice.protocols.kafka.KafkaClients;
+import io.vertx.core.json.JsonObject;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Changes meet the same guards through each route and protocol. */
+@ExtendWith(SharedNodes.class)
+@Timeout(120)
+class ChangeGuardsIT {
+    private static final String QUEUES = "/groups/kafka/queues/";
+
+    private final HttpClient http = HttpClient.newHttpClient();
+    private Account account;
+    private Connection connection;
+    private Channel rabbit;
+
+    @BeforeEach
+    void connect(Account fresh) throws Exception {
+        account = fresh;
+        account.admin("PUT", "/groups/kafka", "{\"queues\":[{\"name\":\"secret\"},{\"name\":\"mine\"}]}");
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setUri(account.url("amqp") + "/" + account.name() + "%2Fkafka");
+        connection = factory.newConnection();
+        rabbit = connection.createChannel();
+        rabbit.confirmSelect();
+    }
+
+    @AfterEach
+    void close() {
+        connection.abort();
+    }
+
+    private void fill(String queue, int count, int bytes) throws Exception {
+        for (int i = 0; i < count; i++) {
+            rabbit.basicPublish("", queue, null, new byte[bytes]);
+        }
+        rabbit.waitForConfirmsOrDie();
+    }
+
+    /** The status and the body of the answer. */
+    private String call(String key, String method, String path, String body) throws Exception {
+        String url = path.startsWith("/api/") ? path : "/v1/tenants/" + account.name() + path;
+        String login = Base64.getEncoder().encodeToString((account.name() + ":" + key).getBytes(UTF_8));
+        HttpResponse<String> answer = http.send(
+                HttpRequest.newBuilder(URI.create(account.node().http() + url))
+                        .header("Authorization", "Basic " + login)
+                        .header("Content-Type", "application/json")
+                        .method(method, HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+        return answer.statusCode() + " " + answer.body();
+    }
+
+    private List<String> recorded() throws Exception {
+        return account.admin("GET", "/audit", "").getJsonArray("audit").stream()
+                .map(row -> ((JsonObject) row).getString("action"))
+                .toList();
+    }
+
+    @Test
+    void aTopicOfKafkaLeavesTheLocalQueueOfItsNameAlone() throws Exception {
+        rabbit.queueDeclare("orders", true, false, false, Map.of("x-expires", 600_000));
+        fill("orders", 5, 1);
+        try (Admin admin = KafkaClients.admin(account);
+                var producer = KafkaClients.producer(account, "max.block.ms=1000")) {
+            assertThatThrownBy(() -> admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1)))
+                            .all()
+                            .get())
+                    .hasCauseInstanceOf(PolicyViolationException.class)
+                    .hasMessageContaining("a local queue has this name");
+            assertThatThrownBy(() -> producer.partitionsFor("orders"))
+                    .isInstanceOf(org.apache.kafka.common.KafkaException.class);
+        }
+        assertThat(rabbit.queueDeclarePassive("orders").getMessageCount()).isEqualTo(5);
+
+        account.admin("PUT", QUEUES + "orders?force=true", "{\"form\":\"stream\"}");
+        assertThat(rabbit.queueDeclarePassive("amq.replaced.orders").getMessageCount())
+                .isEqualTo(5);
+    }
+
+    @Test
+    void aKeyCannotBringTheMessagesOfAnotherQueueIntoItsOwn() throws Exception {
+        String key = account.newKey("narrow", "manage:*/*", "consume:kafka/mine*", "consume:other/*");
+        fill("secret", 3, 1);
+        String policy = "{'pattern':'secret','definition':{'dead-letter-exchange':'amq.fanout'}}";
+        List<String> answers = new ArrayList<>(List.of(
+                call(key, "POST", QUEUES + "secret/redrive", "{'to':'mine'}"),
+                call(key, "PATCH", QUEUES + "secret", "{'deadLetterQueue':'mine'}"),
+                call(key, "PUT", "/groups/kafka", "{'queues':[{'name':'secret','deadLetterQueue':'mine'}]}"),
+                call(
+                        key,
+                        "PUT",
+                        "/definition",
+                        "{'groups':[{'name':'kafka','queues':[{'name':'secret','deadLetterQueue':'mine'}]}]}"),
+                call(key, "PUT", "/api/policies/" + account.name() + "%2Fkafka/p", policy)));
+        assertThat(call(key, "DELETE", QUEUES + "secret", "")).startsWith("200");
+        answers.add(call(key, "POST", QUEUES + "secret/undelete?as=mine-too", ""));
+        assertThat(call(key, "POST", QUEUES + "secret/undelete", "")).startsWith("200");
+        assertThat(call(key, "DELETE", "/groups/kafka", "")).startsWith("200");
+        answers.add(call(key, "POST", "/groups/kafka/undelete?as=other", ""));
+
+        assertThat(answers)
+                .allSatisfy(answer -> assertThat(answer).startsWith("403").contains("could then read"));
+    }
+
+    @Test
+    void onlyAnOperatorUndeletesBeyondTheStorageQuota() throws Exception {
+        account.admin("PATCH", "", "{\"limits\":{\"storageBytes\":1000000}}");
+        fill("secret", 6, 100_000);
+        assertThat(call(account.key(), "DELETE", QUEUES + "secret", "")).startsWith("200");
+        assertThat(call(account.key(), "POST", QUEUES + "secret/undelete", "")).startsWith("200");
+        assertThat(call(account.key(), "DELETE", QUEUES + "secret", "")).startsWith("200");
+        Account.eventually(() -> stores(0));
+        fill("mine", 6, 100_000);
+        Account.eventually(() -> stores(6));
+
+        assertThat(call(account.key(), "POST", QUEUES + "secret/undelete", ""))
+                .startsWith("409")
+                .contains("QUOTA_EXCEEDED", "storageBytes", "ask the operator");
+        account.admin("POST", QUEUES + "secret/undelete", "");
+        assertThat(rabbit.queueDeclarePassive("secret").getMessageCount()).isEqualTo(6);
+    }
+
+    private boolean stores(int messages) throws Exception {
+        JsonObject usage = account.admin("GET", "/usage", "").getJsonObject("usage");
+        return usage.getJsonObject("storageBytes").getLong("used") / 100_000 == messages;
+    }
+
+    @Test
+    void theLocalQueuesOfAGroupMustFitTheQuotaAgain() throws Exception {
+        for (int i = 0; i < 3; i++) {
+            rabbit.queueDeclare("local-" + i, true, false, false, Map.of("x-expires", 600_000));
+        }
+        account.admin("DELETE", "/groups/kafka", "");
+        account.admin("PATCH", "", "{\"limits\":{\"queues\":4}}");
+        assertThat(call(account.key(), "POST", "/groups/kafka/undelete", ""))
+                .startsWith("409")
+                .contains("has 5");
+
+        account.admin("PATCH", "", "{\"limits\":{\"queues\":5}}");
+        assertThat(call(account.key(), "POST", "/groups/kafka/undelete", "")).startsWith("200");
+    }
+
+    @Test
+    void theAuditLogHasWhatAClientChangesAndNotWhatItRepeats() throws Exception {
+        String temporary = rabbit.queueDeclare().getQueue();
+        for (int start = 0; start < 3; start++) {
+            rabbit.exchangeDeclare("events", "topic", true);
+            rabbit.queueBind("mine", "events", "#");
+            rabbit.queueBind(temporary, "events", "#");
+            assertThat(call(
+                            account.key(),
+                            "POST",
+                            "/groups/kafka/bindings",
+                            "{'source':'events','destination':'mine','key':'#'}"))
+                    .startsWith("200");
+        }
+        rabbit.exchangeDelete("events");
+        rabbit.exchangeDelete("events");
+
+        Account.eventually(() -> recorded().contains("delete exchange"));
+        assertThat(recorded()).containsOnlyOnce("declare exchange", "bind", "delete exchange");
+    }
+
+    @Test
+    void theManagementApiRefusesAPolicyThatTheAdminApiRefuses() throws Exception {
+        JsonObject labels = JsonObject.of(RabbitArguments.LABEL, "x-overflow=reject-publish");
+        account.admin("PATCH", QUEUES + "mine", JsonObject.of("labels", labels).encode());
+        String policy = "'pattern':'mine','definition':{'max-length':1}}";
+
+        assertThat(List.of(
+                        call(account.key(), "POST", "/groups/kafka/policies", "{'name':'p'," + policy),
+                        call(account.key(), "PUT", "/api/policies/" + account.name() + "%2Fkafka/p", "{" + policy)))
+                .allSatisfy(answer -> assertThat(answer).startsWith("400").contains("could drop messages"));
+    }
+}
