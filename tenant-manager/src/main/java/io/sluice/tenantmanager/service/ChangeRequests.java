@@ -134,10 +134,19 @@ public final class ChangeRequests {
             return Future.succeededFuture(Outcome.unmade(refusal.get(), List.of()));
         } else if (terms.dryRun()) {
             return Future.succeededFuture(Outcome.unmade(forecast.result(), forecast.consequences()));
+        } else if (isPurge(order) && forecast.countedNothing()) {
+            // In the log it would displace an audit record.
+            return Future.succeededFuture(new Outcome(forecast.result(), forecast.consequences(), true, List.of(), 0));
         }
         return order instanceof ChangeOrder.Direct direct
                 ? make(direct, requester, forecast.consequences())
                 : log((ChangeOrder.Logged) order, requester, terms, forecast.consequences());
+    }
+
+    private static boolean isPurge(ChangeOrder order) {
+        return order instanceof ChangeOrder.Logged logged
+                && (logged.command() instanceof ControlCommand.PurgeQueue
+                        || logged.command() instanceof ControlCommand.DropSubscription drop && !drop.delete());
     }
 
     private static boolean onlyMakes(ChangeOrder order) {

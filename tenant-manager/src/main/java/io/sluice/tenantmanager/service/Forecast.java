@@ -27,6 +27,11 @@ public record Forecast(ControlResult result, List<Consequence> consequences) {
                 .map(each -> refusal(each, keepMessages && each.drops()));
     }
 
+    /** Whether the shards have counted, and found no message that the change would drop. */
+    boolean countedNothing() {
+        return !consequences.isEmpty() && consequences.stream().noneMatch(Consequence::drops);
+    }
+
     /** A request that only makes a queue names no loss, so it must not harm the local queue of that name. */
     Optional<Refused> refusalOfNewQueue() {
         return consequences.stream()

@@ -87,7 +87,7 @@ record ReturnQuotas(Vertx vertx, ControlService control, DataShards shards, Long
         if (refused.isPresent() || returning.localQueues == 0) {
             return refused;
         }
-        long queues = tenant.queueCount()
+        long queues = (long) tenant.queueCount()
                 + shards.census(tenant.id())
                         .map(held -> held.counts().localQueues())
                         .orElse(0);

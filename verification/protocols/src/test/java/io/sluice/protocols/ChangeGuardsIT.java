@@ -181,9 +181,13 @@ class ChangeGuardsIT {
         }
         rabbit.exchangeDelete("events");
         rabbit.exchangeDelete("events");
+        fill("mine", 1, 1);
+        for (int i = 0; i < 3; i++) {
+            assertThat(call(account.key(), "POST", QUEUES + "mine/purge", "")).startsWith("200");
+        }
 
         Account.eventually(() -> recorded().contains("delete exchange"));
-        assertThat(recorded()).containsOnlyOnce("declare exchange", "bind", "delete exchange");
+        assertThat(recorded()).containsOnlyOnce("declare exchange", "bind", "delete exchange", "purge queue");
     }
 
     @Test
