@@ -12,7 +12,9 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.sluice.metrics.Meters.Column;
 import io.sluice.metrics.Meters.Row;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** Series whose labels are other ones each time that they are read. Safe for any thread. */
@@ -29,7 +31,9 @@ final class ChangingSeries implements MultiCollector {
 
     @Override
     public MetricSnapshots collect() {
-        List<Row> now = rows.get();
+        // While a group moves, two shards report its queues. A repeated series would fail the whole scrape.
+        Set<List<String>> seen = new HashSet<>();
+        List<Row> now = rows.get().stream().filter(row -> seen.add(row.tags())).toList();
         List<MetricSnapshot> snapshots = new ArrayList<>();
         for (int i = 0; i < columns.size() && !now.isEmpty(); i++) {
             snapshots.add(snapshot(columns.get(i), i, now));

@@ -83,6 +83,16 @@ class MicrometerMetersTest {
     }
 
     @Test
+    void showsARowOnceThatTwoShardsReport() {
+        List<String> tags = List.of("queue", "orders/moving");
+        meters.table(
+                List.of(new Meters.Column("sluice_queue_waiting", "")),
+                most -> List.of(new Meters.Row(tags, List.of(7.0)), new Meters.Row(tags, List.of(5.0))));
+
+        assertThat(meters.scrape()).containsOnlyOnce("sluice_queue_waiting{queue=\"orders/moving\"}");
+    }
+
+    @Test
     void reportsNoQuantileBeforeTheFirstDuration() {
         meters.timer("fsync", "Time of a force");
 
