@@ -48,6 +48,7 @@
     <module>verification/simulation</module>
     <module>verification/sqs</module>
     <module>verification/protocols</module>
+    <module>verification/mixed</module>
     <module>build/architecture</module>
     <module>verification/browser</module>
     <module>verification/system-tests</module>

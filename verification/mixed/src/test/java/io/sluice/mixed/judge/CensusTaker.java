@@ -1,0 +1,149 @@
+package io.sluice.mixed.judge;
+
+import io.sluice.mixed.run.Finding;
+import io.sluice.mixed.run.Nodes;
+import io.sluice.mixed.run.Patience;
+import io.sluice.mixed.run.Reply;
+import io.sluice.mixed.run.Target;
+import io.sluice.mixed.run.Tenant;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Takes a {@link Census} through the admin API, with a key of its own that may look at all messages. */
+final class CensusTaker {
+    private static final String KEY = "judge";
+
+    private final Nodes nodes;
+    private final Tenant tenant;
+    private int node;
+    private String obstacle = "";
+
+    /** A shard or a node cannot answer now. */
+    private static final class Unavailable extends Exception {
+        private static final long serialVersionUID = 1;
+
+        Unavailable(String what) {
+            super(what);
+        }
+    }
+
+    CensusTaker(Nodes nodes, Tenant tenant) {
+        this.nodes = nodes;
+        this.tenant = tenant;
+    }
+
+    /** Returns null while the tenant is suspended, since no key may look at its messages then. */
+    @Nullable
+    Census take(int atNode) {
+        node = atNode;
+        Census[] taken = new Census[1];
+        boolean answered = Patience.await(Patience.LONG, () -> {
+            try {
+                taken[0] = attempt();
+                return true;
+            } catch (Unavailable e) {
+                obstacle = e.getMessage();
+                nodes.check();
+                return false;
+            }
+        });
+        if (!answered) {
+            throw new Finding(Finding.Rule.MESSAGES, "the queues stay out of reach: " + obstacle);
+        }
+        return taken[0];
+    }
+
+    private @Nullable Census attempt() throws Unavailable {
+        Reply found = nodes.insist(node, "GET", tenant.path(), null);
+        JsonObject view = found.json();
+        if (!found.ok() || view.getBoolean("suspended")) {
+            return found.ok() ? null : Census.EMPTY;
+        }
+        Map<Target, QueueState> queues = new LinkedHashMap<>();
+        JsonObject list = read("/queues?local=true&limit=1000");
+        for (JsonObject row : Reply.rows(list, "queues")) {
+            if (!list.getBoolean("complete", true) || !row.containsKey("depth")) {
+                throw new Unavailable(row.encode());
+            }
+            Target queue = Target.parse(row.getString("queue"));
+            queues.put(queue, state(queue, row.mergeIn(options(view, queue)), Census.inMemory(view, queue.group())));
+        }
+        return new Census(view, queues);
+    }
+
+    private static JsonObject options(JsonObject view, Target queue) {
+        return Reply.rows(view, "groups").stream()
+                .filter(group -> group.getString("name").equals(queue.group()))
+                .flatMap(group -> Reply.rows(group, "queues").stream())
+                .filter(options -> options.getString("name").equals(queue.queue()))
+                .findFirst()
+                .orElse(new JsonObject());
+    }
+
+    private QueueState state(Target queue, JsonObject row, boolean inMemory) throws Unavailable {
+        long unlisted = row.getLong("forwarding", 0L) + row.getLong("refilling", 0L);
+        Set<String> temporary = new HashSet<>();
+        List<QueueState.Stored> messages = new ArrayList<>();
+        if (row.getBoolean("local", false)) {
+            unlisted += row.getLong("depth") + row.getLong("unacked");
+            for (JsonObject local : Reply.rows(read("/groups/" + queue.group() + "/local-queues"), "queues")) {
+                if (local.getString("name").equals(queue.queue())
+                        && (local.getBoolean("autoDelete", false) || local.getLong("exclusiveTo", 0L) != 0)) {
+                    temporary.add(QueueState.ITSELF);
+                }
+            }
+            return new QueueState(row, inMemory, temporary, messages, unlisted);
+        }
+        for (String state : List.of("delayed", "ready", "unacked")) {
+            if (row.getLong(state, 0L) > 0) {
+                peek(queue, state, messages);
+            }
+        }
+        if (!row.getString("form").equals("work")) {
+            Reply.rows(read(queue.path() + "/subscriptions"), "subscriptions").stream()
+                    .filter(subscription -> !subscription.getBoolean("durable"))
+                    .forEach(subscription -> temporary.add(subscription.getString("name")));
+        }
+        return new QueueState(row, inMemory, temporary, messages, unlisted);
+    }
+
+    private void peek(Target queue, String state, List<QueueState.Stored> into) throws Unavailable {
+        String after = "";
+        while (after != null) {
+            String path = tenant.path() + queue.path() + "/messages?limit=100&state=" + state + after;
+            Reply reply = nodes.call(node, tenant.login(KEY).basic(), "GET", path, null);
+            if (reply.status() == 401) {
+                nodes.insist(node, "DELETE", tenant.path() + "/keys/" + KEY, null);
+                JsonObject key = JsonObject.of("name", KEY, "permissions", List.of("consume:*/*"));
+                tenant.learn(
+                        nodes.insist(node, "POST", tenant.path() + "/keys", key).json());
+            }
+            JsonObject page = checked(path, reply);
+            for (JsonObject message : Reply.rows(page, "messages")) {
+                into.add(new QueueState.Stored(
+                        Ledger.idOf(message.getString("body", "")),
+                        message.getString("key", ""),
+                        message.getInteger("partition", 0),
+                        state.equals("unacked")));
+            }
+            after = page.getValue("next") == null ? null : "&after=" + page.getValue("next");
+        }
+    }
+
+    private JsonObject read(String path) throws Unavailable {
+        return checked(path, nodes.call(node, nodes.operator(), "GET", tenant.path() + path, null));
+    }
+
+    private static JsonObject checked(String path, Reply reply) throws Unavailable {
+        if (!reply.ok()) {
+            throw new Unavailable(path + " answers " + reply.status() + " " + reply.text());
+        }
+        return reply.json();
+    }
+}

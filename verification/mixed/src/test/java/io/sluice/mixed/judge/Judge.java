@@ -1,0 +1,198 @@
+package io.sluice.mixed.judge;
+
+import io.sluice.mixed.run.Finding;
+import io.sluice.mixed.run.Nodes;
+import io.sluice.mixed.run.Operation;
+import io.sluice.mixed.run.Patience;
+import io.sluice.mixed.run.Result;
+import io.sluice.mixed.run.Target;
+import io.sluice.mixed.run.Tenant;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the rules to one tenant. It takes a census before and after each operation that is more than traffic.
+ *
+ * <p><em>Confined to:</em> the test's thread.
+ */
+public final class Judge {
+    /** How long a message may be on the move between two queues, or a counter may be behind. */
+    private static final Duration IN_MOTION = Duration.ofSeconds(6);
+
+    private final CensusTaker taker;
+    private final Ledger ledger;
+    private final MessageRule messages;
+    private final OrderRule order;
+    private final PermissionRule permissions = new PermissionRule();
+    private final QuotaRule quotas;
+    private Census last = Census.EMPTY;
+    private boolean outdated;
+
+    /** What an operation can do to a tenant. */
+    public enum Effect {
+        /** Publishes or settles messages. */
+        TRAFFIC,
+        /** Opens or closes a consumer, or only looks. */
+        CLIENTS,
+        CHANGE,
+        RESTART
+    }
+
+    public Judge(Nodes nodes, Tenant tenant) {
+        taker = new CensusTaker(nodes, tenant);
+        ledger = new Ledger(tenant.name());
+        messages = new MessageRule(nodes, tenant, ledger);
+        order = new OrderRule(ledger);
+        quotas = new QuotaRule(nodes, tenant);
+    }
+
+    public Ledger ledger() {
+        return ledger;
+    }
+
+    public PermissionRule permissions() {
+        return permissions;
+    }
+
+    /** @param throughOutbox whether it is a transaction's result, which no queue's figures count on its way */
+    public void confirmed(Operation operation, Target target, String body, boolean throughOutbox) {
+        permissions.used(operation, "publish:" + target);
+        QuotaRule.checkSize(body, last);
+        messages.confirmed(ledger.entry(Ledger.idOf(body)), throughOutbox);
+    }
+
+    public Holder subscribed(Operation operation, String subscription) {
+        Holder holder = new Holder(operation.target(), subscription, "a consumer of " + operation.text("protocol"));
+        order.add(holder);
+        return holder;
+    }
+
+    public void delivered(Operation subscribed, Holder holder, String body) {
+        permissions.used(subscribed, "consume:" + holder.queue);
+        holder.ids.add(ledger.entry(Ledger.idOf(body)).id);
+    }
+
+    /** The form of a queue at the last census, or an empty text. */
+    public String formOf(Target queue) {
+        return last.queues().containsKey(queue)
+                ? last.queues().get(queue).figures().getString("form")
+                : "";
+    }
+
+    /** Whether the last census lets a new consumer expect a message. */
+    public boolean promisesMessage(Target queue) {
+        QueueState state = last.queues().get(queue);
+        return state != null && state.hasForm("work") && state.figure("ready") > 0 && state.figure("unacked") == 0;
+    }
+
+    public void awaitReport() {
+        quotas.awaitReport(last);
+    }
+
+    public void before(Operation operation, Effect effect) {
+        if (outdated && effect != Effect.TRAFFIC) {
+            conclude(operation.node());
+        }
+    }
+
+    public void after(Operation operation, Effect effect, Result result) {
+        if (effect == Effect.TRAFFIC && !quotas.reported()) {
+            outdated = true;
+            return;
+        }
+        if (result.outcome() == Result.Outcome.REFUSED && result.answer().containsKey("status") && !quotas.reported()) {
+            // The admin API has refused it. Whatever it did all the same, the next census shows.
+            return;
+        }
+        if (effect == Effect.RESTART) {
+            messages.restarted();
+            order.doubtAll();
+        } else if (effect == Effect.CHANGE && result.outcome() != Result.Outcome.REFUSED) {
+            messages.answered(result, last);
+            permissions.learn(result.answer());
+            order.doubtAll();
+        }
+        Census before = last;
+        boolean keeps = operation.object("query").getBoolean("keepMessages", false) && result.done();
+        if (keeps && before.unlisted() > 0) {
+            awaitRest(operation.node());
+        }
+        Census now = accountedCensus(operation.node());
+        if (now == null) {
+            return;
+        }
+        if (keeps && messages.droppedByChange(before, now) > 0) {
+            throw Finding.suspected(
+                    Finding.Rule.MESSAGES,
+                    "a change with keepMessages drops " + messages.droppedByChange(before, now) + " messages");
+        }
+        accept(now);
+        if (effect == Effect.CHANGE) {
+            permissions.checkQueues(operation, before, now);
+        }
+        if (!operation.name().equals("awaitReport")) {
+            quotas.check(operation, effect == Effect.TRAFFIC, before, now);
+        }
+    }
+
+    /** Judges what has happened since the last census. */
+    public void conclude(int node) {
+        Census now = accountedCensus(node);
+        if (now != null) {
+            accept(now);
+        }
+    }
+
+    /** Gives waiting messages a moment to arrive. Without it, their loss would count for later traffic. */
+    private void awaitRest(int node) {
+        Patience.await(Duration.ofSeconds(1), () -> {
+            Census now = taker.take(node);
+            return now == null || now.unlisted() == 0;
+        });
+    }
+
+    private @Nullable Census accountedCensus(int node) {
+        long startNs = System.nanoTime();
+        for (int attempt = 1; ; attempt++) {
+            Census now = taker.take(node);
+            String deficit = now == null ? "" : messages.deficit(last, now);
+            if (deficit.isEmpty()) {
+                return now;
+            }
+            if (attempt > 20 && System.nanoTime() - startNs > IN_MOTION.toNanos()) {
+                throw new Finding(
+                        Finding.Rule.MESSAGES, deficit + "\nbefore: " + figures(last) + "\nafter: " + figures(now));
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10L * attempt));
+        }
+    }
+
+    private static String figures(Census census) {
+        return census.queues().entrySet().stream()
+                .map(queue -> {
+                    JsonObject shown = queue.getValue().figures().copy();
+                    shown.getMap()
+                            .keySet()
+                            .retainAll(
+                                    Set.of("form", "local", "partitions", "in", "out", "depth", "unacked", "dropped"));
+                    return "\n  " + queue.getKey() + " " + shown + " lists "
+                            + queue.getValue().messages().size();
+                })
+                .collect(Collectors.joining());
+    }
+
+    private void accept(Census now) {
+        permissions.learn(now.view());
+        permissions.checkWays(ledger, now);
+        messages.settle(last, now);
+        order.check(last, now);
+        ledger.see(now);
+        last = now;
+        outdated = false;
+    }
+}

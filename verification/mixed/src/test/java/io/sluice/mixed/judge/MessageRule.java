@@ -1,0 +1,192 @@
+package io.sluice.mixed.judge;
+
+import io.sluice.mixed.run.Nodes;
+import io.sluice.mixed.run.Reply;
+import io.sluice.mixed.run.Result;
+import io.sluice.mixed.run.Target;
+import io.sluice.mixed.run.Tenant;
+import io.vertx.core.json.JsonObject;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Each confirmed message is stored, was acked, or was dropped for a reason that a counter or the change's answer names.
+ *
+ * <p>Counters name no messages. So between two censuses, no more messages may vanish than counters and answers name.
+ */
+final class MessageRule {
+    private static final long ALL = Integer.MAX_VALUE;
+
+    private final Nodes nodes;
+    private final Tenant tenant;
+    private final Ledger ledger;
+    /** The messages that each deletion in its grace period must bring back. */
+    private final Map<String, List<Ledger.Entry>> kept = new HashMap<>();
+    /** Drops that were named, and that cannot be told from the unlisted messages yet. */
+    private long namedCount;
+
+    private long sentCount;
+    private long compactedCount;
+    private boolean restarted;
+    private boolean outboxesUsed;
+    private Instant since = Instant.now();
+    private String deletion = "";
+
+    MessageRule(Nodes nodes, Tenant tenant, Ledger ledger) {
+        this.nodes = nodes;
+        this.tenant = tenant;
+        this.ledger = ledger;
+    }
+
+    void confirmed(Ledger.Entry message, boolean throughOutbox) {
+        message.confirmed = true;
+        sentCount++;
+        outboxesUsed |= throughOutbox;
+    }
+
+    void restarted() {
+        restarted = true;
+        compactedCount = 0;
+    }
+
+    void answered(Result result, Census before) {
+        JsonObject answer = result.answer();
+        if (result.outcome() == Result.Outcome.UNKNOWN) {
+            namedCount += ALL;
+        }
+        if (answer.containsKey("dryRun")) {
+            return;
+        }
+        for (JsonObject consequence : Reply.rows(answer, "consequences")) {
+            namedCount += consequence.getBoolean("drops") ? consequence.getLong("messages", ALL) : 0;
+        }
+        if (result.emptied() != null && before.queues().containsKey(result.emptied())) {
+            namedCount += before.queues().get(result.emptied()).count() + inOutboxes();
+        }
+        deletion = idOf(answer.getJsonObject("kept", new JsonObject()));
+        List<Ledger.Entry> back = kept.remove(idOf(answer.getJsonObject("undeleted", answer)));
+        if (back != null) {
+            back.forEach(message -> message.writtenOff = false);
+        }
+    }
+
+    private static String idOf(JsonObject deleted) {
+        return String.valueOf(deleted.getValue("id", deleted.getValue("account", "")));
+    }
+
+    /** Returns what is not accounted for, or an empty text. A message on the move may be found by the next census. */
+    String deficit(Census before, Census now) {
+        List<Ledger.Entry> missing = missing(before, now);
+        long named = namedCount + counted(before, now, reason -> true);
+        if (missing.size() <= named + now.unlisted()
+                || missing.size() <= named + now.unlisted() + inOutboxes() + compacted() - compactedCount) {
+            return "";
+        }
+        return "%d confirmed messages are gone, but counters and answers name %d, and %d are unlisted: %s"
+                .formatted(missing.size(), named, now.unlisted(), missing);
+    }
+
+    /** For a change that promises to drop nothing: the messages that a bound or a purge has taken all the same. */
+    long droppedByChange(Census before, Census now) {
+        long byOthers = counted(before, now, reason -> !reason.equals("overflow") && !reason.equals("purged"));
+        return missing(before, now).size() - namedCount - byOthers - now.unlisted() - inOutboxes();
+    }
+
+    /** Ends the time between two censuses, which has no {@link #deficit}. */
+    void settle(Census before, Census now) {
+        List<Ledger.Entry> gone = ledger.missing(now);
+        if (!deletion.isEmpty()) {
+            kept.put(
+                    deletion,
+                    gone.stream().filter(message -> lasts(message, before)).toList());
+        }
+        List<Ledger.Entry> missing = missing(before, now);
+        boolean someUnlisted = !missing.isEmpty() && now.unlisted() + inOutboxes() > 0;
+        long named = namedCount + counted(before, now, reason -> true);
+        if (missing.size() > named + now.unlisted()) {
+            long compacted = compacted();
+            named += Math.max(0, compacted - compactedCount);
+            compactedCount = compacted;
+        }
+        namedCount = someUnlisted ? Math.min(named, missing.size()) : 0;
+        gone.forEach(message -> message.writtenOff = !someUnlisted || !missing.contains(message));
+        outboxesUsed &= someUnlisted;
+        sentCount = 0;
+        restarted = false;
+        deletion = "";
+        since = Instant.now();
+    }
+
+    /** Whether the message was listed on disk, and waited for nothing that ends with its client. */
+    private static boolean lasts(Ledger.Entry message, Census census) {
+        return census.queues().values().stream()
+                .anyMatch(queue -> !queue.inMemory()
+                        && queue.temporary().isEmpty()
+                        && queue.messages().stream()
+                                .anyMatch(stored -> stored.id().equals(message.id)));
+    }
+
+    /** The first exception: a group in memory empties at a restart, which includes that of its shard's leadership. */
+    private List<Ledger.Entry> missing(Census before, Census now) {
+        List<Ledger.Entry> missing = ledger.missing(now);
+        Predicate<Ledger.Entry> inMemory = message -> message.places.stream()
+                .anyMatch(place -> before.inMemory(place.group()) || now.inMemory(place.group()));
+        return missing.stream().anyMatch(inMemory) && (restarted || leaderChanged())
+                ? missing.stream().filter(inMemory.negate()).toList()
+                : missing;
+    }
+
+    private boolean leaderChanged() {
+        return nodes.count() > 1
+                && Reply.rows(nodes.read(0, "/v1/events?kind=leader-changed"), "events").stream()
+                        .map(event -> Instant.parse(event.getString("until", event.getString("time"))))
+                        .anyMatch(time -> time.isAfter(since.minusSeconds(3)));
+    }
+
+    private long counted(Census before, Census now, Predicate<String> reasons) {
+        long count = 0;
+        for (Map.Entry<Target, QueueState> each : now.queues().entrySet()) {
+            QueueState queue = each.getValue();
+            QueueState earlier = before.queues().get(each.getKey());
+            for (String reason : queue.dropReasons()) {
+                count += reasons.test(reason) ? growth(earlier, queue, state -> state.dropped(reason)) : 0;
+            }
+            if (queue.hasForm("state")) {
+                // Each arrival that adds no key has replaced a value.
+                long keys = queue.figure("ready") - (earlier == null ? 0 : earlier.figure("ready"));
+                count += Math.max(0, growth(earlier, queue, state -> state.figure("in")) - keys);
+            }
+        }
+        for (Map.Entry<Target, QueueState> each : before.queues().entrySet()) {
+            QueueState later = now.queues().get(each.getKey());
+            Set<String> temporary = each.getValue().temporary();
+            // The client has asked for a queue or subscription that ends with it.
+            if (later == null
+                    ? temporary.contains(QueueState.ITSELF)
+                    : !later.temporary().containsAll(temporary)) {
+                count += each.getValue().count() + sentCount;
+            }
+        }
+        return count;
+    }
+
+    /** A counter that fell has begun again. */
+    private static long growth(@Nullable QueueState earlier, QueueState now, Function<QueueState, Long> counter) {
+        long from = earlier == null ? 0 : counter.apply(earlier);
+        return counter.apply(now) < from ? counter.apply(now) : counter.apply(now) - from;
+    }
+
+    private long inOutboxes() {
+        return outboxesUsed ? nodes.metric("sluice_shard_outbox_messages", "") : 0;
+    }
+
+    private long compacted() {
+        return nodes.metric("sluice_compacted_total", '"' + tenant.name() + '"');
+    }
+}

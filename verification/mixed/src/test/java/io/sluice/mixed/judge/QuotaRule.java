@@ -1,0 +1,86 @@
+package io.sluice.mixed.judge;
+
+import io.sluice.mixed.run.Finding;
+import io.sluice.mixed.run.Nodes;
+import io.sluice.mixed.run.Operation;
+import io.sluice.mixed.run.Patience;
+import io.sluice.mixed.run.Tenant;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Quotas hold. The third exception allows an excess between two reports, and one from before the quota was lowered or
+ * from an operator's undeletion. So it judges a key's operation that follows a report, by what that operation adds.
+ */
+final class QuotaRule {
+    private static final List<String> QUOTAS = List.of("storageBytes", "queues", "groups");
+    /** Without a report by then, the next operation is not judged. */
+    private static final Duration REPORT = Duration.ofSeconds(3);
+
+    private final Nodes nodes;
+    private final Tenant tenant;
+    private boolean reported;
+
+    QuotaRule(Nodes nodes, Tenant tenant) {
+        this.nodes = nodes;
+        this.tenant = tenant;
+    }
+
+    private static long use(Census census, String quota) {
+        return switch (quota) {
+            case "queues" -> census.queues().size();
+            case "groups" -> census.view().getLong("groupCount", 0L);
+            default ->
+                census.queues().values().stream()
+                        .mapToLong(queue -> queue.figure("bytes"))
+                        .sum();
+        };
+    }
+
+    /** Waits until all nodes know the use that the census shows. */
+    void awaitReport(Census census) {
+        reported = QUOTAS.stream().anyMatch(quota -> census.quota(quota) < Long.MAX_VALUE)
+                && Patience.await(
+                        REPORT, () -> IntStream.range(0, nodes.count()).allMatch(node -> knows(node, census)));
+    }
+
+    private boolean knows(int node, Census census) {
+        JsonObject usage = nodes.read(node, tenant.path() + "/usage").getJsonObject("usage", new JsonObject());
+        return QUOTAS.stream()
+                .filter(quota -> census.quota(quota) < Long.MAX_VALUE)
+                .allMatch(quota ->
+                        usage.getJsonObject(quota, new JsonObject()).getLong("used", -1L) == use(census, quota));
+    }
+
+    /** Whether the next operation will be judged. */
+    boolean reported() {
+        return reported;
+    }
+
+    /** @param publishes it may cross the quota of storage, since it does so between two reports */
+    void check(Operation operation, boolean publishes, Census before, Census now) {
+        boolean judged = reported && !operation.key().equals(Operation.OPERATOR);
+        reported = false;
+        for (String quota : judged ? QUOTAS : List.<String>of()) {
+            long limit = Math.max(before.quota(quota), now.quota(quota));
+            long from = use(before, quota);
+            long to = use(now, quota);
+            if (to > limit && to > from && (from > limit || !publishes || !quota.equals("storageBytes"))) {
+                throw Finding.suspected(
+                        Finding.Rule.QUOTAS,
+                        "%s takes %s from %d to %d, and the quota is %d"
+                                .formatted(operation.name(), quota, from, to, limit));
+            }
+        }
+    }
+
+    static void checkSize(String body, Census census) {
+        if (body.length() > census.quota("messageBytes")) {
+            throw Finding.suspected(
+                    Finding.Rule.QUOTAS,
+                    body.length() + " bytes are confirmed, and messageBytes is " + census.quota("messageBytes"));
+        }
+    }
+}

@@ -1,0 +1,315 @@
+package io.sluice.mixed.table;
+
+import io.sluice.mixed.run.Operation;
+import io.sluice.mixed.run.Target;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Draws several rows together, for states that single draws seldom reach: a full queue, a used-up quota, a deletion
+ * that is undone. A scene expects nothing; the judge sees only its operations.
+ */
+final class Scenes {
+    private final Table table;
+    private final Dice dice;
+
+    Scenes(Table table, Dice dice) {
+        this.table = table;
+        this.dice = dice;
+    }
+
+    List<Operation> any() {
+        List<Supplier<List<Operation>>> scenes = List.of(
+                this::localQueue,
+                this::localQueue,
+                this::fullQueue,
+                this::fullQueue,
+                this::competingConsumers,
+                this::competingConsumers,
+                this::narrowKey,
+                this::narrowKey,
+                this::tightStorage,
+                this::tightDefinitions,
+                this::undoneDeletion,
+                this::stream,
+                this::subscriptions,
+                this::exchange,
+                this::absentTenant);
+        return dice.of(scenes).get();
+    }
+
+    private Operation drawn(String name) {
+        return table.draw(dice, name);
+    }
+
+    private Operation oneOf(String... names) {
+        return drawn(dice.of(List.of(names)));
+    }
+
+    private Operation byApp(String name) {
+        return drawn(name).with("key", Dice.FULL_KEY);
+    }
+
+    private Operation plain(String name) {
+        return drawn(name).with("key", Operation.OPERATOR).with("query", new JsonObject());
+    }
+
+    private Operation purged(String queue) {
+        return plain("deleteQueue").with("queue", queue).with("query", JsonObject.of("purge", true));
+    }
+
+    private List<Operation> fresh(String queue, JsonObject options) {
+        return List.of(
+                purged(queue),
+                plain("putQueue")
+                        .with("queue", queue)
+                        .with("body", options)
+                        .with("query", JsonObject.of("force", true)));
+    }
+
+    private Operation limit(String quota, Object value) {
+        return plain("patchTenant").with("body", JsonObject.of("limits", JsonObject.of(quota, value)));
+    }
+
+    private Operation backlog(int count) {
+        return byApp("publish")
+                .with("protocol", dice.any("HTTP", "JSON", "BINARY", "NAMED"))
+                .with("count", count)
+                .with("bytes", 0);
+    }
+
+    /** Flattens operations and lists of them. */
+    private static List<Operation> scene(Object... parts) {
+        return Stream.of(parts)
+                .flatMap(part -> part instanceof List<?> list ? list.stream() : Stream.of(part))
+                .map(Operation.class::cast)
+                .toList();
+    }
+
+    List<Operation> onboarding(int queueCount) {
+        List<JsonObject> groups = new ArrayList<>();
+        Dice.GROUPS.forEach(name -> groups.add(JsonObject.of("name", name)));
+        groups.add(JsonObject.of(
+                "name",
+                "mqtt",
+                "queues",
+                List.of(JsonObject.of("name", "topics", "form", "topic", "keySyntax", "mqtt"))));
+        List<Operation> operations = new ArrayList<>();
+        operations.add(plain("putTenant").with("body", JsonObject.of("plan", "unlimited", "groups", groups)));
+        List<String> all = List.of("publish:*/*", "consume:*/*", "manage:*/*", "manage:keys");
+        operations.add(plain("makeKey").with("body", Definitions.key(Dice.FULL_KEY, all)));
+        Dice.RANDOM_KEYS.forEach(key ->
+                operations.add(plain("makeKey").with("body", Definitions.key(key, dice.permissions()))));
+        operations.add(plain("moveGroup").with("group", "kafka"));
+        for (String group : Dice.GROUPS) {
+            Dice.QUEUES
+                    .subList(0, queueCount)
+                    .forEach(queue -> operations.add(
+                            plain("putQueue").with("group", group).with("queue", queue)));
+        }
+        return operations;
+    }
+
+    /** A name that a local queue has, and that somebody else wants. */
+    private List<Operation> localQueue() {
+        return scene(
+                purged(dice.target().queue()),
+                byApp("amqpDeclare").with("arguments", JsonObject.of("x-expires", 3_600_000)),
+                backlog(3),
+                oneOf(
+                        "kafkaMetadata",
+                        "kafkaMetadata",
+                        "kafkaCreateTopic",
+                        "sqsCreateQueue",
+                        "putQueue",
+                        "putDefinition",
+                        "deleteLocalQueue",
+                        "purgeLocalQueue"));
+    }
+
+    /** A change while confirmed messages wait in an outbox for room. */
+    private List<Operation> fullQueue() {
+        boolean partitions = dice.percent(50);
+        Operation change = dice.percent(50)
+                ? drawn("patchQueue")
+                        .with(
+                                "body",
+                                dice.percent(70) ? JsonObject.of("overflow", "drop-oldest") : Definitions.option(dice))
+                        .with("query", JsonObject.of("keepMessages", true))
+                : oneOf("deleteQueue", "deleteQueue", "purgeQueue", "moveGroup");
+        return scene(
+                fresh(dice.target().queue(), JsonObject.of("maxMessages", 2, "partitions", partitions ? 3 : 1)),
+                partitions
+                        ? List.of(
+                                backlog(1).with("protocol", "NAMED"),
+                                byApp("transact")
+                                        .with("from", dice.target().group())
+                                        .with("count", 12)
+                                        .with("keys", 6))
+                        : byApp("transact").with("count", 5),
+                change,
+                drawn("undeleteQueue"));
+    }
+
+    private List<Operation> competingConsumers() {
+        JsonObject options = JsonObject.of(
+                "orderByKey", true, "form", dice.any("work", "work", "topic"), "partitions", dice.any(1, 1, 2));
+        if (!options.getString("form").equals("work")) {
+            options.put("subscriptions", JsonObject.of("s", "#"));
+        }
+        return scene(
+                fresh(dice.target().queue(), options),
+                backlog(8),
+                dice.percent(25)
+                        ? List.of(
+                                plain("patchQueue")
+                                        .with("body", JsonObject.of("partitions", 3))
+                                        .with("query", JsonObject.of("force", true)),
+                                backlog(4))
+                        : List.of(),
+                byApp("consume").with("slot", 0).with("subscription", "s"),
+                oneOf("reconnect", "settle", "take").with("slot", 0),
+                byApp("consume").with("slot", 1).with("subscription", "s"),
+                drawn("settle").with("slot", 0),
+                drawn("take").with("slot", 1));
+    }
+
+    /** A key with a few permissions on two queues tries to lead messages from one to the other. */
+    private List<Operation> narrowKey() {
+        Target from = dice.target();
+        String to = dice.otherQueue();
+        String key = "narrow" + dice.below(1000);
+        List<String> permissions = new ArrayList<>(List.of("manage:" + from));
+        Stream.of("consume:" + from.sibling(to), "manage:" + from.sibling(to))
+                .filter(one -> dice.percent(70))
+                .forEach(permissions::add);
+        if (dice.percent(30)) {
+            permissions.add("publish:" + from);
+        }
+        Object attempt = dice.any(
+                drawn("redrive").with("key", key).with("body", JsonObject.of("to", to)),
+                drawn("patchQueue")
+                        .with("key", key)
+                        .with("query", new JsonObject())
+                        .with(
+                                "body",
+                                JsonObject.of("maxMessages", 1, "overflow", "dead-letter", "deadLetterQueue", to)),
+                scene(
+                        purged(to),
+                        plain("deleteQueue").with("key", key),
+                        drawn("undeleteQueue").with("key", key).with("query", JsonObject.of("as", to))),
+                scene(
+                        byApp("amqpBind"),
+                        drawn("bind").with("key", key),
+                        drawn("amqpBind").with("key", key).with("queue", to),
+                        byApp("route")),
+                scene(
+                        drawn("sqsSetRedrivePolicy").with("key", key).with("to", to),
+                        byApp("consume").with("slot", 0),
+                        drawn("settle").with("slot", 0).with("how", "DISCARD")));
+        return scene(
+                fresh(from.queue(), new JsonObject()),
+                fresh(to, new JsonObject()),
+                plain("makeKey").with("body", Definitions.key(key, permissions)),
+                backlog(3),
+                attempt,
+                drawn("consume").with("key", key).with("queue", to));
+    }
+
+    private List<Operation> tightStorage() {
+        String other = dice.otherQueue();
+        return scene(
+                fresh(dice.target().queue(), new JsonObject()),
+                fresh(other, new JsonObject()),
+                backlog(4).with("bytes", 10_000),
+                limit("storageBytes", 50_000),
+                plain("deleteQueue"),
+                drawn("awaitReport"),
+                backlog(4 + 2 * dice.below(2)).with("bytes", 10_000).with("queue", other),
+                drawn("awaitReport"),
+                dice.percent(60)
+                        ? byApp("undeleteQueue").with("query", new JsonObject())
+                        : oneOf("publish", "transact").with("queue", other),
+                limit("storageBytes", "unlimited"));
+    }
+
+    private List<Operation> tightDefinitions() {
+        String quota = (String) dice.any("queues", "queues", "groups");
+        return scene(
+                quota.equals("queues") ? plain("deleteQueue") : plain("deleteGroup"),
+                limit(quota, 2),
+                drawn("awaitReport"),
+                oneOf(
+                        "putQueue",
+                        "putGroup",
+                        "undeleteQueue",
+                        "undeleteGroup",
+                        "amqpDeclare",
+                        "kafkaMetadata",
+                        "sqsCreateQueue",
+                        "publish",
+                        "putDefinition"),
+                limit(quota, "unlimited"),
+                plain(quota.equals("queues") ? "undeleteQueue" : "undeleteGroup"));
+    }
+
+    private List<Operation> stream() {
+        return scene(
+                purged(dice.target().queue()),
+                byApp("kafkaCreateTopic"),
+                drawn("publish").with("protocol", "KAFKA"),
+                drawn("publish"),
+                drawn("consume").with("protocol", "KAFKA").with("slot", 0),
+                drawn("settle").with("slot", 0),
+                oneOf("kafkaAddPartitions", "kafkaConfigure", "kafkaDeleteRecords", "kafkaDeleteTopic", "patchQueue"));
+    }
+
+    private List<Operation> subscriptions() {
+        return scene(
+                fresh(
+                        dice.target().queue(),
+                        JsonObject.of(
+                                "form",
+                                dice.any("topic", "stream", "state"),
+                                "subscriptions",
+                                JsonObject.of("s", "#"))),
+                drawn("consume").with("subscription", "t"),
+                backlog(6),
+                oneOf("patchSubscription", "deleteSubscription", "purgeSubscription", "seekSubscription", "reconnect"),
+                drawn("putQueue"));
+    }
+
+    private List<Operation> exchange() {
+        return scene(
+                byApp("amqpBind"),
+                drawn("bind").with("queue", dice.otherQueue()),
+                drawn("route"),
+                oneOf("unbind", "deleteExchange", "putPolicy"),
+                drawn("route"));
+    }
+
+    private List<Operation> undoneDeletion() {
+        String kind = (String) dice.any("Queue", "Queue", "Group");
+        return scene(
+                drawn("publish"),
+                drawn("delete" + kind),
+                oneOf("publish", "putQueue", "moveGroup", "restart", "take"),
+                drawn("undelete" + kind));
+    }
+
+    private List<Operation> absentTenant() {
+        Operation meanwhile = oneOf("publish", "consume", "putQueue", "restart");
+        return scene(dice.any(
+                scene(drawn("suspendTenant"), meanwhile, plain("resumeTenant")),
+                scene(drawn("deleteTenant"), meanwhile, plain("undeleteTenant")),
+                scene(
+                        drawn("exportTenant"),
+                        plain("deleteTenant"),
+                        drawn("purgeTenant"),
+                        plain("importTenant"),
+                        plain("undeleteTenant"))));
+    }
+}
