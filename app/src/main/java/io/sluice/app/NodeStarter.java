@@ -376,6 +376,7 @@ final class NodeStarter {
         parts.add("gateway", () -> StartStep.await("closing the gateway", gateway.close()));
         listening.set(true);
         tenants.chargeBodies(gateway.bodyMemory());
+        tenants.chargePages(gateway.pageMemory());
         tenants.showClients(gateway.clients());
         tenants.showTraces(gateway.traces());
         if (!ports.kafka().isEmpty()) {

@@ -174,6 +174,11 @@ public final class Gateway {
         return node.memory()::takeReceived;
     }
 
+    /** Memory for the messages that tenants look at over HTTP, out of the same. */
+    public BodyMemory pageMemory() {
+        return node.memory()::takeGrowth;
+    }
+
     /** The clients that are logged in here. */
     public NodeClients clients() {
         return node.clients();

@@ -97,6 +97,7 @@ public final class TenantManager implements AutoCloseable {
     private final AdminSettings settings;
     private volatile OwnVersion own = OwnVersion.NEWEST;
     private volatile BodyMemory bodyMemory = (tenantId, weight, bytes) -> () -> {};
+    private volatile BodyMemory pageMemory = bodyMemory;
 
     private TenantManager(ControlService control, TenantManagerEnvironment parts, AdminSettings settings) {
         this.control = control;
@@ -332,8 +333,20 @@ public final class TenantManager implements AutoCloseable {
         BodyMemory memory = (tenantId, weight, bytes) -> bodyMemory.take(tenantId, weight, bytes);
         List<Handler<RoutingContext>> beforeBody = List.of(
                 access, new OperationCharge(operations), new BodyCharge(memory, control.directory(), maxBodyBytes));
+        BodyMemory pages = (tenantId, weight, bytes) -> pageMemory.take(tenantId, weight, bytes);
         AdminRoutes.Figures figures = new AdminRoutes.Figures(
-                admission, samples, transfers, usage, connections, events, traces, versions, heap, backups, changes);
+                admission,
+                samples,
+                transfers,
+                usage,
+                connections,
+                events,
+                traces,
+                versions,
+                heap,
+                backups,
+                changes,
+                pages);
         SignInRoutes signIn = new SignInRoutes(control.directory().providers(), settings.clientSecret());
         Router router = signIn.addTo(AdminRoutes.create(description, parts, control, figures, beforeBody, settings));
         return new ManagementRoutes(control, parts, admission, changes).addTo(router, beforeBody, maxBodyBytes);
@@ -342,6 +355,11 @@ public final class TenantManager implements AutoCloseable {
     /** Bodies of tenants' requests take their memory from here; before this is called, they take none. */
     public void chargeBodies(BodyMemory memory) {
         bodyMemory = memory;
+    }
+
+    /** The same for the messages that tenants look at. */
+    public void chargePages(BodyMemory memory) {
+        pageMemory = memory;
     }
 
     /** The clients of this node can be looked at from now on. */

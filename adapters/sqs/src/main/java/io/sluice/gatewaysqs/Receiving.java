@@ -93,7 +93,7 @@ final class Receiving {
     }
 
     /** One receiver that waits for its messages. */
-    private static final class Poll implements KeySession.Waiter {
+    static final class Poll implements KeySession.Waiter {
         private final Reply reply;
         private final KeySession session;
         private final ReceivedView view;

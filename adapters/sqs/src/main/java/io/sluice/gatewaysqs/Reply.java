@@ -38,8 +38,10 @@ final class Reply {
     private final HttpServerResponse response;
     private final WireProtocol protocol;
     private final LinkMeters meters;
+    private final Runnable abort;
 
-    Reply(HttpServerResponse response, WireProtocol protocol, LinkMeters meters) {
+    Reply(HttpServerResponse response, WireProtocol protocol, LinkMeters meters, Runnable abort) {
+        this.abort = abort;
         this.response = response;
         this.protocol = protocol;
         this.meters = meters;
@@ -118,7 +120,7 @@ final class Reply {
 
     /** Ends the connection of a client that does not read its answer. */
     void abort() {
-        response.reset();
+        abort.run();
     }
 
     boolean isOpen() {

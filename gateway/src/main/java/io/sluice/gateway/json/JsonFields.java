@@ -1,6 +1,8 @@
 package io.sluice.gateway.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.StartPosition;
@@ -19,7 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the fields of one request; the first that is wrong is remembered, and later reads answer their default. */
@@ -46,24 +47,34 @@ final class JsonFields {
                 : parse(bytes.toString());
     }
 
-    /** Whether the parsed form would be far larger than the text. @param charAt of the text, or its bytes */
-    static boolean hasTooManyNodes(int length, IntUnaryOperator charAt) {
-        if (length <= MAX_NODES) {
+    /** Whether the parsed form would be far larger than the text. */
+    static boolean hasTooManyNodes(Buffer bytes) {
+        if (bytes.length() > StreamReadConstraints.DEFAULT_MAX_STRING_LEN) {
+            return hasTooManyNodes(bytes.toString());
+        }
+        return bytes.length() > MAX_NODES && hasTooManyNodes(JacksonCodec.createParser(bytes));
+    }
+
+    static boolean hasTooManyNodes(String text) {
+        return text.length() > MAX_NODES && hasTooManyNodes(JacksonCodec.createParser(text));
+    }
+
+    /** Only the parser knows what is a comment, and which encoding the bytes have. It builds no strings here. */
+    private static boolean hasTooManyNodes(JsonParser parser) {
+        int count = 0;
+        try (parser) {
+            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+                boolean isNode =
+                        token.isStructStart() || token == JsonToken.FIELD_NAME || token == JsonToken.VALUE_STRING;
+                if (isNode && ++count > MAX_NODES) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException malformed) {
+            // Parsing ends at the same place, and says why.
             return false;
         }
-        int count = 0;
-        boolean quoted = false;
-        for (int at = 0; at < length && count <= MAX_NODES; at++) {
-            int each = charAt.applyAsInt(at);
-            if (quoted) {
-                at += each == '\\' ? 1 : 0;
-                quoted = each != '"';
-            } else if (each == '"' || each == '{' || each == '[') {
-                quoted = each == '"';
-                count++;
-            }
-        }
-        return count > MAX_NODES;
     }
 
     /** @throws DecodeException unless the text is a JSON object */

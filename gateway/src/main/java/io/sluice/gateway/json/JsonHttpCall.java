@@ -124,7 +124,7 @@ final class JsonHttpCall implements ClientLink, HeldPublishers.Answers, RequestR
         if (answered) {
             return;
         }
-        if (JsonFields.hasTooManyNodes(body.length(), body::getByte)) {
+        if (JsonFields.hasTooManyNodes(body)) {
             fail(ErrorCode.TOO_LARGE, JsonFields.TOO_MANY_NODES, 0);
             return;
         }
@@ -313,6 +313,6 @@ final class JsonHttpCall implements ClientLink, HeldPublishers.Answers, RequestR
 
     @Override
     public void abort() {
-        request.connection().close();
+        services.abort(request);
     }
 }

@@ -136,7 +136,9 @@ final class JsonLink implements ClientLink, HeldPublishers.Answers {
     private void received(Received received) {
         JsonRequestIds.Request request = ids.answered(received.requestId());
         if (request != null) {
-            write(JsonFrames.received(request.id(), request.queue(), received), outflow::deliver);
+            // Nothing paces empty answers, so a client must not leave them unread.
+            LongConsumer charge = received.items().isEmpty() ? outflow::answer : outflow::deliver;
+            write(JsonFrames.received(request.id(), request.queue(), received), charge);
         }
     }
 

@@ -76,7 +76,7 @@ final class JsonRequests implements WireReceiver {
      * known.
      */
     private void serve(String text) {
-        if (JsonFields.hasTooManyNodes(text.length(), text::charAt)) {
+        if (JsonFields.hasTooManyNodes(text)) {
             connection.broken(JsonFields.TOO_MANY_NODES);
             return;
         }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * since many of those could take from tenants what these share.
  *
  * @param received frames and messages that are not whole, publishes without an outcome or held for JSON clients, bodies
- *     of tenants' HTTP requests; on the heap
+ *     of tenants' HTTP requests, pages of peeks; on the heap
  * @param unsent answers and deliveries that the client has not taken; in direct memory, or on the heap for WebSockets
  * @param requests bodies of HTTP requests whose clients have not proved who they are; on the heap
  */
@@ -42,6 +42,17 @@ public record ClientMemory(MemoryBudget received, MemoryBudget unsent, MemoryBud
     public @Nullable Runnable takeReceived(long tenantId, int weight, long bytes) {
         MemoryAccount account = MemoryAccount.open(received, tenantId, weight);
         if (account.take(bytes)) {
+            return account::close;
+        }
+        account.close();
+        return null;
+    }
+
+    /** As {@link #takeReceived}, for what is made on the heap for a tenant. It leaves as much free as it takes. */
+    public @Nullable Runnable takeGrowth(long tenantId, int weight, long bytes) {
+        MemoryAccount account = MemoryAccount.open(received, tenantId, weight);
+        if (received.admitsGrowth(account, bytes)) {
+            account.add(bytes);
             return account::close;
         }
         account.close();

@@ -30,20 +30,20 @@ public final class ConnectionMemory {
         return unsent;
     }
 
-    /** For what grows out of received bytes. Only after the login. */
+    /** For what grows out of received bytes, which its reader paces. Only after the login. */
     public GrowthAccount inputGrowth() {
-        inputGrowth = inputGrowth == null ? growthOf(received) : inputGrowth;
+        inputGrowth = inputGrowth == null ? growthOf(received, GrowthPace.NONE) : inputGrowth;
         return inputGrowth;
     }
 
     /** For what grows on its way to the client. Only after the login. */
     public GrowthAccount outputGrowth() {
-        outputGrowth = outputGrowth == null ? growthOf(unsent) : outputGrowth;
+        outputGrowth = outputGrowth == null ? growthOf(unsent, waiters.pace()) : outputGrowth;
         return outputGrowth;
     }
 
-    private GrowthAccount growthOf(MemoryAccount account) {
-        GrowthAccount growth = new GrowthAccount(account, waiters);
+    private GrowthAccount growthOf(MemoryAccount account, GrowthPace pace) {
+        GrowthAccount growth = new GrowthAccount(account, waiters, pace);
         if (account.isClosed()) {
             growth.close();
         }

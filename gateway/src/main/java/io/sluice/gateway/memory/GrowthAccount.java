@@ -10,21 +10,24 @@ import org.jspecify.annotations.Nullable;
  * through {@code Reservation}.
  *
  * <p>Bytes come from the tenant's share if they fit. Otherwise they come from the {@link GrowthLoan}, in turn.
- * <em>Confined to:</em> the connection's event loop.
+ * Work that can wait also does so for its {@link GrowthPace}. <em>Confined to:</em> the connection's event loop.
  */
 public final class GrowthAccount {
     private final MemoryAccount account;
     private final GrowthLoan loan;
     private final MemoryWaiters waiters;
+    private final GrowthPace pace;
     private final MemoryWaiters.Waiter poll = this::resumeDue;
 
     /** The bytes that each task waits for, the oldest first. */
     private final Map<Runnable, Long> waiting = new LinkedHashMap<>(2);
 
     private @Nullable Runnable resumed;
+    private boolean awaitsTurn;
     private boolean closed;
 
-    GrowthAccount(MemoryAccount account, MemoryWaiters waiters) {
+    GrowthAccount(MemoryAccount account, MemoryWaiters waiters, GrowthPace pace) {
+        this.pace = pace;
         this.account = account;
         this.loan = account.budget().loan;
         this.waiters = waiters;
@@ -34,9 +37,14 @@ public final class GrowthAccount {
     public boolean takeShare(long bytes) {
         boolean fits = !closed && account.budget().admitsGrowth(account, bytes);
         if (fits) {
-            account.add(bytes);
+            grant(bytes);
         }
         return fits;
+    }
+
+    private void grant(long bytes) {
+        account.add(bytes);
+        pace.grows(account.tenant().id(), bytes);
     }
 
     /** @param retry runs once when it is worth asking again; null if the caller does not wait */
@@ -44,9 +52,13 @@ public final class GrowthAccount {
         if (closed) {
             return false;
         }
+        if (retry != null && mustYield()) {
+            waiting.put(retry, bytes);
+            return false;
+        }
         boolean granted = takeShare(bytes);
         if (!granted && isFirst(retry) && loan.isOfferedTo(account) && loan.borrow(account, bytes)) {
-            account.add(bytes);
+            grant(bytes);
             granted = true;
         }
         if (retry != null && !granted) {
@@ -57,6 +69,25 @@ public final class GrowthAccount {
             forget(retry);
         }
         return granted;
+    }
+
+    /** If so, what waits is looked at in a later turn of the loop. */
+    private boolean mustYield() {
+        if (pace.admits(account.tenant().id())) {
+            return false;
+        }
+        if (!awaitsTurn) {
+            awaitsTurn = true;
+            pace.goOnLater(account.tenant().id(), this::takeTurn);
+        }
+        return true;
+    }
+
+    private void takeTurn() {
+        awaitsTurn = false;
+        if (!resumeDue()) {
+            waiters.add(poll);
+        }
     }
 
     private boolean isFirst(@Nullable Runnable retry) {
@@ -76,17 +107,19 @@ public final class GrowthAccount {
             Long bytes = waiting.get(retry);
             boolean hasTurn = isFirst(retry) && loan.isOfferedTo(account);
             if (bytes != null && (hasTurn || account.budget().admitsGrowth(account, bytes))) {
+                if (mustYield()) {
+                    break;
+                }
                 waiting.remove(retry);
                 resume(retry, hasTurn);
             }
         }
-        if (!waiting.isEmpty()) {
+        // Work that only waits for its turn must not block the line.
+        if (waiting.values().stream().anyMatch(bytes -> !account.budget().admitsGrowth(account, bytes))) {
             loan.join(account);
-            return false;
-        }
-        if (closed || loan.isOfferedTo(account) || !loan.isAwaited()) {
+        } else if (closed || loan.isOfferedTo(account) || !loan.hasLine()) {
             loan.leave(account);
-            return true;
+            return waiting.isEmpty();
         }
         return false;
     }
@@ -119,7 +152,7 @@ public final class GrowthAccount {
         return !waiting.isEmpty();
     }
 
-    /** Whether any connection of the node waits for the loan. */
+    /** Whether a tenant waits because other tenants have all loans. */
     public boolean isLoanAwaited() {
         return loan.isAwaited();
     }

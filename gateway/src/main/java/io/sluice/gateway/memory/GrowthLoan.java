@@ -5,35 +5,53 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets one account at a time grow beyond a {@link MemoryBudget}, so that a message of any size gets through whatever
- * the others hold. Tenants take turns, and so do the accounts of a tenant.
+ * Lets accounts grow beyond a {@link MemoryBudget}, so that a message of any size gets through whatever the others
+ * hold. Tenants take turns, and so do the accounts of a tenant.
  *
- * <p><em>Invariants:</em> what is lent does not shrink the room of other tenants. Safe for any thread.
+ * <p><em>Invariants:</em> a tenant has one loan at most, and there are two, so no tenant alone can hold up another. What
+ * is lent does not shrink the room of other tenants. Safe for any thread.
  */
 final class GrowthLoan {
+    private static final int MOST_LOANS = 2;
+
     private final Map<Tenant, Set<MemoryAccount>> line = new LinkedHashMap<>();
+    private final Map<Tenant, Loan> loans = new ConcurrentHashMap<>();
+
+    /** The first in the line whose tenant has no loan. */
     private volatile @Nullable MemoryAccount next;
-    private volatile @Nullable MemoryAccount borrower;
+
+    private volatile boolean hasLine;
     private volatile long lentBytes;
+
+    private record Loan(MemoryAccount borrower, long bytes) {}
 
     long lentBytes() {
         return lentBytes;
     }
 
     boolean isLentTo(MemoryAccount account) {
-        return account.equals(borrower);
+        Loan loan = loans.get(account.tenant());
+        return loan != null && loan.borrower.equals(account);
     }
 
+    boolean hasLine() {
+        return hasLine;
+    }
+
+    /** Whether a tenant waits because other tenants have all loans. */
     boolean isAwaited() {
-        return next != null;
+        return next != null && loans.size() >= MOST_LOANS;
     }
 
     boolean isOfferedTo(MemoryAccount account) {
         MemoryAccount first = next;
-        return borrower == null && (first == null || first.equals(account));
+        return (first == null || first.equals(account))
+                && loans.size() < MOST_LOANS
+                && !loans.containsKey(account.tenant());
     }
 
     /** An account that is in the line keeps its place. */
@@ -55,28 +73,37 @@ final class GrowthLoan {
         if (!isOfferedTo(account)) {
             return false;
         }
-        borrower = account;
-        lentBytes = bytes;
+        loans.put(account.tenant(), new Loan(account, bytes));
+        sumUp();
         leave(account);
         return true;
     }
 
     /** The borrower's tenant goes to the end of the line. Any other account changes nothing. */
     synchronized void repay(MemoryAccount account) {
-        if (account.equals(borrower)) {
+        if (isLentTo(account)) {
             Set<MemoryAccount> ofTenant = line.remove(account.tenant());
             if (ofTenant != null) {
                 line.put(account.tenant(), ofTenant);
             }
+            loans.remove(account.tenant());
+            sumUp();
             findNext();
-            lentBytes = 0;
-            borrower = null;
         }
     }
 
+    private void sumUp() {
+        lentBytes = loans.values().stream().mapToLong(Loan::bytes).sum();
+    }
+
     private void findNext() {
-        next = line.isEmpty()
-                ? null
-                : line.values().iterator().next().iterator().next();
+        hasLine = !line.isEmpty();
+        for (Map.Entry<Tenant, Set<MemoryAccount>> each : line.entrySet()) {
+            if (!loans.containsKey(each.getKey())) {
+                next = each.getValue().iterator().next();
+                return;
+            }
+        }
+        next = null;
     }
 }

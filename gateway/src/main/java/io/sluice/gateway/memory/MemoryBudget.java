@@ -28,8 +28,11 @@ public final class MemoryBudget {
     /** The heap account hears of a tenant's bytes in such steps, so that small messages do not touch it. */
     private static final long STEP_BYTES = 16 * 1024;
 
-    /** Growth up to this size may double a share: the messages that wait to grow must not hold each other up. */
+    /** Growth up to this size needs no room in the heap account. */
     private static final long SMALL_GROWTH_BYTES = 128 * 1024;
+
+    /** Growth up to this part of the budget may double a share, since the messages that wait to grow may fill it. */
+    private static final int ORDINARY_GROWTH_SHARE = 8;
 
     final GrowthLoan loan = new GrowthLoan();
 
@@ -133,10 +136,11 @@ public final class MemoryBudget {
         }
         long leftBytes = freeBytesFor(account) - bytes;
         long shareBytes = FreeShare.limit(leftBytes, tenant.weight, 0);
-        if (bytes <= SMALL_GROWTH_BYTES) {
-            return bytes <= leftBytes && tenantBytes + bytes <= 2 * shareBytes;
-        }
-        return bytes <= leftBytes && tenantBytes + bytes <= shareBytes && bytes <= heapRoomBytes(tenant);
+        boolean isSmall = bytes <= SMALL_GROWTH_BYTES;
+        boolean isOrdinary = isSmall || bytes <= maxBytes / ORDINARY_GROWTH_SHARE;
+        return bytes <= leftBytes
+                && tenantBytes + bytes <= (isOrdinary ? 2 : 1) * shareBytes
+                && (isSmall || bytes <= heapRoomBytes(tenant));
     }
 
     /** Negative if the bound is exceeded. */
@@ -196,6 +200,10 @@ public final class MemoryBudget {
 
         private Tenant(long id) {
             this.id = id;
+        }
+
+        long id() {
+            return id;
         }
     }
 }

@@ -17,6 +17,7 @@ public final class MemoryWaiters {
     private static final int MOST_AT_ONCE = 256;
 
     private final Timer timer;
+    private final GrowthPace pace;
     private final ObjectLinkedOpenHashSet<Waiter> waiters = new ObjectLinkedOpenHashSet<>();
     private boolean armed;
 
@@ -34,7 +35,16 @@ public final class MemoryWaiters {
     }
 
     public MemoryWaiters(Timer timer) {
+        this(timer, GrowthPace.NONE);
+    }
+
+    public MemoryWaiters(Timer timer, GrowthPace pace) {
         this.timer = timer;
+        this.pace = pace;
+    }
+
+    GrowthPace pace() {
+        return pace;
     }
 
     /** Adding it twice is adding it once. */

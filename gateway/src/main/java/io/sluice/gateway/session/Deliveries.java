@@ -6,7 +6,6 @@ import io.sluice.gateway.memory.MemoryAccount;
 import io.sluice.gateway.memory.MemoryWaiters;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.spi.ClientConnection;
-import io.sluice.gateway.spi.session.EscapedText;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gateway.trace.ConsumerTrace;
 import io.sluice.protocol.frame.Deliver;
@@ -28,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Deliveries {
     private static final int TEXT_STEP_COUNT = 64;
+    private static final int TEXT_STEP_BYTES = 16 * 1024;
 
     private final SessionScope scope;
     private final ConsumerTrace trace;
@@ -49,6 +49,12 @@ final class Deliveries {
     private long sentTag;
     private long reservedBytes;
     private boolean overQuota;
+
+    /** The step that was measured last: one that waits is not scanned at each attempt. */
+    private long measuredTag;
+
+    private int measuredCount;
+    private long measuredBytes;
 
     /** @param drained told when the client has taken all and reads on */
     Deliveries(SessionScope scope, ConsumerTrace trace, QueueRef queue, Runnable drained) {
@@ -203,7 +209,7 @@ final class Deliveries {
             if (scope.link.escapesMessages()) {
                 Delivered step = textStep(held.getFirst(), room);
                 room = step.count();
-                text = Reservation.forOutput(scope.peer, scope.textBytes(step.messages(), room), pump);
+                text = Reservation.forOutput(scope.peer, textBytes(step), pump);
             }
             if (text == null) {
                 return;
@@ -221,9 +227,18 @@ final class Deliveries {
         }
     }
 
+    private long textBytes(Delivered step) {
+        if (step.firstTag() != measuredTag || step.count() != measuredCount) {
+            measuredTag = step.firstTag();
+            measuredCount = step.count();
+            measuredBytes = scope.textBytes(step.messages(), step.count());
+        }
+        return measuredBytes;
+    }
+
     /** Text is made a little at a time, so a client that does not read holds little of it. */
     private static Delivered textStep(Delivered run, int room) {
-        long byBytes = (long) EscapedText.UNSCANNED_BYTES
+        long byBytes = (long) TEXT_STEP_BYTES
                 * run.count()
                 / Math.max(1, run.messages().remaining());
         long count = Math.max(1, Math.min(byBytes, Math.min(room, TEXT_STEP_COUNT)));

@@ -2,6 +2,7 @@ package io.sluice.gateway.session;
 
 import io.sluice.config.SluiceConfig.GatewaySettings;
 import io.sluice.gateway.api.FailedLogins;
+import io.sluice.gateway.api.HttpIntake;
 import io.sluice.gateway.api.NodeEndpoints;
 import io.sluice.gateway.held.HeldProducers;
 import io.sluice.gateway.held.SharedProducers;
@@ -103,7 +104,8 @@ public final class Loop implements LoopServices {
         this.executor = executor;
         this.turn = new TurnTasks(executor);
         this.heavy = new HeavyTenants(node.router().contention());
-        this.backlog = new TurnBacklog(turn, timers, heavy);
+        TurnBacklog turns = new TurnBacklog(turn, timers, heavy);
+        this.backlog = turns;
         this.shards = new ShardLink(node.router(), index, node.directory(), timers, node.tokens()::randomNumber);
         this.readUsage = new ReadUsage(node.router(), timers);
         this.pulls = new PullReceives(shards, turn);
@@ -111,7 +113,7 @@ public final class Loop implements LoopServices {
         this.tenants = new TenantSessions(node.admission(), node.meters(), timers, this::weight, heavy);
         this.narrowValidator = new MessageValidator(settings.maxFrameBytes());
         this.wideValidator = new MessageValidator(settings.maxFrameBytes(), MessageBounds.WIDE);
-        this.memoryWaiters = new MemoryWaiters(timers::after);
+        this.memoryWaiters = new MemoryWaiters(timers::after, turns.growthPace());
         this.diversion = new ClientDiversion(timers, connections);
         int shortestMs = Math.min(
                 Math.min(settings.connectTimeoutMs(), settings.writeStallTimeoutMs()),
@@ -157,6 +159,11 @@ public final class Loop implements LoopServices {
                 timers::nowNs,
                 tenantId -> proven(request, tenantId),
                 () -> ClientCertificates.of(request.sslSession(), request.headers()));
+    }
+
+    @Override
+    public void abort(HttpServerRequest request) {
+        HttpIntake.abort(request.connection());
     }
 
     @Override

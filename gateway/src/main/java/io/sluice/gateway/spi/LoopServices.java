@@ -27,6 +27,9 @@ public interface LoopServices {
      */
     boolean proven(HttpServerRequest request, long tenantId);
 
+    /** Closes the request's connection at once, also after the end of a response that its client has not read. */
+    void abort(HttpServerRequest request);
+
     /**
      * Publishes for a client whose protocol knows no publish credit.
      *

@@ -1,6 +1,7 @@
 package io.sluice.gateway.turn;
 
 import io.sluice.gateway.memory.ConnectionMemory;
+import io.sluice.gateway.memory.GrowthPace;
 import io.sluice.gateway.spi.Backlog;
 import io.sluice.gateway.spi.Timers;
 import io.sluice.gateway.spi.Turn;
@@ -16,6 +17,8 @@ import java.util.function.LongSupplier;
  *
  * <p>A turn that begins late may take a quarter of its delay. So the clients of light tenants do not starve while
  * other work keeps the loop busy.
+ *
+ * <p>Messages that grow count as their tenant's work. Those of all heavy tenants together get the time of one turn.
  *
  * <p><em>Confined to:</em> the event loop.
  */
@@ -39,6 +42,11 @@ public final class TurnBacklog implements Backlog {
     private long beganNs;
     private long turnNs = TURN_NS;
     private long turnNumber = 1;
+
+    /** Whether a message of a heavy tenant has grown in this turn. */
+    private boolean heavyGrew;
+
+    private long heavyGrewNs;
 
     public TurnBacklog(Turn turn, Timers timers, HeavyTenants heavy) {
         this.turn = turn;
@@ -64,7 +72,7 @@ public final class TurnBacklog implements Backlog {
 
         @Override
         public boolean admits() {
-            if (isPaused()) {
+            if (isPaused(memory.tenantId())) {
                 return false;
             }
             admitAnyway();
@@ -93,11 +101,6 @@ public final class TurnBacklog implements Backlog {
             return nowNs - sinceNs < ownTurnNs / CLIENTS_PER_TURN && nowNs - beganNs < ownTurnNs;
         }
 
-        /** Also just after a pause, so that it does not overtake the clients that have waited. */
-        private boolean isPaused() {
-            return (forEndOfPause.armed || heavy.pauseMs() > 0) && heavy.isHeavy(memory.tenantId());
-        }
-
         @Override
         public void served(int frameCount, int bytes) {
             heavy.served(memory.tenantId(), frameCount, bytes);
@@ -108,8 +111,45 @@ public final class TurnBacklog implements Backlog {
 
         @Override
         public void goOnLater(Runnable part) {
-            (isPaused() ? forEndOfPause : forNextTurn).add(memory.tenantId(), part);
+            later(memory.tenantId(), part);
         }
+    }
+
+    public GrowthPace growthPace() {
+        return new Growth();
+    }
+
+    private final class Growth implements GrowthPace {
+        @Override
+        public boolean admits(long tenantId) {
+            boolean isOver = heavyGrew && timers.nowNs() - heavyGrewNs >= TURN_NS;
+            return !isPaused(tenantId) && !(isOver && heavy.isHeavy(tenantId));
+        }
+
+        @Override
+        public void grows(long tenantId, long bytes) {
+            long nowNs = timers.nowNs();
+            beginTurn(nowNs);
+            heavy.served(tenantId, 0, bytes);
+            if (!heavyGrew && heavy.isHeavy(tenantId)) {
+                heavyGrew = true;
+                heavyGrewNs = nowNs;
+            }
+        }
+
+        @Override
+        public void goOnLater(long tenantId, Runnable task) {
+            later(tenantId, task);
+        }
+    }
+
+    /** Also just after a pause, so that a client does not overtake those that have waited. */
+    private boolean isPaused(long tenantId) {
+        return (forEndOfPause.armed || heavy.pauseMs() > 0) && heavy.isHeavy(tenantId);
+    }
+
+    private void later(long tenantId, Runnable part) {
+        (isPaused(tenantId) ? forEndOfPause : forNextTurn).add(tenantId, part);
     }
 
     private void beginTurn(long nowNs) {
@@ -123,6 +163,10 @@ public final class TurnBacklog implements Backlog {
     private void endTurn() {
         if (begun) {
             heavy.contention().stepTook(timers.nowNs() - beganNs);
+        }
+        if (heavyGrew) {
+            heavyGrew = false;
+            heavy.worked(timers.nowNs() - heavyGrewNs);
         }
         begun = false;
         turnNs = TURN_NS;

@@ -150,7 +150,12 @@ public final class AdapterRig {
         greedy.memory().received().add(31 << 20);
         Objects.requireNonNull(Reservation.forOutput(greedy, 64 << 20, null));
         Objects.requireNonNull(Reservation.forInput(greedy, 64 << 20, () -> {}));
+        FakeWire second = new FakeWire(loop.openMemory(), time::nowNs);
+        second.memory().join(ACME + 1_001, 1);
+        Objects.requireNonNull(Reservation.forOutput(second, 64 << 20, null));
+        Objects.requireNonNull(Reservation.forInput(second, 64 << 20, () -> {}));
         return () -> {
+            second.memory().close();
             greedy.memory().close();
             time.pass(50);
         };

@@ -14,6 +14,7 @@ import io.sluice.gateway.spi.Wire;
 import io.sluice.gateway.spi.WireReceiver;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -100,6 +101,11 @@ public final class FakeWire implements Wire {
         Promise<Void> taken = Promise.promise();
         unread.add(taken);
         return taken.future();
+    }
+
+    @Override
+    public Future<Void> write(String text) {
+        return write(Unpooled.copiedBuffer(text, StandardCharsets.UTF_8));
     }
 
     @Override

@@ -54,6 +54,7 @@ import io.sluice.tenantmanager.samples.Samples;
 import io.sluice.tenantmanager.service.ChangeRequests;
 import io.sluice.tenantmanager.service.ControlService;
 import io.sluice.tenantmanager.service.Redrives;
+import io.sluice.tenantmanager.spi.BodyMemory;
 import io.sluice.tenantmanager.spi.ClusterView;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.sluice.tenantmanager.spi.TenantManagerEnvironment;
@@ -92,7 +93,8 @@ public final class AdminRoutes {
             VersionList versions,
             HeapList heap,
             Backups backups,
-            ChangeRequests changes) {}
+            ChangeRequests changes,
+            BodyMemory pages) {}
 
     /**
      * Builds the routes for paths under {@code /v1/}.
@@ -120,7 +122,7 @@ public final class AdminRoutes {
         addKeys(handlers, new KeyHandlers(control.state(), changes, control.secrets()));
         addGroups(handlers, groups);
         new RoutingHandlers(control.state(), changes, shards).addTo(handlers);
-        handlers.put("peek", new MessageHandlers(vertx, control.state(), admission, shards)::peek);
+        handlers.put("peek", new MessageHandlers(vertx, control, admission, shards, figures.pages())::peek);
         addShardState(handlers, control, changes, shards);
         addRedrives(handlers, new RedriveHandlers(control.state(), changes, new Redrives(shards)));
 

@@ -2,7 +2,7 @@ package io.sluice.tenantmanager.spi;
 
 import org.jspecify.annotations.Nullable;
 
-/** Memory for the bodies of HTTP requests, out of what the node holds for all its clients. Safe for any thread. */
+/** Memory for bodies of HTTP requests or answers, out of what the node holds for clients. Safe for any thread. */
 @FunctionalInterface
 public interface BodyMemory {
     /**

@@ -7,9 +7,6 @@ public final class EscapedText {
     /** The longest escape for one byte. */
     public static final int MOST_GROWTH = 6;
 
-    /** Up to this size the worst case is assumed, which costs no pass over the bytes. */
-    public static final int UNSCANNED_BYTES = 16 * 1024;
-
     /** The names and numbers around one message. */
     private static final int ENVELOPE_BYTES = 400;
 
@@ -24,9 +21,6 @@ public final class EscapedText {
     public static long mostBytes(ByteBuffer messages, int count) {
         long bytes = messages.remaining();
         long envelopes = (long) ENVELOPE_BYTES * count;
-        if (bytes <= UNSCANNED_BYTES) {
-            return envelopes + MOST_GROWTH * bytes;
-        }
         long escapes = 0;
         for (int at = messages.position(); at < messages.limit(); at++) {
             int each = messages.get(at) & 0xFF;

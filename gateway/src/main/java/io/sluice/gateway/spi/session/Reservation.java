@@ -18,7 +18,7 @@ public final class Reservation {
     /** For a message that does not grow. It covers nothing, and every call on it does nothing. */
     public static final Reservation NONE = new Reservation(null, null, 0, false);
 
-    /** How long a client may hold the node's loan while others wait for it. */
+    /** How long a client may hold a loan while another tenant waits for one. */
     private static final int LOAN_SECONDS = 30;
 
     private final @Nullable GrowthCharge growth;

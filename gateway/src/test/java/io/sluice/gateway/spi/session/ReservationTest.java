@@ -11,8 +11,10 @@ import io.sluice.gateway.testkit.FakeWire;
 import io.sluice.gateway.testkit.ManualLoop;
 import io.sluice.gateway.testkit.Reservations;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class ReservationTest {
@@ -60,13 +62,16 @@ final class ReservationTest {
         Client second = new Client(1, 4, 30 * MB);
         Client third = new Client(1, 4, 30 * MB);
         Client neighbour = new Client(2, 1, 30 * MB);
+        Client late = new Client(3, 1, 30 * MB);
+        assertThat(served).as("one tenant holds up no other").containsExactly(first, neighbour);
 
-        for (int i = 0; i < 4; i++) {
-            assertThat(served).hasSize(i + 1);
+        List<Integer> servedCounts = List.of(2, 3, 4, 4, 5);
+        for (int i = 0; i < 5; i++) {
+            assertThat(served).hasSize(servedCounts.get(i));
             served.get(i).read();
         }
 
-        assertThat(served).containsExactly(first, neighbour, second, third);
+        assertThat(served).containsExactly(first, neighbour, late, second, third);
         assertThat(node.unsent().usedBytes()).isZero();
         assertThat(waiters.size()).isZero();
     }
@@ -78,28 +83,31 @@ final class ReservationTest {
         }
         time.pass(100);
 
-        assertThat(node.unsent().usedBytes()).isLessThan(24 * MB);
+        assertThat(node.unsent().usedBytes()).as("the budget and two loans").isLessThan((24 + 2 * 7) * MB);
         Client neighbour = new Client(9, 1, MB);
         assertThat(served).contains(neighbour);
     }
 
     @Test
-    void aClientThatKeepsTheLoanEndsOnlyIfOthersWait() {
-        Client silent = new Client(1, 1, 16 * MB);
+    void aClientThatKeepsALoanEndsOnlyIfAnotherTenantWaits() {
+        Client slow = new Client(1, 1, 16 * MB);
+        new Client(1, 1, 16 * MB);
+        Client other = new Client(2, 1, 16 * MB);
         time.pass(40_000);
-        assertThat(silent.wire.aborted).isFalse();
+        assertThat(slow.wire.aborted).isFalse();
 
-        Client next = new Client(1, 1, 16 * MB);
+        Client next = new Client(3, 1, 16 * MB);
         time.pass(1_000);
-        assertThat(silent.wire.aborted).isTrue();
-        silent.wire.memory().close();
+        assertThat(slow.wire.aborted).isTrue();
+        slow.wire.memory().close();
         time.pass(20);
-        assertThat(served).containsExactly(silent, next);
+        assertThat(served).containsExactly(slow, other, next);
     }
 
     @Test
     void clientsThatHaveGoneOrGivenUpDoNotBlockTheLine() {
         Client first = new Client(1, 1, 16 * MB);
+        Client second = new Client(5, 1, 16 * MB);
         new Client(2, 1, 16 * MB).wire.memory().close();
         Client givenUp = new Client(3, 1, 16 * MB);
         Reservation.cancelOutput(givenUp.wire, givenUp);
@@ -107,7 +115,7 @@ final class ReservationTest {
 
         first.read();
 
-        assertThat(served).containsExactly(first, last);
+        assertThat(served).containsExactly(first, second, last);
     }
 
     @Test
@@ -117,5 +125,31 @@ final class ReservationTest {
         assertThatIllegalStateException().isThrownBy(() -> PlainBodies.body(message, 0, Reservation.NONE));
         assertThat(PlainBodies.body(message, 0, Reservations.ample()).remaining())
                 .isEqualTo(1_000);
+    }
+
+    @Test
+    void ordinaryGrowthNeedsNoLoanAlthoughReadsFillTheShare() {
+        FakeWire producer = new FakeWire(new ConnectionMemory(node, waiters), time::nowNs);
+        producer.memory().join(1, 1);
+        producer.memory().received().add(16 * MB);
+
+        assertThat(Reservation.forInput(producer, 4 * MB, () -> {})).isNotNull();
+        assertThat(producer.inputGrowth().hasLoan()).isFalse();
+    }
+
+    @Test
+    void plainTextIsNotTakenForEscapes() {
+        ByteBuffer text = StandardCharsets.US_ASCII.encode("x".repeat(3_000));
+        assertThat(EscapedText.mostBytes(text, 1)).isBetween(4_000L, 4_500L);
+    }
+
+    @Test
+    void pagesLeaveAsMuchFreeAsTheyTake() {
+        long granted = LongStream.rangeClosed(1, 400)
+                .filter(tenantId -> node.takeGrowth(tenantId, 4, 3 * MB) != null)
+                .count();
+
+        assertThat(granted).isGreaterThan(4);
+        assertThat(node.received().usedBytes()).isLessThan(29 * MB);
     }
 }

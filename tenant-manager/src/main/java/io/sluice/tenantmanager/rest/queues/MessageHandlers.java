@@ -6,6 +6,8 @@ import io.sluice.queuegroups.api.InspectedMessage;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.tenantmanager.admission.AdmissionControl;
+import io.sluice.tenantmanager.api.Directory;
+import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
@@ -16,12 +18,15 @@ import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.QueuePath;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.Views;
+import io.sluice.tenantmanager.service.ControlService;
+import io.sluice.tenantmanager.spi.BodyMemory;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -30,18 +35,25 @@ import org.jspecify.annotations.Nullable;
 /** Looks at the messages of a defined or local queue, and searches them. */
 public final class MessageHandlers {
     private static final int DEFAULT_MESSAGES = 20;
+    private static final String NO_ROOM =
+            "the node has no memory for these messages now: try again, or with a smaller limit";
 
     private final Vertx vertx;
     private final ControlState state;
     private final AdmissionControl admission;
     private final DataShards shards;
+    private final Directory directory;
+    private final BodyMemory memory;
 
     /** Tenants that look just now, have not read what they asked for, or have to pay for it first. */
     private final Set<Long> busy = ConcurrentHashMap.newKeySet();
 
-    public MessageHandlers(Vertx vertx, ControlState state, AdmissionControl admission, DataShards shards) {
+    public MessageHandlers(
+            Vertx vertx, ControlService control, AdmissionControl admission, DataShards shards, BodyMemory memory) {
         this.vertx = vertx;
-        this.state = state;
+        this.state = control.state();
+        this.directory = control.directory();
+        this.memory = memory;
         this.admission = admission;
         this.shards = shards;
     }
@@ -107,11 +119,19 @@ public final class MessageHandlers {
                             + " deliver.bytesPerSecond with it: try again in a moment"));
             return;
         }
+        TenantView view = directory.tenant(tenantId);
+        PageCharge charge = new PageCharge(memory, tenantId, view == null ? 1 : view.weight());
+        if (peek.content() && !charge.coverRead()) {
+            busy.remove(tenantId);
+            request.refuse(Problem.unavailable(NO_ROOM));
+            return;
+        }
         PeekWalk walk = new PeekWalk(shards, at.parts(), peek);
         walk.read()
                 .onFailure(failure -> at.shardFailed(request, failure))
-                .compose(read -> answer(request, peek, wish, walk, read))
+                .compose(read -> answer(request, peek, wish, walk, read, charge))
                 .onComplete(over -> {
+                    charge.close();
                     if (peek.content()) {
                         busy.remove(tenantId);
                     }
@@ -119,21 +139,28 @@ public final class MessageHandlers {
     }
 
     /** Completes once the answer is paid for and sent: answers that a client never reads would fill the memory. */
-    private Future<?> answer(Request request, Peek peek, Wish wish, PeekWalk walk, PeekedMessages read) {
+    private Future<?> answer(
+            Request request, Peek peek, Wish wish, PeekWalk walk, PeekedMessages read, PageCharge charge) {
         MessageSearch search = wish.search;
-        return request.offLoop(() -> search == null ? read : search.filter(read, wish.limit))
+        return request.offLoop(() -> Optional.ofNullable(charge.select(read, search, wish.limit)))
                 .onFailure(request.ctx()::fail)
                 .compose(shown -> {
                     long waitMs =
                             peek.content() ? pay(peek, read.messages(), search == null ? 0 : search.plainBytes()) : 0;
-                    Future<Void> sent = request.answer(
-                            200,
-                            () -> search == null
-                                    ? page(walk, shown)
-                                    : page(walk, shown)
-                                            .put("examined", search.examinedCount())
-                                            .put("unread", search.unreadCount())
-                                            .put("waitMs", waitMs));
+                    Future<Void> sent = Future.succeededFuture();
+                    if (shown.isEmpty()) {
+                        request.refuse(Problem.unavailable(NO_ROOM));
+                    } else {
+                        sent = request.answer(
+                                200,
+                                () -> search == null
+                                        ? page(walk, shown.get())
+                                        : page(walk, shown.get())
+                                                .put("examined", search.examinedCount())
+                                                .put("unread", search.unreadCount())
+                                                .put("waitMs", waitMs));
+                    }
+                    sent.onComplete(taken -> charge.close());
                     return waitMs == 0
                             ? sent
                             : Future.join(sent, vertx.timer(waitMs)).mapEmpty();

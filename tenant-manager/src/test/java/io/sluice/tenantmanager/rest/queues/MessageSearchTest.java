@@ -6,6 +6,8 @@ import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.queuegroups.api.InspectedMessage;
 import io.sluice.queuegroups.api.PeekedMessages;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import net.jpountz.lz4.LZ4Factory;
@@ -80,5 +82,32 @@ class MessageSearchTest {
             assertThat(IntStream.range(0, 2_048).mapToObj(Integer::toBinaryString))
                     .allMatch(text -> finder.isIn(text) == text.contains(part));
         }
+    }
+
+    @Test
+    void nothingIsInflatedWithoutMemory() {
+        MessageSearch search = new MessageSearch("", "", "y");
+        PageCharge charge = new PageCharge((tenantId, weight, bytes) -> bytes < 4 << 20 ? () -> {} : null, 1, 1);
+        assertThat(charge.coverRead()).isTrue();
+        assertThat(charge.select(stored(compressed("y")), search, 9)).isNull();
+        assertThat(search.plainBytes()).isZero();
+    }
+
+    @Test
+    void aPageIsChargedWithItsEscapesUntilItIsClosed() {
+        List<Long> held = new ArrayList<>();
+        PageCharge charge = new PageCharge(
+                (tenantId, weight, bytes) -> {
+                    held.add(bytes);
+                    return () -> held.remove(Long.valueOf(bytes));
+                },
+                1,
+                1);
+        PeekedMessages page = stored(Message.of(new byte[60_000]).withHeader("h", "\1".repeat(1_000)));
+        assertThat(charge.coverRead()).isTrue();
+        assertThat(charge.select(page, null, 9)).isSameAs(page);
+        assertThat(held).hasSize(1).allMatch(bytes -> bytes > 7 * 61_000 && bytes < 10 * 61_000);
+        charge.close();
+        assertThat(held).isEmpty();
     }
 }

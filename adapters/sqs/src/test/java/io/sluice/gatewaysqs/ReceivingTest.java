@@ -1,0 +1,67 @@
+package io.sluice.gatewaysqs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.gateway.testkit.AdapterRig;
+import io.sluice.gateway.testkit.Reservations;
+import io.sluice.gatewaysqs.message.AttributeFilter;
+import io.sluice.gatewaysqs.message.ReceivedView;
+import io.sluice.gatewaysqs.wire.WireProtocol;
+import io.sluice.protocol.frame.Receive;
+import io.sluice.tenantmanager.api.Credential;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.http.HttpServerResponse;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class ReceivingTest {
+    private final AdapterRig rig = new AdapterRig();
+    private final KeySession session = new KeySession(rig.loop, "10.0.0.1");
+    private final List<String> answers = new ArrayList<>();
+
+    private HttpServerResponse response() {
+        return (HttpServerResponse) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {HttpServerResponse.class},
+                (self, method, arguments) -> switch (method.getName()) {
+                    case "ended", "closed" -> false;
+                    case "end" -> {
+                        answers.add(arguments[0].toString());
+                        yield Future.succeededFuture();
+                    }
+                    default -> self;
+                });
+    }
+
+    private void receive() {
+        WireProtocol xml = WireProtocol.of(MultiMap.caseInsensitiveMultiMap());
+        Reply reply = new Reply(response(), xml, rig.loop.meters("sqs"), () -> {});
+        SqsRequest request = new SqsRequest(null, null, reply, session, null, "", null, null, "", "", "");
+        AttributeFilter none = new AttributeFilter(List.of());
+        new Receiving.Poll(request, new ReceivedView(none, none), queue -> queue, false, false)
+                .start(id -> new Receive(id, 10, 0, 0, 30_000, AdapterRig.JOBS));
+    }
+
+    @Test
+    void withoutMemoryAReceiveIsThrottledAndItsMessageReturns() {
+        session.open(new Credential.Key("acme", AdapterRig.KEY));
+        rig.publish(AdapterRig.JOBS, Reservations.compressed(900_000, 'x'));
+        Runnable relieve = rig.crowd();
+
+        receive();
+        rig.time.pass(1_000);
+        assertThat(answers).isEmpty();
+        rig.time.pass(1_500);
+        assertThat(answers).singleElement().asString().contains("RequestThrottled");
+
+        relieve.run();
+        receive();
+        rig.time.pass(100);
+        assertThat(answers.get(1).contains("<Body>" + "x".repeat(900_000) + "</Body>"))
+                .isTrue();
+        assertThat(session.peer().memory().unsent().usedBytes()).isZero();
+    }
+}

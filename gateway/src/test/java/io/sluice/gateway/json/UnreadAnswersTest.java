@@ -1,0 +1,59 @@
+package io.sluice.gateway.json;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.gateway.spi.LinkMeters;
+import io.sluice.gateway.testkit.AdapterRig;
+import io.sluice.gateway.testkit.FakeWire;
+import io.sluice.protocol.frame.Received;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+final class UnreadAnswersTest {
+    @Test
+    void emptyReceivesEndAClientThatIsOverItsShare() {
+        FakeWire wire = new FakeWire();
+        wire.memory().join(1, 1);
+        wire.memory().unsent().add(20 << 20);
+        JsonRequestIds ids = new JsonRequestIds();
+        JsonLink link = new JsonLink(wire, new LinkMeters("ws-json", n -> {}, n -> {}, n -> {}, n -> {}), ids);
+
+        for (int i = 0; i < 200; i++) {
+            link.send(new Received(ids.remember(i, "jobs"), List.of(), 0));
+        }
+
+        assertThat(wire.aborted).isTrue();
+    }
+
+    @Test
+    void anEndedHttpResponseIsGivenUp() throws Exception {
+        AdapterRig rig = new AdapterRig();
+        CompletableFuture<Boolean> taken = new CompletableFuture<>();
+        Vertx vertx = Vertx.vertx();
+        try {
+            int port = vertx.createHttpServer()
+                    .requestHandler(request -> {
+                        request.response()
+                                .end(Buffer.buffer(new byte[16 << 20]))
+                                .onComplete(written -> taken.complete(written.succeeded()));
+                        rig.loop.abort(request);
+                    })
+                    .listen(0, "127.0.0.1")
+                    .await()
+                    .actualPort();
+            try (Socket client = new Socket(InetAddress.getLoopbackAddress(), port)) {
+                client.getOutputStream().write("GET / HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                assertThat(taken.get(30, TimeUnit.SECONDS)).isFalse();
+            }
+        } finally {
+            vertx.close().await();
+        }
+    }
+}

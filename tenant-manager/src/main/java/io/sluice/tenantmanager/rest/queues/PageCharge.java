@@ -1,0 +1,85 @@
+package io.sluice.tenantmanager.rest.queues;
+
+import io.sluice.queuegroups.api.InspectedMessage;
+import io.sluice.queuegroups.api.PeekedMessages;
+import io.sluice.tenantmanager.spi.BodyMemory;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Charges each step of one peek or search to its tenant, before that step makes its bytes. Safe for any thread. */
+final class PageCharge {
+    /** A page ends after 1 MB, to which its last partition may add as much, and one message. */
+    private static final long READ_BYTES = 3 << 20;
+
+    /** A string or base64, and the answer. */
+    private static final int TEXT_COPIES = 3;
+
+    /** What an escape adds to a byte. A character of four bytes may become two escapes. */
+    private static final int ESCAPE_BYTES = 5;
+
+    private static final int PAIR_BYTES = 8;
+    private static final int FIRST_OF_FOUR = 0xF0;
+    private static final int ENVELOPE_BYTES = 1_024;
+
+    private final BodyMemory memory;
+    private final long tenantId;
+    private final int weight;
+    private @Nullable Runnable giveBack;
+
+    PageCharge(BodyMemory memory, long tenantId, int weight) {
+        this.memory = memory;
+        this.tenantId = tenantId;
+        this.weight = weight;
+    }
+
+    /** Returns false without room. */
+    boolean coverRead() {
+        return hold(READ_BYTES);
+    }
+
+    /** The messages to show, with their text charged. Null without room. @param search null to show all */
+    @Nullable
+    PeekedMessages select(PeekedMessages read, @Nullable MessageSearch search, int mostCount) {
+        long readBytes = read.messages().stream()
+                .mapToLong(message -> message.content().remaining())
+                .sum();
+        if (readBytes == 0 && search == null) {
+            return read;
+        }
+        if (search != null && !hold(readBytes + MessageSearch.MOST_PLAIN_BYTES)) {
+            return null;
+        }
+        PeekedMessages shown = search == null ? read : search.filter(read, mostCount);
+        long textBytes =
+                shown.messages().stream().mapToLong(PageCharge::textBytes).sum();
+        return hold(readBytes + textBytes) ? shown : null;
+    }
+
+    private static long textBytes(InspectedMessage message) {
+        ByteBuffer content = message.content();
+        long bytes = ENVELOPE_BYTES + (long) TEXT_COPIES * content.remaining();
+        for (int at = content.position(); at < content.limit(); at++) {
+            int each = content.get(at) & 0xFF;
+            if (each < ' ') {
+                bytes += ESCAPE_BYTES;
+            } else if (each >= FIRST_OF_FOUR) {
+                bytes += PAIR_BYTES;
+            }
+        }
+        return bytes;
+    }
+
+    /** In the place of what it held. */
+    private synchronized boolean hold(long bytes) {
+        close();
+        giveBack = memory.take(tenantId, weight, bytes);
+        return giveBack != null;
+    }
+
+    synchronized void close() {
+        if (giveBack != null) {
+            giveBack.run();
+            giveBack = null;
+        }
+    }
+}
